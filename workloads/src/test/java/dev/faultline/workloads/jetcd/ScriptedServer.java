@@ -120,10 +120,11 @@ final class ScriptedServer implements AutoCloseable {
     server.shutdownNow();
     try {
       server.awaitTermination();
+      // The port takes connections until the loop's selector has let go of it.
+      loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   @Override
