@@ -73,9 +73,9 @@ final class SshHost implements Closeable {
     this.listener = listener;
     this.master =
         connect(
-            ("if [ -e %1$s ]; then echo 'it is the same machine as another of the hosts' >&2; else"
-                    + " umask 077; mkdir %1$s && { printf %%s %2$s >%1$s/host.sh && %3$s"
-                    + " || rm -rf %1$s; }; fi")
+            ("umask 077; if mkdir %1$s; then printf %%s %2$s >%1$s/host.sh && %3$s || rm -rf %1$s;"
+                    + " elif [ -e %1$s ]; then"
+                    + " echo 'it is the same machine as another of the hosts' >&2; fi")
                 .formatted(directory, SshCommand.quoted(script()), serve()));
     listen(master);
   }
