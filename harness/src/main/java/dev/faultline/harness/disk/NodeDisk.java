@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeDisk {
 
-  private static final String SUFFIX = ".disk";
+  /** Where a disk is mounted: the name of the directory of its data, and this. */
+  public static final String SUFFIX = ".disk";
+
   private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -49,11 +51,19 @@ public final class NodeDisk {
    */
   public static NodeDisk mount(Path data, RunLedger ledger, RandomGenerator random)
       throws IOException {
+    DiskSweeper.note(ledger, placeFor(data));
+    return mount(data, random);
+  }
+
+  /** The table of mounts knows no links. */
+  private static Path placeFor(Path data) throws IOException {
     Files.createDirectories(data);
-    // The table of mounts knows no links.
-    Path place =
-        Files.createDirectories(data.resolveSibling(data.getFileName() + SUFFIX)).toRealPath();
-    DiskSweeper.note(ledger, place);
+    return Files.createDirectories(data.resolveSibling(data.getFileName() + SUFFIX)).toRealPath();
+  }
+
+  /** Mounts one where somebody else sees to it that it is not left behind. */
+  static NodeDisk mount(Path data, RandomGenerator random) throws IOException {
+    Path place = placeFor(data);
     FuseMount mount = FuseMount.over(place);
     DiskFiles files = new DiskFiles(data, random);
     Thread.ofPlatform()

@@ -12,7 +12,8 @@
  * DiskFiles} first looks how the disk is. {@code DiskFile} remembers of each file what it takes to
  * undo the writes since the last sync. However the harness ends, no program waits for its answers
  * any more. The directory stays mounted then, stands in the ledger, and is unmounted by {@link
- * dev.faultline.harness.disk.DiskSweeper}.
+ * dev.faultline.harness.disk.DiskSweeper}. On another machine {@link
+ * dev.faultline.harness.disk.DiskAgent} does all that in the harness's place.
  *
  * <p><b>Example.</b> n2 writes a record and syncs it, writes another, and the power fails ({@code
  * disk:lost-writes}). n2 is killed, the file is cut back to the first record, or to some part of

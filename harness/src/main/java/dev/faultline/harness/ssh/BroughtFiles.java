@@ -1,6 +1,8 @@
 package dev.faultline.harness.ssh;
 
+import com.google.common.base.Splitter;
 import dev.faultline.harness.EnvironmentException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -63,7 +65,7 @@ record BroughtFiles(
     if (!Files.exists(local) || local.getNameCount() == 0) {
       return path;
     }
-    if (INSTALLED.matcher(path).matches()) {
+    if (INSTALLED.matcher(path).matches() && !isOurs(local)) {
       expected.add(path);
       return path;
     }
@@ -77,6 +79,13 @@ record BroughtFiles(
     }
     String below = whole.equals(local) ? "" : "/" + whole.relativize(local);
     return target + "/" + name + below + (path.endsWith("/") ? "/" : "");
+  }
+
+  /** Faultline may be installed here, as below {@code /opt}; that says nothing of hosts. */
+  private static boolean isOurs(Path file) {
+    return Splitter.on(File.pathSeparatorChar)
+        .splitToStream(System.getProperty("java.class.path"))
+        .anyMatch(entry -> Path.of(entry).toAbsolutePath().normalize().equals(file));
   }
 
   /**

@@ -4,6 +4,8 @@ import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The files of a run on one host.
@@ -43,11 +45,19 @@ record HostFiles(SshCommand ssh, String directory, String name) {
     }
   }
 
+  /** Starts a program there that helps the harness, and is ended with the run. */
+  Process help(List<String> command) throws IOException {
+    return helper(command.stream().map(SshCommand::quoted).collect(Collectors.joining(" ")))
+        .start();
+  }
+
+  private ProcessBuilder helper(String command) {
+    return ssh.beside("FAULTLINE_HELPER=" + directory + " exec " + command);
+  }
+
   /** Has what a file of the run's own there gets be added to a local one. */
   Process follow(String file, Path to, long fromByte) throws IOException {
-    return ssh.beside(
-            "FAULTLINE_LOG=%1$s exec tail -c +%2$d -f %1$s/%3$s"
-                .formatted(directory, fromByte + 1, file))
+    return helper("tail -c +%d -f %s/%s".formatted(fromByte + 1, directory, file))
         .redirectErrorStream(false)
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(to.toFile()))

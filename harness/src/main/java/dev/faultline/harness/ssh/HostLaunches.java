@@ -2,9 +2,11 @@ package dev.faultline.harness.ssh;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the commands by which nodes would be started on this machine into those for their hosts.
@@ -35,6 +38,36 @@ record HostLaunches(ClusterLayout layout, BroughtFiles files, Path directory) {
     var unused = placed(node);
     for (String text : layout.system().files(node, layout.options()).values()) {
       var unused2 = files.placed(text);
+    }
+    if (layout.disksCanFail()) {
+      var unused3 = files.placed(DiskAgent.classPath());
+    }
+  }
+
+  /** Has a disk mounted for {@code node} at {@code host}; null if the machine's own will do. */
+  @Nullable HostDisk disk(SshHost host, String node) throws IOException, EnvironmentException {
+    if (!layout.disksCanFail()) {
+      return null;
+    }
+    List<String> command =
+        List.of(
+            program(host, JAVA),
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData", // That and the next leave no file outside the run's directory.
+            "-Djna.tmpdir=" + host.directory(),
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            files.placed(DiskAgent.classPath()),
+            DiskAgent.class.getName(),
+            host.directory() + "/" + node,
+            host.directory() + "/session",
+            Long.toString(new Seed(layout.linkSeed()).fork("disk/" + node).random().nextLong()));
+    try {
+      return new HostDisk(host, command);
+    } catch (IOException e) {
+      throw new EnvironmentException(
+          String.valueOf(e.getMessage()), "Leave 'disk' out of --faults, or change that.", e);
     }
   }
 

@@ -4,10 +4,12 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -17,10 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The node on a host, through all its lives. */
 final class HostNode implements ClusterNode {
@@ -40,6 +45,12 @@ final class HostNode implements ClusterNode {
   private final SshHost host;
   private final Preparing preparing;
 
+  /** Where the node keeps its data there. */
+  private final String data;
+
+  /** Null if it is the machine's own, which cannot be made to fail. */
+  private final @Nullable HostDisk disk;
+
   /** The files here that grow as those of the same name there: its log and its assertions. */
   private final List<Path> copies;
 
@@ -47,7 +58,7 @@ final class HostNode implements ClusterNode {
   private final ClusterEvents events;
   private final boolean clockMayBeSet;
   private Launch launch;
-  private volatile Life life = new Life();
+  private volatile Life life = new Life(() -> false);
   private volatile boolean mayEnd;
   private volatile long mightEndNanos = System.nanoTime() - NOTICED_WITHIN_NANOS;
 
@@ -56,6 +67,12 @@ final class HostNode implements ClusterNode {
 
     /** Whether its end was asked for, or has been told. */
     private boolean isSettled;
+
+    private final BooleanSupplier diskIsToBlame;
+
+    Life(BooleanSupplier diskIsToBlame) {
+      this.diskIsToBlame = diskIsToBlame;
+    }
 
     synchronized boolean settle() {
       boolean wasSettled = isSettled;
@@ -69,20 +86,24 @@ final class HostNode implements ClusterNode {
   }
 
   /**
-   * Describes the node {@code name}, and brings what it needs.
+   * Describes {@code node}, and brings what it needs.
    *
+   * @param disk null if it is the machine's own
    * @param output where on this machine its log is to be, and what it tells of itself
    * @param clockMayBeSet whether that holds for the clock of its machine
    */
   HostNode(
-      String name,
+      NodeAddresses node,
       SshHost host,
       Preparing preparing,
+      @Nullable HostDisk disk,
       ProgramOutput output,
       ClusterEvents events,
       boolean clockMayBeSet)
       throws IOException {
-    this.name = name;
+    this.name = node.node();
+    this.data = node.dataDirectory();
+    this.disk = disk;
     this.host = host;
     this.preparing = preparing;
     this.copies = List.of(output.directory().resolve("node.log"), output.assertions());
@@ -103,7 +124,7 @@ final class HostNode implements ClusterNode {
     host.awaitConnection();
     follow();
     Life last = life;
-    Life next = new Life();
+    Life next = new Life(disk == null ? () -> false : disk.nodeBegins());
     String ended = host.ask(words.toArray(String[]::new));
     // One that runs already goes on with its life.
     if (!ended.equals("runs")) {
@@ -126,17 +147,19 @@ final class HostNode implements ClusterNode {
     return String.valueOf(copy.getFileName());
   }
 
-  /** Tells of an end that nobody has asked for, once. */
+  /** Tells of an end that nobody has asked for and that no disk is to blame for, once. */
   private void exited(Life of, String code) {
-    if (!code.isEmpty() && !mayEnd && of.settle()) {
+    if (!code.isEmpty() && !mayEnd && of.settle() && !of.diskIsToBlame.getAsBoolean()) {
       events.exited(new NodeExit(name, Integer.parseInt(code)));
     }
   }
 
-  /** Tells the host that the harness lives, and hears how the node is. */
+  /**
+   * Tells the host that the harness lives, and hears how the node is; its disk may be asked then.
+   */
   void beat() {
     Life current = life;
-    var unused = host.request("beat").thenAccept(code -> exited(current, code));
+    var unused = host.request("beat").thenAcceptAsync(code -> exited(current, code));
   }
 
   /** Tells whether a fault of a user's own may be restarting the machine. */
@@ -154,6 +177,9 @@ final class HostNode implements ClusterNode {
     Life current = life;
     if (!isDown()) {
       exited(current, host.ask("slay"));
+      if (disk != null) {
+        disk.nodeIsGone();
+      }
     }
     current.settle();
   }
@@ -177,8 +203,21 @@ final class HostNode implements ClusterNode {
     return switch (seen) {
       case "running" -> NodeCondition.RUNNING;
       case "paused" -> NodeCondition.PAUSED;
-      default -> life.isSettled() || mayEnd ? NodeCondition.DOWN : NodeCondition.EXITED;
+      default ->
+          life.isSettled() || mayEnd || life.diskIsToBlame.getAsBoolean()
+              ? NodeCondition.DOWN
+              : NodeCondition.EXITED;
     };
+  }
+
+  @Override
+  public void setDisk(DiskState state) throws IOException {
+    Objects.requireNonNull(disk, "no disk that can fail").become(state);
+  }
+
+  @Override
+  public DiskState tryDisk() throws IOException {
+    return Objects.requireNonNull(disk, "no disk that can fail").tryOut();
   }
 
   @Override
@@ -229,7 +268,7 @@ final class HostNode implements ClusterNode {
   @Override
   public void erase() throws IOException {
     Life current = life;
-    exited(current, host.ask("erase", name));
+    exited(current, host.ask("erase", data));
     current.settle();
   }
 

@@ -15,6 +15,7 @@ import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.ThreadedCluster;
+import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.file.Gallery;
@@ -206,7 +207,10 @@ public final class SshCluster implements Closeable {
                   client,
                   made.dialledBy(node),
                   Optional.empty(),
-                  hosts.of(node).directory() + "/" + node,
+                  hosts.of(node).directory()
+                      + "/"
+                      + node
+                      + (layout.disksCanFail() ? NodeDisk.SUFFIX : ""),
                   clients)
               .withMorePorts(more);
       NodeCertificates certificates = layout.certificates().orElse(null);
@@ -237,12 +241,14 @@ public final class SshCluster implements Closeable {
       if (archive.isPresent()) {
         hosts.of(node).files().unpack(archive.get(), "files");
       }
+      NodeAddresses addresses = Objects.requireNonNull(told.get(node));
       nodes.put(
           node,
           new HostNode(
-              node,
+              addresses,
               hosts.of(node),
-              launches.at(hosts.of(node), Objects.requireNonNull(told.get(node))),
+              launches.at(hosts.of(node), addresses),
+              launches.disk(hosts.of(node), node),
               layout.output(node),
               events,
               needs.contains(Capability.CLOCK_SET)));

@@ -7,9 +7,9 @@
  * <p><b>Design.</b> The machine's own {@code ssh} makes one connection to each host, with keys,
  * jump hosts and known hosts as the user's configuration has them. At its other end a small shell
  * script ({@code host.sh}) answers requests. Beside it lives a guard, which hears every second that
- * the harness lives. If it does not it ends the node, takes away the packet filter, the queues and
- * the run's directory, and sets the clock back. What a machine that lost its power has kept is
- * taken away by the next run there.
+ * the harness lives. If it does not it ends the node, takes away the packet filter, the queues, the
+ * disk and the run's directory, and sets the clock back. What a machine that lost its power has
+ * kept is taken away by the next run there.
  *
  * <ul>
  *   <li>{@link dev.faultline.harness.ssh.SshHost} is one connection, {@link
@@ -18,6 +18,7 @@
  *   <li>{@link dev.faultline.harness.ssh.HostNode} is the node there, {@link
  *       dev.faultline.harness.ssh.HostLinks} are the links between all. {@link
  *       dev.faultline.harness.ssh.HostRules} words what hosts are told of these.
+ *   <li>{@link dev.faultline.harness.ssh.HostDisk} is a disk there that can be made to fail.
  *   <li>{@link dev.faultline.harness.ssh.HostSurvey} refuses hosts that cannot do what is asked
  *       for.
  *   <li>{@link dev.faultline.harness.ssh.BroughtFiles} are what nodes need and hosts do not have.

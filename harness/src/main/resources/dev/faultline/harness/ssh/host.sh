@@ -60,12 +60,13 @@ missing() { for file; do [ -e "$file" ] || printf '%s ' "$file"; done; }
 start() {
   [ -z "$(processes NODE)" ] || { echo runs && return; }
   ended
+  rm -f "$here/session"
   [ -p "$here/in" ] || mkfifo "$here/in" || return
   FAULTLINE_NODE=$here setsid sh "$0" run "$@" <>"$here/in" >>"$here/node.log" 2>&1 &
-  until [ -n "$(processes NODE)" ] || [ -s "$here/exit" ]; do sleep 0.02; done
+  until [ -s "$here/session" ] || [ -s "$here/exit" ] || ! kill -0 $! 2>/dev/null; do sleep 0.02; done
 }
 
-# Waits for the node, to tell how it ended. Its input stays open.
+# Waits for the node, to tell how it ended. Its input stays open. While it runs there is a file `session`.
 run() {
   echo $$ >"$here/session"
   cd "$here" && "$@"
@@ -146,7 +147,14 @@ look() {
 }
 
 # Forgets what the node has written to its directory $1.
-erase() { slay && rm -rf "${here:?}/$1"; }
+erase() { slay && { [ ! -d "$1" ] || find "$1" -mindepth 1 -delete; }; }
+
+# Takes away a disk that could be made to fail, whose program has ended.
+unmount() {
+  sed -n "s#^faultline \([^ ]*/${here##*/}/[^ ]*\) fuse.faultline .*#\1#p" /proc/self/mounts | while read -r disk; do
+    umount -l "$disk" 2>/dev/null || fusermount3 -uz "$disk"
+  done
+}
 
 # Prints how many bytes the node has written into a file that is copied to the harness.
 written() { wc -c <"$here/$1"; }
@@ -308,9 +316,11 @@ leave() {
   PATH=$PATH:/usr/sbin:/sbin nft "add table inet $table; delete table inet $table"
   smooth
   right
-  slay
+  # First, since a node that waits for its disk cannot be killed.
   set +f
-  for log in $(grep -lsaF "FAULTLINE_LOG=$here" /proc/[0-9]*/environ | tr -dc '0-9\n'); do kill "$log" 2>/dev/null; done
+  for helper in $(grep -lsaF "FAULTLINE_HELPER=$here" /proc/[0-9]*/environ | tr -dc '0-9\n'); do kill -KILL "$helper" 2>/dev/null; done
+  slay
+  unmount
   cd / || return
   rm -rf "$here" 2>/dev/null || { sleep 0.2 && rm -rf "$here"; } # A word of the harness may just have been noted there.
 }

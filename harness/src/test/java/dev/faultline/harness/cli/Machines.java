@@ -119,7 +119,7 @@ final class Machines implements AutoCloseable {
     return Duration.ofNanos(nanos);
   }
 
-  /** Returns what runs have left on any of them: files, packet filters and processes. */
+  /** Returns what runs have left on any of them: files, packet filters, mounts and processes. */
   List<String> left() throws IOException {
     List<String> left = new ArrayList<>();
     for (String name : names()) {
@@ -130,6 +130,10 @@ final class Machines implements AutoCloseable {
       output(List.of("ip", "netns", "exec", space, "nft", "list", "tables"))
           .lines()
           .forEach(table -> left.add(name + " has " + table));
+      String init = Files.readString(directory.resolve(name + ".pid")).strip();
+      Files.readAllLines(Path.of("/proc", init, "mounts")).stream()
+          .filter(mount -> mount.contains("/var/tmp/faultline-"))
+          .forEach(mount -> left.add(name + " has mounted " + mount));
       output(List.of("ip", "netns", "pids", space))
           .lines()
           .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())

@@ -3,7 +3,9 @@ package dev.faultline.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.cluster.FailingDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +94,36 @@ class SshRunIT {
   void aHarnessThatIsKilledLeavesEveryHostWhole() throws Exception {
     HarnessProcess harness = run("--faults=partition", "--every=2s", "--for=1m", "--duration=5m");
     await().atMost(PATIENCE).until(() -> machines.left().toString().contains("table"));
+    harness.endForcibly();
+    assertNothingLeft();
+  }
+
+  @Test
+  void aServerThatAnswersBeforeItSyncsLosesWritesOnAHostsDisk() throws Exception {
+    assumeTrue(FailingDisks.mayMount(), "no disks can be mounted here");
+    String[] options = {
+      "--deviation=acknowledge-before-flush",
+      "--faults=disk:lost-writes",
+      "--every=4s",
+      "--for=1s",
+      "--duration=12s"
+    };
+    HarnessProcess harness = run("n1", machines.config(), options);
+    assertThat(harness.status()).as(harness.said()).isEqualTo(1);
+    assertThat(harness.said()).containsPattern("disk:lost-writes n1 ends: effective");
+    assertThat(machines.left()).isEmpty();
+  }
+
+  /** A node that stops for its disk is started again, and a killed harness leaves no mount. */
+  @Tag("nightly")
+  @Test
+  void disksOfHostsFailAndAreTakenAway() throws Exception {
+    assumeTrue(FailingDisks.mayMount(), "no disks can be mounted here");
+    HarnessProcess harness =
+        run("--faults=disk:full,disk:error", "--every=3s", "--for=2s", "--duration=5m");
+    await().atMost(PATIENCE).until(() -> harness.said().split("ends: effective", -1).length > 3);
+    assertThat(harness.said()).doesNotContain("ended unasked");
+    assertThat(machines.left().toString()).contains("has mounted");
     harness.endForcibly();
     assertNothingLeft();
   }

@@ -100,7 +100,8 @@ public enum ClusterKind {
                   .image(SystemOptions.STANDARD)
                   .filter(image -> image.dataDirectory().isEmpty())
                   .isEmpty();
-      case SSH, EXISTING -> false;
+      case SSH -> true; // Hosts that lack the means say so before anything starts.
+      case EXISTING -> false;
     };
   }
 
