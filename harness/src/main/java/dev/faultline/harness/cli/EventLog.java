@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.Closeable;
@@ -30,6 +31,7 @@ public final class EventLog implements NodeWatch, Closeable {
   public void happened(NodeEvent event) {
     switch (event) {
       case NodeEvent.Began unused -> line(event, "begins");
+      case MachineEvent.Struck struck -> line(event, struck.what());
       case NodeEvent.Sent sent ->
           line(
               event,

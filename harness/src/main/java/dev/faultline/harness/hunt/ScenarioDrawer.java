@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import com.google.common.collect.Sets;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.Preparation;
@@ -82,7 +83,13 @@ public record ScenarioDrawer(
   private static final List<WorldFault> OF_JAVA_SERVERS =
       List.of(WorldFault.ABSENCE, WorldFault.BLACKOUT, WorldFault.STATICS);
 
-  private static final List<WorldFault> OF_THE_BUNDLED_SERVER = List.of(WorldFault.SILENCE);
+  private static final List<WorldFault> OF_THE_BUNDLED_SERVER =
+      List.of(WorldFault.SILENCE, WorldFault.BLACKOUT, WorldFault.OPERATORS, WorldFault.COUPS);
+
+  /** Whose clients ask for all that etcd's API has; one run in so many has them, if it can. */
+  private static final String REQUESTS = "requests";
+
+  private static final int REQUESTS_IN = 8;
 
   /** One run in so many is a {@linkplain #prolong long} one. */
   private static final int LONG_ONE_IN = 24;
@@ -122,7 +129,7 @@ public record ScenarioDrawer(
         isPossible(asked, Scenario.resolve(simulated.with(FaultSettings.FAULTS, MEMBER)));
     SortedMap<String, Set<String>> workloads = new TreeMap<>();
     if (given.text(Workloads.WORKLOAD).isEmpty()) {
-      for (String workload : new TreeSet<>(WORKLOADS)) {
+      for (String workload : Sets.union(new TreeSet<>(WORKLOADS), Set.of(REQUESTS))) {
         Scenario with = Scenario.resolve(simulated.with(Workloads.WORKLOAD, workload));
         if (isPossible(asked, with)) {
           workloads.put(workload, WorkloadCatalog.optionsOf(with));
@@ -211,10 +218,14 @@ public record ScenarioDrawer(
     int heartbeats = one(List.of(5, 10, 10, 25), random);
     int keys = one(List.of(1, 4, 4, 12), random);
     drawn.put(Workloads.WORKLOAD, one(WORKLOADS, random));
+    if (workloads.containsKey(REQUESTS) && seed.fork(REQUESTS).random().nextInt(REQUESTS_IN) == 0) {
+      drawn.put(Workloads.WORKLOAD, REQUESTS);
+    }
+    boolean isLong = !variants.isEmpty() && random.nextInt(LONG_ONE_IN) == 0;
     if (variants.isEmpty()) {
       narrow(drawn, random);
       trustLeases(drawn, seed.fork("leases").random());
-    } else if (random.nextInt(LONG_ONE_IN) == 0) {
+    } else if (isLong) {
       prolong(drawn);
     }
     if (changesMembers && seed.fork("members").random().nextInt(MEMBER_CHANGES_IN) == 0) {
@@ -251,7 +262,7 @@ public record ScenarioDrawer(
     }
     // Linux programs have disks that stall, and none of what worlds can be asked for.
     if (!faults.containsKey(STALL) && given.text(WorldOptions.WITH).isEmpty()) {
-      drawn.put(WorldOptions.WITH, askedFor(seed.fork("asked for").random()));
+      drawn.put(WorldOptions.WITH, askedFor(seed.fork("asked for").random(), isLong));
     }
     drawn.values().removeIf(String::isEmpty);
     drawn.putFirst(ClusterSettings.CLUSTER, "simulated"); // Even if a scenario file says otherwise.
@@ -291,11 +302,13 @@ public record ScenarioDrawer(
   }
 
   /** Returns what a world has beside what its seed brings. Runs of Java servers are few. */
-  private String askedFor(RandomGenerator random) {
+  private String askedFor(RandomGenerator random, boolean isLong) {
     List<WorldFault> all = variants.isEmpty() ? OF_JAVA_SERVERS : OF_THE_BUNDLED_SERVER;
     int oneIn = variants.isEmpty() ? 2 : 4;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
+        .filter(fault -> fault != WorldFault.OPERATORS || changesMembers)
+        .filter(fault -> fault == WorldFault.SILENCE || !isLong)
         .map(WorldFault::word)
         .collect(Collectors.joining(","));
   }

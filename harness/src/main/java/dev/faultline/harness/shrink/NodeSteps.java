@@ -1,10 +1,10 @@
 package dev.faultline.harness.shrink;
 
 import com.google.common.base.Throwables;
-import dev.faultline.checkers.About;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
 import dev.faultline.harness.shrink.Story.StoryStep;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.StackText;
 import dev.faultline.harness.simulation.bundled.LifeEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
@@ -19,15 +19,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of a story that nodes know of, gathered from what happened to them. Here are those that
- * do not depend on the protocol: lives, crashes and snapshots.
+ * do not depend on the protocol: lives, crashes and proposals.
  */
 abstract class NodeSteps {
 
   final Subject subject;
-  private final Weight ofSnapshots;
+  private final SnapshotSteps snapshots;
   private final List<StoryStep> steps = new ArrayList<>();
 
   /** What judges saw who found a promise broken. */
@@ -39,6 +40,9 @@ abstract class NodeSteps {
   /** What the next life of a node begins with. */
   private final Map<String, LifeEvent.Found> disks = new HashMap<>();
 
+  /** How the last life of each node ended that has not begun another one. */
+  private final Map<String, MachineEvent.LostPower> powerCuts = new HashMap<>();
+
   /** Which life each node took the last one for. */
   private final Map<String, Long> incarnations = new HashMap<>();
 
@@ -48,22 +52,15 @@ abstract class NodeSteps {
   /** The files on each node's disk. */
   private final Map<String, List<String>> files = new HashMap<>();
 
-  /** What each part of a snapshot held when it was sent first. */
-  private final Map<String, Integer> parts = new HashMap<>();
+  /** When the latest entry that has a store forget its past was applied first. */
+  private LifeEvent.@Nullable Applied compaction;
 
-  /** The part that was wanted last of each snapshot. */
-  private final Map<String, Integer> wanted = new HashMap<>();
+  /** Whether a store could not apply a command. */
+  private boolean hasThrown;
 
   NodeSteps(Subject subject) {
     this.subject = subject;
-    this.ofSnapshots =
-        subject.breaks(
-                ServerPromise.COMMITTED_SNAPSHOT,
-                ServerPromise.SAME_SNAPSHOT,
-                ServerPromise.LOG_COMPACTION,
-                ServerPromise.REGULAR_SNAPSHOTS)
-            ? Weight.PROOF
-            : Weight.BACKGROUND;
+    this.snapshots = new SnapshotSteps(subject, this::tell);
   }
 
   /** Returns the steps that {@code events} make, by the world's clock; to be called once. */
@@ -75,6 +72,9 @@ abstract class NodeSteps {
       }
     }
     events.forEach(this::see);
+    if (compaction != null && (hasThrown || subject.isAboutRevisions())) {
+      prove(compaction, "applies " + entry(compaction.entry()) + ", and forgets what is older");
+    }
     return steps;
   }
 
@@ -85,50 +85,54 @@ abstract class NodeSteps {
   final void seeLife(NodeEvent event) {
     switch (event) {
       case NodeEvent.Began began -> begin(began);
-      // What breaks a promise is the finding itself.
-      case NodeEvent.Failed failed when !(failed.cause() instanceof BrokenPromiseException) -> {
-        Throwable cause = Throwables.getRootCause(failed.cause());
-        prove(failed, "throws " + cause + " at " + StackText.of(cause.getStackTrace()));
+      case NodeEvent.Failed failed -> fail(failed);
+      case MachineEvent.Struck struck -> tell(struck, Weight.BACKGROUND, struck.what());
+      case MachineEvent.LostPower lost -> powerCuts.put(lost.node(), lost);
+      case LifeEvent.NotApplied failed -> {
+        hasThrown = true;
+        prove(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
       }
       case LifeEvent.Found found -> disks.put(found.node(), found);
       case LifeEvent.Forwarded forwarded -> forward(forwarded);
-      case LifeEvent.SentPart sent -> send(sent);
-      case LifeEvent.WantedPart wants -> want(wants);
       case LifeEvent.Synced synced -> sync(synced);
-      case LifeEvent.KeptSnapshot kept -> keep(kept);
-      case LifeEvent.SentSnapshot sent -> {
-        if (isNew(transfer(sent.peer()) + sent.node())) {
-          tell(
-              sent,
-              ofSnapshots,
-              "sends %s a snapshot up to entry %d, in place of entries that its log has no more"
-                  .formatted(sent.peer(), sent.index()));
-        }
-      }
-      case LifeEvent.TookSnapshot took -> take(took);
-      case LifeEvent.RefusedSnapshot refused -> {
-        arrived(refused.node());
-        tell(
-            refused,
-            ofSnapshots,
-            "gets a snapshot up to entry %d and leaves it, for it has committed entry %d"
-                .formatted(refused.index(), refused.committed()));
-      }
-      default -> {}
+      default -> snapshots.see(event);
+    }
+  }
+
+  /** What breaks a promise is the finding itself, and so is what an exception says. */
+  private void fail(NodeEvent.Failed failed) {
+    MachineEvent.LostPower lost = powerCuts.get(failed.node());
+    if (lost != null) {
+      String torn = lost.torn().isEmpty() ? "" : "; " + ScreenText.listed(lost.torn());
+      prove(lost, "loses its power, and what was not synced" + torn);
+    }
+    if (!(failed.cause() instanceof BrokenPromiseException)) {
+      Throwable cause = Throwables.getRootCause(failed.cause());
+      boolean isTold = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
+      prove(
+          failed,
+          (lost == null ? "" : "begins anew, and ")
+              + "throws "
+              + (isTold ? cause.getClass().getSimpleName() : cause)
+              + " in "
+              + StackText.of(cause.getStackTrace()));
     }
   }
 
   private void begin(NodeEvent.Began began) {
+    powerCuts.remove(began.node());
     LifeEvent.Found disk = disks.get(began.node());
     List<LogEntry> gone = disk == null ? List.of() : disk.lost();
     Long before = disk == null ? null : incarnations.put(began.node(), disk.incarnation());
     if (began.life() > 1) {
       boolean again = before != null && disk != null && disk.incarnation() <= before;
+      long snapshot = disk == null ? 0 : disk.snapshotIndex();
       tell(
           began,
           again || gone.stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
           "begins anew after "
               + (began.repaired() ? "its disk was mended" : "a loss of power")
+              + (snapshot == 0 ? "" : ", from its snapshot up to entry " + snapshot)
               + (again ? ", and takes this life for its number " + before + " again" : "")
               + (gone.isEmpty() ? "" : "; not on its disk: " + list(gone)));
     }
@@ -148,28 +152,6 @@ abstract class NodeSteps {
     }
   }
 
-  private void send(LifeEvent.SentPart sent) {
-    String part = sent.node() + " " + sent.transfer() + " " + sent.part();
-    Integer first = parts.putIfAbsent(part, sent.hash());
-    if (first != null && first != sent.hash()) {
-      prove(
-          sent,
-          "sends %s part %d of the snapshot up to entry %d again, with other contents than before"
-              .formatted(sent.peer(), sent.part(), sent.index()));
-    }
-  }
-
-  private void want(LifeEvent.WantedPart wants) {
-    Integer before = wanted.put(wants.peer() + " " + wants.transfer(), wants.part());
-    if (before != null && wants.part() < before) {
-      tell(
-          wants,
-          ofSnapshots,
-          "wants the snapshot of %s from part %d on, and had wanted part %d"
-              .formatted(wants.peer(), wants.part(), before));
-    }
-  }
-
   /** Where a node's disk lacks something, it matters which file that was written to. */
   private void sync(LifeEvent.Synced synced) {
     List<String> before = files.put(synced.node(), synced.files());
@@ -186,50 +168,16 @@ abstract class NodeSteps {
     }
   }
 
-  /** A snapshot that was taken meanwhile matters where the node makes none any more. */
-  private void keep(LifeEvent.KeptSnapshot kept) {
-    About about = subject.about();
-    if (subject.breaks(ServerPromise.REGULAR_SNAPSHOTS)
-        && about.nodes().contains(kept.node())
-        && kept.index() < about.entries().getFirst()) {
-      prove(
-          kept,
-          "has written its own snapshot, which it had begun before it took that up to entry "
-              + about.entries().getFirst());
-    } else if (ofSnapshots == Weight.PROOF && isNew("kept " + kept.index())) {
-      tell( // Others do the same later.
-          kept,
-          Weight.BACKGROUND,
-          "has a snapshot up to entry " + kept.index() + " on its disk, in place of its log");
-    }
-  }
-
-  private void take(LifeEvent.TookSnapshot took) {
-    arrived(took.node());
-    boolean older = took.index() <= took.committed();
-    tell(
-        took,
-        older ? Weight.PROOF : Weight.TURN,
-        "takes a snapshot up to entry "
-            + took.index()
-            + " in place of its log"
-            + (older ? ", though it had committed entry " + took.committed() : ""));
-  }
-
-  private static String transfer(String to) {
-    return "snapshot to " + to + " from ";
-  }
-
-  private void arrived(String at) {
-    told.removeIf(each -> each.startsWith(transfer(at)));
-  }
-
   /**
    * Tells of a proposal that takes effect for the second time, and of one that never does, because
    * another one had its number.
    */
   final void applied(LifeEvent.Applied applies) {
     LogEntry entry = applies.entry();
+    if (LogEntry.OLDEST_REVISION.equals(entry.key())
+        && (compaction == null || compaction.entry().index() < entry.index())) {
+      compaction = applies;
+    }
     LogEntry first = entry.proposal() == null ? null : effects.get(entry.proposal());
     if (first == null) {
       if (entry.proposal() != null && !applies.duplicate()) {

@@ -29,8 +29,10 @@ final class NodeStory implements NodeWatch {
 
   private final List<NodeEvent> events = new ArrayList<>();
 
-  /** The last message of each sort that each node sent to each other. */
+  /** The last message of each sort that each node sent to each other, until one of them failed. */
   private final Map<Channel, NodeEvent.Sent> lastWords = new LinkedHashMap<>();
+
+  private boolean hasFailure;
 
   private record Channel(String from, String to, Class<?> sort) {}
 
@@ -41,13 +43,16 @@ final class NodeStory implements NodeWatch {
   @Override
   public void happened(NodeEvent event) {
     switch (event) {
-      case NodeEvent.Sent sent ->
+      case NodeEvent.Sent sent -> {
+        if (!hasFailure) {
           lastWords.put(new Channel(sent.node(), sent.peer(), sent.message().getClass()), sent);
+        }
+      }
       case NodeEvent.Ran unused -> {}
       case NodeEvent.LostTurn unused -> {}
       case NodeEvent.Called unused -> {}
       case NodeEvent.Failed failed -> {
-        events.addAll(lastWords.values());
+        hasFailure = true;
         events.add(failed);
       }
       default -> events.add(event);
@@ -63,15 +68,18 @@ final class NodeStory implements NodeWatch {
    * Returns the steps that matter to {@code subject}.
    *
    * @param offsetNanos what the run's clock shows when the world's shows nothing
+   * @param endNanos when the finding was certain, by the run's clock
    */
-  List<StoryStep> steps(History history, Subject subject, long offsetNanos) {
+  List<StoryStep> steps(History history, Subject subject, long offsetNanos, long endNanos) {
     NodeSteps ofNodes =
         events.stream().anyMatch(PaxosEvent.class::isInstance)
             ? new PaxosSteps(subject)
             : new RaftSteps(subject);
-    List<NodeEvent> all = new ArrayList<>(events);
-    all.addAll(lastWords.values());
-    List<StoryStep> steps = new ArrayList<>(ofNodes.of(all));
+    List<NodeEvent> before = until(endNanos - offsetNanos, NodeEvent.class).toList();
+    List<StoryStep> steps = new ArrayList<>(ofNodes.of(before));
+    if (subject.waits()) {
+      steps.addAll(new Standstill(subject, before, endNanos - offsetNanos).of(lastWords.values()));
+    }
     for (int invocation : subject.invocations()) {
       String node = history.node(invocation);
       int completion = history.counterpart(invocation);

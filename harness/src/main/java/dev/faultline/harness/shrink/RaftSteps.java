@@ -4,22 +4,35 @@ import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.bundled.LifeEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
-import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
+import dev.faultline.harness.simulation.bundled.ServerPromise;
 import dev.faultline.harness.system.NodeEvent;
-import dev.faultline.raft.core.RaftMessage;
+import dev.faultline.harness.system.Promise;
 import dev.faultline.results.text.ScreenText;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of a story that nodes with Raft know of: votes, leaders and logs. */
 final class RaftSteps extends NodeSteps {
 
+  /** Promises that are broken by how a single message is taken. */
+  private static final Promise[] AT_A_MESSAGE = {
+    ServerPromise.VOTES_IF_IT_CAN,
+    ServerPromise.ANSWERS_LEADERS,
+    ServerPromise.COMMITTED_STAYS,
+    ServerPromise.READS_ARE_CURRENT
+  };
+
   /** What was told last to be written to each key, until that is deleted. */
   private final Map<String, String> written = new HashMap<>();
 
-  /** The entry after which each node is sent entries; leaders' requests come before answers. */
-  private final Map<String, Long> follows = new HashMap<>();
+  /**
+   * How often each node has begun, and in which of these lives it has used a read's number first.
+   */
+  private final Map<String, Long> lives = new HashMap<>();
+
+  private final Map<String, Long> readers = new HashMap<>();
 
   /** The last entry that the finding is about and that some leader has committed. */
   private @Nullable LogEntry committed;
@@ -68,38 +81,41 @@ final class RaftSteps extends NodeSteps {
               "tells its client that " + entry(early.entry()) + " is done, before it is committed");
         }
       }
-      case NodeEvent.Sent sent when subject.waits() && sent.message() instanceof RaftMessage said ->
-          lastWord(sent, said);
+      case LifeEvent.HeardLast heard -> hear(heard);
+      case RaftEvent.AskedRead asked -> askRead(asked);
+      case NodeEvent.Began began -> {
+        lives.merge(began.node(), 1L, Long::sum);
+        seeLife(began);
+      }
       default -> seeLife(event);
     }
   }
 
-  /** Tells what a node said last to another: where nothing happens any more, that is why. */
-  private void lastWord(NodeEvent.Sent sent, RaftMessage said) {
-    String peer = sent.peer();
-    switch (said) {
-      case RaftMessage.AppendRequest request -> follows.put(peer, request.prevLogIndex());
-      case RaftMessage.AppendResponse response
-          when !response.accepted() && !response.isToEarlierTerm() ->
-          say(
-              sent,
-              "last refuses what %s sends to follow entry %d, and asks for entries from %d on"
-                  .formatted(
-                      peer, follows.getOrDefault(sent.node(), 0L), response.conflictIndex()));
-      case RaftMessage.VoteResponse response when !response.granted() ->
-          say(
-              sent,
-              response.preVote()
-                  ? "last says that it would not vote for " + peer
-                  : "last refuses " + peer + " its vote");
-      default -> {}
-    }
+  /** A promise that a node breaks at a message is broken by what it makes of that one. */
+  private void hear(LifeEvent.HeardLast heard) {
+    List<String> answers =
+        heard.answers().stream().flatMap(answer -> RaftWords.of(answer).stream()).toList();
+    RaftWords.of(heard.message())
+        .filter(unused -> subject.breaks(AT_A_MESSAGE))
+        .ifPresent(words ->
+            prove(
+                heard,
+                "gets from %s %s%s"
+                    .formatted(
+                        heard.peer(),
+                        words,
+                        answers.isEmpty() ? "" : "; it sends back " + answers.getFirst())));
   }
 
-  /** The same words are there again when another node finds a promise broken. */
-  private void say(NodeEvent.Sent sent, String text) {
-    if (isNew(sent.nanos() + " " + sent.node() + " " + text)) {
-      tell(sent, Weight.TURN, text);
+  /** An answer that is still under way may be taken for that to another read then. */
+  private void askRead(RaftEvent.AskedRead asked) {
+    long life = lives.getOrDefault(asked.node(), 0L);
+    Long first = readers.putIfAbsent(asked.node() + " " + asked.token(), life);
+    if (first != null && first != life && isNew("read numbers of " + asked.node() + " " + life)) {
+      prove(
+          asked,
+          "asks %s about a read by the number %d, as an earlier life of its own did"
+              .formatted(asked.leader(), asked.token()));
     }
   }
 
@@ -112,14 +128,10 @@ final class RaftSteps extends NodeSteps {
       prove(
           voted,
           "%s, whose log ends with %s; its own ends with %s"
-              .formatted(vote, end(voted.candidates()), end(voted.own())));
+              .formatted(vote, voted.candidates(), voted.own()));
     } else if (isProof(voted)) {
       prove(voted, vote);
     }
-  }
-
-  private static String end(LogEnd end) {
-    return end.index() == 0 ? "nothing" : "entry " + end.index() + " of term " + end.term();
   }
 
   private void append(RaftEvent.Appended appended) {
@@ -127,12 +139,23 @@ final class RaftSteps extends NodeSteps {
     if (entry.key() != null && entry.value() == null) { // Who writes it again makes it anew.
       forget("held " + written.remove(entry.key()));
     }
-    if (subject.includes(entry) && isNew("held " + what(entry))) {
+    if (LogEntry.MEMBERS.equals(entry.key())) {
+      if (isNew("held " + entry)) {
+        tell(appended, weightOfMembers(entry), "puts " + entry(entry) + " into its log");
+      }
+    } else if (subject.includes(entry) && isNew("held " + what(entry))) {
       if (entry.key() != null && entry.value() != null) {
         written.put(entry.key(), what(entry));
       }
       tell(appended, Weight.BACKGROUND, "puts " + entry(entry) + " into its log");
     }
+  }
+
+  /** Members decide who is a majority, and so matter to all that nodes promise each other. */
+  private Weight weightOfMembers(LogEntry entry) {
+    return subject.includes(entry)
+        ? Weight.PROOF
+        : subject.invocations().isEmpty() ? Weight.TURN : Weight.BACKGROUND;
   }
 
   /** Returns what the first of several entries with the same content stands for. */
@@ -148,7 +171,11 @@ final class RaftSteps extends NodeSteps {
           default -> "disks of " + ScreenText.listed(commits.holders());
         };
     for (LogEntry entry : commits.entries()) {
-      if (subject.includes(entry) && isNew("committed " + what(entry))) {
+      if (LogEntry.MEMBERS.equals(entry.key())) {
+        if (isNew("committed " + entry)) {
+          tell(commits, weightOfMembers(entry), "commits the members of entry " + entry.index());
+        }
+      } else if (subject.includes(entry) && isNew("committed " + what(entry))) {
         committed = entry;
         tell(
             commits, Weight.BACKGROUND, "commits " + entry(entry) + ", which is on the " + holders);

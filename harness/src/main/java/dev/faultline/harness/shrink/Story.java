@@ -52,9 +52,10 @@ final class Story {
    */
   static List<StoryStep> tell(History history, List<CheckResult> results, NodeStory nodes) {
     Subject subject = Subject.of(history, results);
+    long endNanos = history.timeNanos(history.indexOf(subject.finding().events().getLast()));
     FaultWindows nemesis = FaultWindows.of(history);
     List<StoryStep> steps = new ArrayList<>(ClientSteps.of(history, subject));
-    steps.addAll(nodes.steps(history, subject, offsetNanos(history)));
+    steps.addAll(nodes.steps(history, subject, offsetNanos(history), endNanos));
     nemesis.windows().forEach(fault -> steps.addAll(stepsOf(fault)));
     if (nodes.isSilent()) {
       LeaderTimeline.of(nemesis)
@@ -63,7 +64,6 @@ final class Story {
               steps.add(
                   new StoryStep(term.fromNanos(), Weight.TURN, term.node() + " is seen to lead")));
     }
-    long endNanos = history.timeNanos(history.indexOf(subject.finding().events().getLast()));
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));
     List<StoryStep> told = new ArrayList<>(fewest(steps, endNanos - LAST_MOMENT_NANOS));

@@ -98,7 +98,15 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
   /** Tells whether the finding is that something never came, so that it matters who waits. */
   boolean waits() {
     return finding.is(RecoveryChecker.Failure.NOT_RECOVERED)
-        || breaks(ClusterPromise.MAJORITY_SERVES, ServerPromise.MEMBERS_GET_ENTRIES);
+        || breaks(
+            ClusterPromise.MAJORITY_SERVES,
+            ServerPromise.MEMBERS_GET_ENTRIES,
+            ServerPromise.TAKES_PROPOSALS);
+  }
+
+  /** Tells whether the finding names revisions, of which a compaction may have taken some away. */
+  boolean isAboutRevisions() {
+    return !about().revisions().isEmpty();
   }
 
   /** Tells whether the finding is that one of {@code promises} was broken. */

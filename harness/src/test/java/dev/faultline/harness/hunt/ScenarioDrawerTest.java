@@ -11,6 +11,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.WorldOptions;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.nio.file.Files;
@@ -72,6 +73,8 @@ class ScenarioDrawerTest {
         .contains("arguments --max-batch-bytes 1", "arguments --max-inflight 1", "nodes 5")
         .contains(
             "workload append", "workload watch", "workload lock", "duration 5m", "timeout 10s")
+        .contains("workload requests", "with silence", "with blackout", "with operators")
+        .contains("with coups")
         .contains("without flicker,outage,decay");
   }
 
@@ -121,11 +124,23 @@ class ScenarioDrawerTest {
     assertThat(runsThatReplaceMembers(Map.of(ClusterSettings.NODES, "1"))).isZero();
   }
 
+  @Test
+  void severalPeopleChangeMembersWhereThatIsPossible() throws Exception {
+    assertThat(runs(Map.of(), WorldOptions.WITH, "operators")).isBetween(DRAWS / 6, DRAWS / 3);
+    assertThat(runs(Map.of(ClusterSettings.SYSTEM, "paxos"), WorldOptions.WITH, "operators"))
+        .isZero();
+  }
+
   private static int runsThatReplaceMembers(Map<ScenarioKey<?>, String> said) throws Exception {
+    return runs(said, FaultSettings.FAULTS, "member");
+  }
+
+  private static int runs(Map<ScenarioKey<?>, String> said, ScenarioKey<?> key, String word)
+      throws Exception {
     ScenarioDrawer drawer = ScenarioDrawer.of(GivenOptions.ofOptions(said));
     int runs = 0;
     for (int i = 0; i < DRAWS; i++) {
-      if (drawer.draw(new Seed(i)).getOrDefault(FaultSettings.FAULTS, "").contains("member")) {
+      if (drawer.draw(new Seed(i)).getOrDefault(key, "").contains(word)) {
         runs++;
       }
     }

@@ -6,7 +6,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
-import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.bundled.LifeEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
@@ -235,26 +235,85 @@ class RaftStepsTest {
         .singleElement()
         .asString()
         .startsWith(
-            "PROOF n1 throws java.lang.IllegalStateException: a hole at aNodeThatThrowsTellsWhere"
-                + " (RaftStepsTest.java:");
+            "PROOF n1 throws IllegalStateException in aNodeThatThrowsTellsWhere (RaftStepsTest.java:");
   }
 
   @Test
-  void whatNodesSaidLastWhereNothingHappensAnyMore() {
-    assertThat(
-            told(
-                RecoveryChecker.Failure.NOT_RECOVERED,
-                About.NOTHING,
-                said("n1", "n2", new RaftMessage.AppendRequest(3, 45, 3, List.of(), 45, 8)),
-                said("n2", "n1", new RaftMessage.AppendResponse(3, false, 0, 0, 1, 8)),
-                said("n3", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8)),
-                said("n2", "n3", new RaftMessage.VoteResponse(3, false, true))))
-        .containsExactly(
-            "TURN n2 last refuses what n1 sends to follow entry 45, and asks for entries from 1 on",
-            "TURN n2 last says that it would not vote for n3");
+  void whatAPowerCutHasLeftToANodeThatDoesNotStart() {
+    List<String> told =
+        told(
+            About.NOTHING,
+            new MachineEvent.LostPower(1, "n2", List.of()),
+            new MachineEvent.Struck(2, "n1", "is cut off"),
+            new MachineEvent.LostPower(3, "n1", List.of("wal-1.log keeps 9 of 20 bytes")),
+            new NodeEvent.Failed(4, "n1", new IllegalStateException("a hole")));
+    assertThat(told)
+        .hasSize(3)
+        .startsWith(
+            "BACKGROUND n1 is cut off",
+            "PROOF n1 loses its power, and what was not synced; wal-1.log keeps 9 of 20 bytes");
+    assertThat(told.getLast()).startsWith("PROOF n1 begins anew, and throws ");
   }
 
-  private static NodeEvent said(String from, String to, RaftMessage message) {
-    return new NodeEvent.Sent(1, from, to, message, message.sizeBytes());
+  @Test
+  void theMessageAtWhichAPromiseIsBroken() {
+    NodeEvent heard =
+        new LifeEvent.HeardLast(
+            1,
+            "n1",
+            "n2",
+            new RaftMessage.VoteRequest(3, 5, 2, true),
+            List.of(new RaftMessage.VoteResponse(2, true, true)));
+    assertThat(told(About.NOTHING.withWhich(ServerPromise.CHECK_QUORUM.word()), heard)).isEmpty();
+    assertThat(told(About.NOTHING.withWhich(ServerPromise.VOTES_IF_IT_CAN.word()), heard))
+        .containsExactly(
+            "PROOF n1 gets from n2 a request for a pre-vote in term 3, with a log that ends with"
+                + " entry 5 of term 2; it sends back yes as its pre-vote, in the name of term 2");
+  }
+
+  @Test
+  void membersAreToldOnceHoweverManyHaveThem() {
+    LogEntry change = new LogEntry(8, 1, "n2/1/1", LogEntry.MEMBERS, "n1, n2");
+    assertThat(
+            told(
+                About.NOTHING,
+                new RaftEvent.Appended(1, "n1", change),
+                new RaftEvent.Appended(2, "n2", change),
+                new RaftEvent.Committed(3, "n1", List.of(change), List.of("n1", "n2"))))
+        .containsExactly(
+            "TURN n1 puts entry 8 of term 1 (members = n1, n2) into its log",
+            "TURN n1 commits the members of entry 8");
+  }
+
+  @Test
+  void aReadThatHasTheNumberOfOneInAnEarlierLife() {
+    assertThat(
+            told(
+                About.NOTHING,
+                new NodeEvent.Began(1, "n2", 1, false),
+                new RaftEvent.AskedRead(2, "n2", "n1", 7),
+                new RaftEvent.AskedRead(3, "n2", "n3", 7), // Asked once more.
+                new NodeEvent.Began(4, "n2", 2, false),
+                new RaftEvent.AskedRead(5, "n2", "n1", 7)))
+        .containsExactly(
+            "TURN n2 begins anew after a loss of power",
+            "PROOF n2 asks n1 about a read by the number 7, as an earlier life of its own did");
+  }
+
+  @Test
+  void theLastCompactionWhereRevisionsMatter() {
+    NodeEvent[] events = {
+      new LifeEvent.Applied(1, "n1", compaction(4, "3"), false),
+      new LifeEvent.Applied(2, "n1", compaction(9, "6"), false),
+      new LifeEvent.Applied(3, "n2", compaction(4, "3"), false)
+    };
+    assertThat(told(About.NOTHING, events)).isEmpty();
+    assertThat(told(About.NOTHING.withRevisions(6), events))
+        .containsExactly(
+            "PROOF n1 applies entry 9 of term 1 (oldest revision = 6), and forgets what is older");
+  }
+
+  private static LogEntry compaction(long index, String revision) {
+    return new LogEntry(index, 1, "n1/1/" + index, LogEntry.OLDEST_REVISION, revision);
   }
 }

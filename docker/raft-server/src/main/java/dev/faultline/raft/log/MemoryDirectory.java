@@ -165,6 +165,13 @@ public final class MemoryDirectory implements LogDirectory {
     return List.copyOf(names.keySet());
   }
 
+  /** Returns how many bytes each file has, by its name. */
+  public Map<String, Integer> sizes() {
+    Map<String, Integer> sizes = new TreeMap<>();
+    names.forEach((name, content) -> sizes.put(name, content.size));
+    return sizes;
+  }
+
   @Override
   public LogFile create(String name) throws IOException {
     if (names.size() >= MOST_FILES) {

@@ -32,7 +32,6 @@ final class Ambush {
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
   private final RandomGenerator random;
-  private final SimulatedNetwork network;
   private final long electionNanos;
 
   /** How often each moment was reached, of which only single ones are asked for. */
@@ -49,7 +48,6 @@ final class Ambush {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.random = cluster.random;
-    this.network = cluster.network;
     this.electionNanos = electionTimeout.toNanos();
   }
 
@@ -73,6 +71,22 @@ final class Ambush {
     }
   }
 
+  /**
+   * Lets any node stand still, from a moment when a request that is sent now is being worked on.
+   * Nothing happens while another fault of these is under way.
+   */
+  void hitAny() {
+    if (scheduler.nowNanos() < restEndNanos) {
+      return;
+    }
+    List<SimulatedHost> hosts = cluster.hosts();
+    SimulatedHost host = hosts.get(random.nextInt(hosts.size()));
+    long beginNanos = random.nextLong(2 * host.world().hopNanos() + host.world().syncNanos());
+    ahead.clear();
+    after(beginNanos, () -> host.holdBack(true));
+    after(beginNanos + random.nextLong(2 * LONGEST_TIMEOUTS * electionNanos), () -> release(host));
+  }
+
   private SimulatedHost victim(SimulatedHost host) {
     List<SimulatedHost> hosts = cluster.hosts();
     return switch (random.nextInt(3)) {
@@ -85,7 +99,7 @@ final class Ambush {
   private void hit(SimulatedHost host) {
     ahead.clear();
     if (host.leads() && random.nextBoolean()) {
-      Runnable cut = () -> network.isolate(host.name, true, true);
+      Runnable cut = () -> cluster.isolate(host, true, true);
       if (sleeps) {
         host.holdBack(true); // It will find the last answers to what it said, and nothing newer.
         after(random.nextLong(electionNanos / MOMENTS_IN_TIMEOUT), cut);
@@ -101,8 +115,7 @@ final class Ambush {
     if (cut) {
       boolean mute = random.nextInt(ONLY_DEAF_ONE_IN) > 0;
       boolean deaf = !mute || random.nextBoolean();
-      joinedNanos =
-          between(begin(0), () -> network.isolate(host.name, mute, deaf), network::joinAll);
+      joinedNanos = between(begin(0), () -> cluster.isolate(host, mute, deaf), cluster::joinAll);
     }
     if (!cut || random.nextBoolean()) {
       between(begin(joinedNanos), () -> host.holdBack(true), () -> release(host));
@@ -157,7 +170,7 @@ final class Ambush {
    * log is the right one.
    */
   private void join(Optional<SimulatedHost> next) {
-    network.joinAll();
+    cluster.joinAll();
     next.ifPresent(leader -> {
       leader.holdBack(true);
       after(
@@ -187,7 +200,7 @@ final class Ambush {
   /** Ends what is under way. */
   void end() {
     ahead.forEach(Scheduler.Timer::cancel);
-    network.joinAll();
+    cluster.joinAll();
     cluster.hosts().forEach(host -> host.holdBack(false));
   }
 }

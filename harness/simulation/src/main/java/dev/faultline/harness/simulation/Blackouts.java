@@ -19,8 +19,8 @@ final class Blackouts {
 
     private static final long serialVersionUID = 1;
 
-    private PowerFailure() {
-      super("the power has failed", null, false, false);
+    private PowerFailure(String after) {
+      super("loses its power right after this: " + after, null, false, false);
     }
   }
 
@@ -43,12 +43,13 @@ final class Blackouts {
   void changed(String kind, WorldSettings world) {
     int before = changes.merge(kind, 1, Integer::sum) - 1;
     if (random.nextDouble() < world.share(WorldFault.BLACKOUT) / (1 + before / FEW)) {
-      throw new PowerFailure();
+      throw new PowerFailure(kind);
     }
   }
 
   /** Has {@code host}, whose power has failed, and perhaps others begin anew. */
-  void strike(SimulatedHost host) {
+  void strike(SimulatedHost host, PowerFailure failure) {
+    host.struck(String.valueOf(failure.getMessage()));
     double share = OTHERS_TOO[random.nextInt(OTHERS_TOO.length)];
     List<SimulatedHost> hit =
         cluster.hosts().stream()

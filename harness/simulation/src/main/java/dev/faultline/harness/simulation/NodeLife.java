@@ -100,8 +100,8 @@ final class NodeLife implements SimulatedMachine {
     scheduler.nowNanos(); // Throws if the world has gone on without this thread.
     cluster.acting.lazySet(null);
     end = broken == null ? end : broken;
-    if (end instanceof Blackouts.PowerFailure && host.lives(this)) {
-      cluster.blackouts.strike(host);
+    if (end instanceof Blackouts.PowerFailure failure && host.lives(this)) {
+      cluster.blackouts.strike(host, failure);
     } else if (end != null && host.lives(this)) {
       host.endedBy(end);
     }

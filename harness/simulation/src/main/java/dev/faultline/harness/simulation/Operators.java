@@ -19,8 +19,9 @@ import java.util.random.RandomGenerator;
  * stranger that never starts, tries to give it a vote, and removes it. They ask any node, often two
  * at a time, and repeat what was not answered soon.
  *
- * <p>They touch no machine, and whoever has removed a node goes on until it votes again: a cluster
- * whose faults are healed gets all its members back. Owned by the scheduler's thread.
+ * <p>Half of the times a machine stands still just as a node is to be removed, whichever it is.
+ * Whoever has removed a node goes on until it votes again: a cluster whose faults are healed gets
+ * all its members back. Owned by the scheduler's thread.
  */
 final class Operators {
 
@@ -33,6 +34,7 @@ final class Operators {
   private final Scheduler scheduler;
   private final RandomGenerator random;
   private final long pauseNanos;
+  private final Runnable accident;
   private final List<Operator> all = new ArrayList<>();
   private final Operator helper;
   private Runnable whenSettled = () -> {};
@@ -41,24 +43,28 @@ final class Operators {
   /**
    * Prepares them.
    *
-   * @param memberships has one made for each, who remembers what he has seen
+   * @param memberships makes one for each of them, which remembers what it has seen; is told
+   *     whether that is to add learners
+   * @param accident lets a machine stand still for a while
    * @param pauseNanos for how long one waits at most before he goes on
    */
   Operators(
       List<String> nodes,
-      Supplier<Membership> memberships,
+      Function<Boolean, Membership> memberships,
+      Runnable accident,
       Scheduler scheduler,
       RandomGenerator random,
       long pauseNanos) {
     this.nodes = nodes;
+    this.accident = accident;
     this.scheduler = scheduler;
     this.random = random;
     this.pauseNanos = pauseNanos;
     int several = 1 + random.nextInt(MOST);
     while (all.size() < several) {
-      all.add(new Operator(memberships.get()));
+      all.add(new Operator(memberships.apply(random.nextBoolean())));
     }
-    helper = new Operator(memberships.get());
+    helper = new Operator(memberships.apply(false));
   }
 
   void begin() {
@@ -171,7 +177,15 @@ final class Operators {
     }
 
     private CompletionStage<Void> remove(String node) {
-      return ask(node, isMember -> isMember, through -> membership.remove(through, node));
+      return ask(
+          node,
+          isMember -> isMember,
+          through -> {
+            if (!over && at.equals(node) && nodes.contains(node) && random.nextBoolean()) {
+              accident.run();
+            }
+            return membership.remove(through, node);
+          });
     }
 
     private CompletionStage<Void> add(String node) {

@@ -95,11 +95,13 @@ public final class SimulatedCluster implements ManagedCluster {
   private final Moments moments = new Moments();
   private final @Nullable MemberChanges members;
   private final @Nullable Operators operators;
+  private final Coups coups;
 
   /** Nodes whose disks are about to be erased: none of them may start meanwhile. */
   private final Set<String> beingErased = new HashSet<>(); // Only ever asked for one.
 
   private @Nullable QuorumTrial trial;
+  private @Nullable SimulatedHost isolated;
 
   // What the hosts share.
   final Scheduler scheduler;
@@ -140,20 +142,23 @@ public final class SimulatedCluster implements ManagedCluster {
     this.network = new SimulatedNetwork(scheduler, random, world.calm());
     this.ambush = new Ambush(this, options.electionTimeout());
     this.blackouts = new Blackouts(this);
+    this.coups = new Coups(this, options.electionTimeout());
     nodes.forEach(node -> hosts.put(node, new SimulatedHost(node, this, world.calm())));
     boolean hasOperators = world.share(WorldFault.OPERATORS) > 0 && operator(true).isPresent();
     this.operators =
         hasOperators
             ? new Operators(
                 nodes,
-                () -> operator(random.nextBoolean()).orElseThrow(),
+                learners -> operator(learners).orElseThrow(),
+                ambush::hitAny,
                 scheduler,
                 random,
                 2 * options.electionTimeout().toNanos())
             : null;
-    // What others have changed meanwhile must be known then.
+    // What others have changed meanwhile must be known then. The one place for a learner may be
+    // taken by a member that never starts, so that new members do not wait for it.
     this.members =
-        (hasOperators ? operator(true) : system.simulatedMembership(connections(), AGREED_WITHIN))
+        (hasOperators ? operator(false) : system.simulatedMembership(connections(), AGREED_WITHIN))
             .map(membership ->
                 new MemberChanges(
                     nodes,
@@ -179,6 +184,25 @@ public final class SimulatedCluster implements ManagedCluster {
     events.exited(new NodeExit(node, EXIT_BY_ITSELF, reason(cause), about));
   }
 
+  /** Loses what {@code host} sends, or what is sent to it, or both; all others are heard again. */
+  void isolate(SimulatedHost host, boolean isMute, boolean isDeaf) {
+    if (isolated != host) {
+      joinAll();
+    }
+    isolated = host;
+    network.isolate(host.name, isMute, isDeaf);
+    host.struck(
+        !isDeaf ? "is not heard any more" : isMute ? "is cut off" : "hears nothing any more");
+  }
+
+  void joinAll() {
+    if (isolated != null) {
+      isolated.struck("has its links back");
+    }
+    isolated = null;
+    network.joinAll();
+  }
+
   /** Takes a moment that a node has reached. */
   void reached(SimulatedHost host, String moment) {
     moments.reached(moment, scheduler.nowNanos());
@@ -198,6 +222,9 @@ public final class SimulatedCluster implements ManagedCluster {
     if (operators != null) {
       operators.begin();
     }
+    if (world.share(WorldFault.COUPS) > 0 && system.tellsStatus()) {
+      coups.rest();
+    }
   }
 
   private void become(WorldSettings settings) {
@@ -214,6 +241,7 @@ public final class SimulatedCluster implements ManagedCluster {
     world = world.without(STROKES);
     become(world);
     ambush.end();
+    coups.end();
     boolean isTried = !random.nextBoolean();
     List<SimulatedHost> drawn = hosts();
     if (isTried) {
@@ -388,10 +416,7 @@ public final class SimulatedCluster implements ManagedCluster {
 
     @Override
     public CompletionStage<Void> startJoining(String node, List<String> all) {
-      return done(() -> {
-        startUnlessErased(node);
-        host(node).resume();
-      });
+      return done(() -> runAgain(node));
     }
   }
 
@@ -417,6 +442,11 @@ public final class SimulatedCluster implements ManagedCluster {
         });
   }
 
+  private void runAgain(String node) {
+    startUnlessErased(node);
+    host(node).resume();
+  }
+
   private void startUnlessErased(String node) {
     if (!beingErased.contains(node)) {
       host(node).start();
@@ -430,6 +460,10 @@ public final class SimulatedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> join(String node) {
+    if (operators
+        != null) { // They may have added it meanwhile, so that nothing goes on without it.
+      runAgain(node);
+    }
     return members == null ? ManagedCluster.super.join(node) : members.join(node);
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -84,15 +85,25 @@ final class SimulatedDisk {
 
   /**
    * Loses what had not reached the platter, but for a beginning that {@code torn} draws. Half of
-   * the planned power cuts leave none.
+   * the planned power cuts leave none. Returns what is left of each file that is shorter now.
    */
-  void crash(RandomGenerator torn, WorldSettings world) {
+  List<String> crash(RandomGenerator torn, WorldSettings world) {
+    Map<String, Integer> written = directory.sizes();
     RandomGenerator kept = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
     directory.crash(kept);
     journal.crash(kept);
     if (!directory.isDamaged() && world.brings(WorldFault.DECAY, random)) {
       directory.damage(random);
     }
+    List<String> shorter = new ArrayList<>();
+    directory
+        .sizes()
+        .forEach((name, size) -> {
+          if (size < written.getOrDefault(name, 0)) {
+            shorter.add("%s keeps %d of %d bytes".formatted(name, size, written.get(name)));
+          }
+        });
+    return shorter;
   }
 
   /** Tells whether it holds another bit than was written, which its reader must notice. */

@@ -129,10 +129,14 @@ final class SimulatedHost {
 
   /** Ends the node's life at this very moment, and forgets what had not reached the disk. */
   void crash(NodeCondition after) {
+    boolean lived = life != null;
     life = null;
     condition = after;
     awaitsRepair = false;
-    disk.crash(cluster.random, world);
+    List<String> torn = disk.crash(cluster.random, world);
+    if (lived) {
+      cluster.tell(() -> new MachineEvent.LostPower(cluster.scheduler.nowNanos(), name, torn));
+    }
     List<Runnable> callers = List.copyOf(hangUps);
     hangUps.clear();
     callers.forEach(Runnable::run);
@@ -172,8 +176,16 @@ final class SimulatedHost {
 
   /** Lets the node stand still as in a pause, but one that no plan has asked for. */
   void holdBack(boolean back) {
+    if (back != heldBack) {
+      struck(back ? "stands still" : "goes on");
+    }
     heldBack = back;
     goOn();
+  }
+
+  /** Tells stories what the world does to the node. */
+  void struck(String what) {
+    cluster.tell(() -> new MachineEvent.Struck(cluster.scheduler.nowNanos(), name, what));
   }
 
   boolean standsStill() {

@@ -61,14 +61,16 @@ public enum WorldFault {
    * Several people who change the members of a cluster at once, each by way of another node, and
    * know nothing of each other.
    */
-  OPERATORS(1);
+  OPERATORS(1),
+  /** Leaders that are cut off one after the other, most of them as soon as they are elected. */
+  COUPS(1);
 
   /** Those that hit single messages. */
   static final List<WorldFault> OF_MESSAGES = List.of(LOSS, REPETITION, DELAY);
 
   /** Those that no seed brings: a world has them if somebody asks for them. */
   public static final List<WorldFault> ASKED_FOR =
-      List.of(ABSENCE, STATICS, BLACKOUT, SILENCE, OPERATORS);
+      List.of(ABSENCE, STATICS, BLACKOUT, SILENCE, OPERATORS, COUPS);
 
   private final double most;
 

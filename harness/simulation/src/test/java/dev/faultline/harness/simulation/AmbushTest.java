@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that are hit when they have just reached a rare moment. */
+/** Nodes that are hit when they have just reached a rare moment, or have just been elected. */
 class AmbushTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -26,6 +26,10 @@ class AmbushTest {
   private final VirtualScheduler scheduler = new VirtualScheduler();
 
   private SimulatedCluster cluster(double share) {
+    return cluster(WorldFault.AMBUSH, share);
+  }
+
+  private SimulatedCluster cluster(WorldFault fault, double share) {
     SimulatedCluster cluster =
         new SimulatedCluster(
             new RaftSystem(),
@@ -39,7 +43,7 @@ class AmbushTest {
             NODES,
             scheduler,
             new SplittableRandom(1),
-            new WorldSettings(1_000_000, 1, 1_000_000, Map.of(WorldFault.AMBUSH, share), Set.of()),
+            new WorldSettings(1_000_000, 1, 1_000_000, Map.of(fault, share), Set.of()),
             new ClusterEvents() {
               @Override
               public void exited(NodeExit exit) {
@@ -88,6 +92,24 @@ class AmbushTest {
     cluster.healing();
     scheduler.runFor(Duration.ofSeconds(30));
     assertThat(NODES.stream().map(node -> leaderSeenBy(cluster, node)).distinct()).hasSize(1);
+  }
+
+  @Test
+  void coupsDeposeLeadersUntilFaultsEnd() {
+    SimulatedCluster cluster = cluster(WorldFault.COUPS, 1);
+    scheduler.runFor(Duration.ofMinutes(3));
+    assertThat(cluster.moments()).containsKey("a leader made way because no majority answered");
+    assertThat(term(cluster)).isGreaterThan(20);
+    cluster.healing();
+    scheduler.runFor(Duration.ofSeconds(30));
+    long settled = term(cluster);
+    scheduler.runFor(Duration.ofMinutes(1));
+    assertThat(term(cluster)).isEqualTo(settled);
+    assertThat(NODES.stream().map(node -> leaderSeenBy(cluster, node)).distinct()).hasSize(1);
+  }
+
+  private static long term(SimulatedCluster cluster) {
+    return cluster.status(NODES.getFirst()).toCompletableFuture().join().term();
   }
 
   private static Optional<String> leaderSeenBy(SimulatedCluster cluster, String node) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,33 @@ class OperatorsTest {
     assertThat(spokenTo)
         .as("members that never start")
         .containsAnyElementsOf(SimulatedSystem.STRANGERS);
+    assertWholeOnceHealed(cluster);
+  }
+
+  /**
+   * 1. The fault removes a node. 2. Operators add it again, and remove another one. 3. It is
+   * killed, and no majority is left that could agree on its next removal.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aNodeThatHasLeftRunsAgainAsSoonAsItIsWanted(long seed) {
+    SimulatedCluster cluster = cluster(seed);
+    cluster.startAll();
+    scheduler.runFor(Duration.ofSeconds(5));
+    cluster.unleash();
+    for (int i = 0; i < 12; i++) {
+      String node = NODES.get(i % NODES.size());
+      cluster.leave(node);
+      scheduler.runFor(Duration.ofSeconds(15));
+      cluster.kill(node);
+      CompletionStage<Void> joined = cluster.join(node);
+      scheduler.runFor(Duration.ofSeconds(60));
+      assertThat(joined).as("%s, the %d. time", node, i + 1).isCompleted();
+    }
+    assertWholeOnceHealed(cluster);
+  }
+
+  private void assertWholeOnceHealed(SimulatedCluster cluster) {
     cluster.healing();
     scheduler.runFor(Duration.ofSeconds(60));
     Map<String, Boolean> voters = new LinkedHashMap<>();

@@ -37,7 +37,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
           "--max-batch-bytes 1",
           "--max-batch-bytes 500 --max-step-entries 3",
           "--max-inflight 1",
-          "--max-inflight 4 --max-step-entries 20",
+          "--max-inflight 4 --max-step-entries 20 --max-held-bytes 4000",
           "--entries-in-heartbeats",
           "--entries-in-heartbeats --max-batch-bytes 500",
           "--max-batch-bytes 1 --max-inflight 4",

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -70,10 +72,16 @@ final class JudgedStore implements StateMachine<CommandResult> {
   /** How much less the commands since the last snapshot take than that does. */
   private long missingBytes;
 
+  /** Each has the node look after a watch, and tells whether there was something to be sent. */
+  private final Set<BooleanSupplier> watches = new LinkedHashSet<>();
+
+  private long watchedRevision;
+
   JudgedStore(
       KvStateMachine store, SimulatedMachine machine, WatchedLife life, long snapshotCount) {
     this.snapshotCount = snapshotCount;
     this.store = store;
+    this.watchedRevision = store.snapshot().revision();
     this.machine = machine;
     this.life = life;
     this.others = machine.shared(ComparedStores.class, ComparedStores::new);
@@ -86,7 +94,14 @@ final class JudgedStore implements StateMachine<CommandResult> {
         ServerPromise.STATE_MACHINE_SAFETY,
         entry(index),
         new Applied(term, UnsafeByteOperations.unsafeWrap(command)));
-    CommandResult result = store.apply(index, term, command);
+    CommandResult result;
+    try {
+      result = store.apply(index, term, command);
+    } catch (RuntimeException e) {
+      life.tell(
+          (nanos, self) -> new LifeEvent.NotApplied(nanos, self, index, LogEntry.inFull(command)));
+      throw e;
+    }
     if (command[0] == Command.FORMAT_VERSION
         && (command[1] == Command.LEASE_KEEP_ALIVE || command[1] == Command.LEASE_EXPIRY)) {
       followLease(index, Command.decode(command), result);
@@ -184,6 +199,7 @@ final class JudgedStore implements StateMachine<CommandResult> {
               .formatted(machine.node(), snapshotIndex, appliedIndex),
           About.NOTHING.withNodes(machine.node()).withEntries(snapshotIndex, appliedIndex));
     }
+    tellsWatchers();
     List<byte[]> due = store.due(nowNanos, status);
     if (due.stream().anyMatch(command -> Command.decode(command) instanceof Command.LeaseExpiry)) {
       nextLookNanos = nowNanos + OVERDUE_NANOS;
@@ -199,6 +215,27 @@ final class JudgedStore implements StateMachine<CommandResult> {
       }
     }
     return due;
+  }
+
+  /** Holds the store to a watch, until what this returns is run. */
+  Runnable watched(BooleanSupplier wasOverdue) {
+    watches.add(wasOverdue);
+    return () -> watches.remove(wasOverdue);
+  }
+
+  /** The next change mends that a watcher was forgotten, and under load that comes at once. */
+  private void tellsWatchers() {
+    long before = watchedRevision;
+    watchedRevision = store.snapshot().revision();
+    if (watchedRevision != before
+        && !watches.isEmpty()
+        && List.copyOf(watches).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+      throw new BrokenPromiseException(
+          ServerPromise.WATCHERS_ARE_TOLD,
+          "%s has come from revision %d to revision %d with entry %d, and leaves a watcher waiting"
+              .formatted(machine.node(), before, watchedRevision, appliedIndex),
+          About.NOTHING.withNodes(machine.node()));
+    }
   }
 
   private String nextLook(long nowNanos) {

@@ -25,6 +25,17 @@ public sealed interface LifeEvent extends NodeEvent {
   record Applied(long nanos, String node, LogEntry entry, boolean duplicate) implements LifeEvent {}
 
   /**
+   * The node has broken a promise in the step in which it got {@code message}.
+   *
+   * @param answers what it meant to send to {@code peer} in that step
+   */
+  record HeardLast(long nanos, String node, String peer, Object message, List<Object> answers)
+      implements LifeEvent {}
+
+  /** The node's store threw an exception at the command of entry {@code index}. */
+  record NotApplied(long nanos, String node, long index, String command) implements LifeEvent {}
+
+  /**
    * The node began to answer a read of a client of its own.
    *
    * @param leads whether it took itself for the leader of {@code term}

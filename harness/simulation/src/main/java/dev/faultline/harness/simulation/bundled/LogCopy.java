@@ -146,11 +146,6 @@ final class LogCopy {
   /** Up to where the node knows that its log is committed. */
   private long committedIndex;
 
-  /** How many requests this life has heard of the leader of which term. */
-  private long heardRequests;
-
-  private long heardTerm;
-
   /** Up to where the disk had entries that others have taken the place of since. */
   private long replacedIndex;
 
@@ -242,17 +237,6 @@ final class LogCopy {
 
   void committed(long index) {
     committedIndex = index;
-  }
-
-  /** Takes that this life has heard the leader of {@code term}. */
-  void hears(long term) {
-    heardRequests = term == heardTerm ? heardRequests + 1 : 1;
-    heardTerm = term;
-  }
-
-  /** Returns how often this life has heard the leader of {@code term}. */
-  long heard(long term) {
-    return term == heardTerm ? heardRequests : 0;
   }
 
   /** Returns the last index up to which the log, as it is in memory now, is on the disk. */

@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Ascii;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Standing;
 import dev.faultline.raft.consensus.Entry;
@@ -34,6 +35,14 @@ public record LogEntry(
     @Nullable String key,
     @Nullable String value) {
 
+  /** Stands for a key in entries that change the members. */
+  public static final String MEMBERS = "members";
+
+  /** Likewise in those that have the store forget its past. */
+  public static final String OLDEST_REVISION = "oldest revision";
+
+  private static final int MOST_LETTERS = 300;
+
   static List<LogEntry> of(List<Entry> entries) {
     return entries.stream().map(LogEntry::of).toList();
   }
@@ -62,6 +71,12 @@ public record LogEntry(
     return write == null ? Command.decode(command).getClass().getSimpleName() : write.toString();
   }
 
+  /** Says all that a command asks for, as far as a few lines hold it. */
+  static String inFull(byte[] command) {
+    String all = Command.decode(command).toString().replaceAll("\\s+", " ");
+    return Ascii.truncate(all, MOST_LETTERS, "…");
+  }
+
   /** Names members, and says who of them has no vote. */
   static String words(Collection<Configuration.Member> members) {
     return members.stream()
@@ -81,7 +96,9 @@ public record LogEntry(
         case Command.LeaseExpiry(long id, var unused) -> new Write("lease " + id, null);
         case Command.Txn(TxnRequest request) -> of(request);
         case Command.ChangeMembers(MemberChange change) when !change.outcome().isEmpty() ->
-            new Write("members", words(change.outcome()));
+            new Write(MEMBERS, words(change.outcome()));
+        case Command.Compact(var request) ->
+            new Write(OLDEST_REVISION, Long.toString(request.getRevision()));
         default -> null;
       };
     }

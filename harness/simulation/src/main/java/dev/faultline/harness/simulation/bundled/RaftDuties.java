@@ -8,11 +8,11 @@ import dev.faultline.raft.consensus.Configuration.Member;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.Consensus.Input;
 import dev.faultline.raft.consensus.NodeId;
-import dev.faultline.raft.consensus.Protocol.Message;
 import dev.faultline.raft.core.RaftMessage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
@@ -40,12 +40,7 @@ final class RaftDuties {
   private static final int LOOKS_WITHOUT_NEWS = 20;
 
   /** For how many looks a leader may leave a proposal alone; to hand over takes it one at most. */
-  private static final int IDLE_LOOKS = 3;
-
-  /**
-   * For how many looks a member may say nothing that still speaks: a candidate does so at least.
-   */
-  private static final int SILENT_LOOKS = 3;
+  private static final int IDLE_LOOKS = 2;
 
   /** What has passed between a leader and one member, in the leader's term. */
   private static final class Follower {
@@ -56,11 +51,6 @@ final class RaftDuties {
     long heardNanos = Long.MIN_VALUE / 2;
 
     long matchIndex;
-
-    /** For how many looks it has said nothing to the leader, and how often it had heard that. */
-    int silentLooks;
-
-    long requests;
 
     /** Whether the leader has spoken to it since the last look, if there was one. */
     boolean told = true;
@@ -151,15 +141,12 @@ final class RaftDuties {
     }
     steppedNanos = nowNanos;
     for (Input input : step.inputs()) {
-      if (input instanceof Input.Receive(NodeId from, Message message)) {
+      if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendResponse answer)
+          && answer.term() == term
+          && !answer.isToEarlierTerm()) {
         Follower follower = follower(from, members);
-        follower.silentLooks = 0;
-        if (message instanceof RaftMessage.AppendResponse answer
-            && answer.term() == term
-            && !answer.isToEarlierTerm()) {
-          follower.heardNanos = nowNanos;
-          follower.matchIndex = Math.max(follower.matchIndex, answer.matchIndex());
-        }
+        follower.heardNanos = nowNanos;
+        follower.matchIndex = Math.max(follower.matchIndex, answer.matchIndex());
       }
     }
     if (nowNanos > heardUntilNanos) {
@@ -207,8 +194,9 @@ final class RaftDuties {
     if (now.commitIndex() < committableIndex && membersIndex == members.index()) {
       throw new BrokenPromiseException(
           ServerPromise.COMMITS_WHAT_IT_CAN,
-          "%s leads term %d and has committed entry %d, though a majority has had entry %d for long"
-              .formatted(node, term, now.commitIndex(), committableIndex),
+          ("%s leads term %d, whose entries begin with entry %d, and has committed entry %d, though a"
+                  + " majority has had entry %d for long")
+              .formatted(node, term, log.termBegins(term), now.commitIndex(), committableIndex),
           about().withEntries(committableIndex));
     }
     long index = ofMajority(members, log.durableIndex(), follower -> follower.matchIndex);
@@ -238,11 +226,11 @@ final class RaftDuties {
 
   private void answersReads(ConsensusStatus now, LogCopy log, Configuration members) {
     boolean hasCommittedInTerm = now.commitIndex() >= log.termBegins(term);
-    if (reads.isSilent(members, hasCommittedInTerm, now.appliedIndex())) {
+    Optional<String> unanswered = reads.unanswered(members, hasCommittedInTerm, now.appliedIndex());
+    if (unanswered.isPresent()) {
       throw new BrokenPromiseException(
           ServerPromise.READS_ARE_ANSWERED,
-          "%s leads term %d, a majority follows it, and it does not answer a read"
-              .formatted(node, term),
+          "%s leads term %d, a majority follows it, and %s".formatted(node, term, unanswered.get()),
           about());
     }
   }
@@ -275,11 +263,7 @@ final class RaftDuties {
     long entries = copy.entries.agreement(log.entries, Long.MAX_VALUE);
     boolean lacksEntries = entries == follower.entries && entries < step.after().commitIndex();
     boolean lacksCommit = copy.committedIndex() < Math.min(follower.committedIndex, entries);
-    long requests = copy.heard(term);
-    boolean reachEachOther =
-        requests != follower.requests && ++follower.silentLooks <= SILENT_LOOKS;
-    follower.requests = requests;
-    boolean answers = step.nowNanos() - follower.heardNanos <= timeoutNanos || reachEachOther;
+    boolean answers = step.nowNanos() - follower.heardNanos <= timeoutNanos;
     follower.looksWithoutNews =
         answers && (lacksEntries || lacksCommit) ? follower.looksWithoutNews + 1 : 0;
     follower.entries = entries;
@@ -291,7 +275,7 @@ final class RaftDuties {
               : "it has not learnt what is committed up to entry ";
       throw new BrokenPromiseException(
           ServerPromise.MEMBERS_GET_ENTRIES,
-          "%s leads term %d, and its member %s hears it, but for %d election timeouts %s%d"
+          "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"
               .formatted(node, term, name, LOOKS_WITHOUT_NEWS, missing, entries),
           about().withNodes(name.name()).withEntries(entries));
     }

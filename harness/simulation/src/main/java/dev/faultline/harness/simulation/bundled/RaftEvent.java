@@ -26,6 +26,11 @@ public sealed interface RaftEvent extends NodeEvent {
     public int compareTo(LogEnd other) {
       return term == other.term ? Long.compare(index, other.index) : Long.compare(term, other.term);
     }
+
+    @Override
+    public String toString() {
+      return index == 0 ? "nothing" : "entry " + index + " of term " + term;
+    }
   }
 
   /**
@@ -61,6 +66,17 @@ public sealed interface RaftEvent extends NodeEvent {
    */
   record Committed(long nanos, String node, List<LogEntry> entries, List<String> holders)
       implements RaftEvent {}
+
+  /**
+   * The node's log has come to name other members.
+   *
+   * @param index the entry that has brought them; 0 for those that the cluster began with
+   * @param members their names, and who of them has no vote
+   */
+  record HasMembers(long nanos, String node, long index, String members) implements RaftEvent {}
+
+  /** The node asked {@code leader} up to where it has to apply before it answers a read. */
+  record AskedRead(long nanos, String node, String leader, long token) implements RaftEvent {}
 
   /** The node told a client that a command is done which it has not applied. */
   record AnsweredEarly(long nanos, String node, LogEntry entry) implements RaftEvent {}

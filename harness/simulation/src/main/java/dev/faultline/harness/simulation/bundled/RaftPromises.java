@@ -21,6 +21,7 @@ import dev.faultline.raft.consensus.Protocol.Message;
 import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.core.RaftProtocol.HardState;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
+import dev.faultline.raft.requests.Remembered;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -47,6 +48,7 @@ final class RaftPromises extends WatchedLife {
   private List<Entry> latest = List.of();
 
   private final RaftDuties duties;
+  private final FollowerDuties asFollower;
 
   /** The term that this life has told others to lead. */
   private long toldTerm;
@@ -55,6 +57,9 @@ final class RaftPromises extends WatchedLife {
   private LogEnd votedWith = new LogEnd(0, 0);
 
   private boolean sendsSnapshot;
+
+  /** The entry whose members stories have heard of last. */
+  private long toldMembersIndex = -1;
 
   RaftPromises(SimulatedMachine machine, Duration electionTimeout) {
     super(machine);
@@ -67,6 +72,7 @@ final class RaftPromises extends WatchedLife {
     }
     this.reads = new ReadWitnesses(new NodeId(node));
     this.duties = new RaftDuties(node, electionTimeout, cluster, reads);
+    this.asFollower = new FollowerDuties(node, cluster);
     BootState nothing = new BootState(HardState.INITIAL, null, List.of(), 0);
     this.log = new LogCopy(nothing, new LogCopy.Entries());
     this.moments = new RaftMoments(nothing, log, log, unused -> {});
@@ -170,7 +176,7 @@ final class RaftPromises extends WatchedLife {
   void stepped(Step step) {
     Configuration members = members();
     moments.stepped(step);
-    VoterDuty.hold(node, step, log, log.entries.members(toldMembers));
+    asFollower.stepped(step, log, log.entries.members(toldMembers));
     ConsensusStatus status = step.after();
     boolean keepsLeading = step.before().role() == Role.LEADER && status.role() == Role.LEADER;
     step.inputs().forEach(input -> took(input, keepsLeading));
@@ -192,6 +198,7 @@ final class RaftPromises extends WatchedLife {
         default -> {}
       }
     }
+    tellMembers();
     knows(status, status.members() != step.before().members());
     if (status.commitIndex() < step.before().commitIndex()) {
       throw new BrokenPromiseException(
@@ -210,6 +217,15 @@ final class RaftPromises extends WatchedLife {
       boolean madeWay = before.role() == Role.LEADER && before.term() == status.term();
       boolean led = madeWay || status.role() == Role.LEADER;
       commits(status, led, led ? members : members());
+    }
+  }
+
+  private void tellMembers() {
+    Configuration now = log.entries.members(toldMembers);
+    if (now.index() != toldMembersIndex) {
+      toldMembersIndex = now.index();
+      tell((nanos, self) ->
+          new RaftEvent.HasMembers(nanos, self, now.index(), LogEntry.words(now.members())));
     }
   }
 
@@ -252,16 +268,23 @@ final class RaftPromises extends WatchedLife {
     if (input instanceof Input.Compact(long index, long unused)) {
       log.writesSnapshot(false);
       log.givesUp(index);
-    } else if (input instanceof Input.Receive(var unused, RaftMessage.AppendRequest request)) {
-      log.hears(request.term());
     }
   }
 
   /** A snapshot that no other node wants is for the node's own disk. */
   @Override
-  void makesSnapshot() {
+  void made(Snapshot snapshot) {
     if (!sendsSnapshot) {
       log.writesSnapshot(true);
+    }
+    Configuration kept = Remembered.of(snapshot, true).configuration();
+    Configuration members = log.entries.membersAt(snapshot.index(), firstMembers);
+    if (kept.index() != members.index()) {
+      throw new BrokenPromiseException(
+          ServerPromise.SAME_SNAPSHOT,
+          "%s makes one up to entry %d with the members of entry %d, and those of entry %d count there"
+              .formatted(node, snapshot.index(), kept.index(), members.index()),
+          About.NOTHING.withNodes(node).withEntries(kept.index(), members.index()));
     }
   }
 
@@ -380,6 +403,8 @@ final class RaftPromises extends WatchedLife {
       }
       case RaftMessage.AppendResponse answer when answer.accepted() -> acknowledge(answer);
       case RaftMessage.ForwardProposal(long term, var command) -> forwards(to, term, command);
+      case RaftMessage.ReadIndexRequest request ->
+          tell((nanos, self) -> new RaftEvent.AskedRead(nanos, self, to.name(), request.token()));
       case RaftMessage.ReadIndexResponse answer ->
           tell((nanos, self) -> new RaftEvent.AllowedRead(nanos, self, to.name(), answer.index()));
       case SnapshotMessage.Part unused -> duties.tellsSnapshot(to);

@@ -7,6 +7,7 @@ import dev.faultline.raft.core.RaftMessage;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -47,6 +48,9 @@ final class ReadWitnesses {
 
   /** What it has to have answered once a majority has followed it in a round, and why not yet. */
   private final Set<Question> due = new LinkedHashSet<>();
+
+  /** How many that came after these have been answered. */
+  private long laterAnswers;
 
   private long dueRound;
   private long dueMembers;
@@ -122,8 +126,9 @@ final class ReadWitnesses {
    */
   void answers(NodeId to, long token) {
     Question answered = new Question(to, token);
-    open.remove(answered);
-    due.remove(answered);
+    if (open.remove(answered) && !due.remove(answered)) {
+      laterAnswers++;
+    }
   }
 
   /** Tells whether a majority, with this node, has answered a round from {@code least} on. */
@@ -136,18 +141,25 @@ final class ReadWitnesses {
   }
 
   /**
-   * Looks at a leader. Returns whether it has not answered a read that it could: one that it knew
-   * at the last look, though a majority has followed it in a round that has begun since.
+   * Looks at a leader. Tells of reads that it has not answered though it could: those that it knew
+   * at the last look, if a majority has followed it in a round that has begun since.
    *
    * @param maySettle whether it has committed an entry of its term, without which it knows no index
    */
-  boolean isSilent(Configuration members, boolean maySettle, long appliedIndex) {
+  Optional<String> unanswered(Configuration members, boolean maySettle, long appliedIndex) {
     boolean isSilent =
         dueIndex > 0
             && appliedIndex >= dueIndex
             && members.index() == dueMembers
             && isFollowed(dueRound, members)
             && !due.isEmpty();
+    Optional<String> unanswered =
+        isSilent
+            ? Optional.of(
+                "it leaves %d of its reads without an answer, and has answered %d that came later"
+                    .formatted(due.size(), laterAnswers))
+            : Optional.empty();
+    laterAnswers = 0;
     due.clear();
     if (maySettle) {
       due.addAll(open);
@@ -155,6 +167,6 @@ final class ReadWitnesses {
     dueRound = round + 1;
     dueIndex = 0;
     dueMembers = members.index();
-    return isSilent;
+    return unanswered;
   }
 }

@@ -39,6 +39,8 @@ public enum ServerPromise implements Promise {
   MEMBERS_GET_ENTRIES(
       "a leader sends every member the entries that it lacks, and tells it what is committed (Raft,"
           + " section 5.3)"),
+  ANSWERS_LEADERS(
+      "a node answers what a leader asks, also one of an earlier term (Raft, figure 2)"),
   MEMBERS_OF_LOG("a node's members are those that its log names (Raft thesis, section 4.1)"),
   PERSISTENT_STATE("a node says only what is on its disk (persistent state; Raft, figure 2)"),
   ONE_MEMBER_CHANGE(
@@ -54,6 +56,8 @@ public enum ServerPromise implements Promise {
   // Raft: snapshots.
   COMMITTED_SNAPSHOT(
       "a snapshot stands for committed entries, and takes no node back (Raft, section 7)"),
+  KEEPS_LATER_ENTRIES(
+      "a node keeps the entries that follow a snapshot's last one (Raft, section 7 and figure 13)"),
   LOG_COMPACTION(
       "a node removes what a snapshot stands for from its disk (log compaction; Raft, section 7)"),
   SAME_SNAPSHOT("a snapshot holds what its entries have led to (Raft, section 7)"),
@@ -66,6 +70,7 @@ public enum ServerPromise implements Promise {
       "what applied the same entries is the same (replicated state machines; Raft, section 2)"),
   LEASES_END("a leader ends a lease when its time is over (leases; etcd's API)"),
   LEASES_LAST("a lease does not end that was renewed in time (leases; etcd's API)"),
+  WATCHERS_ARE_TOLD("a watcher that waits is told of each change (watches; etcd's API)"),
 
   // Paxos.
   ONE_VALUE("one value is chosen for a slot (safety; Paxos Made Simple, section 2.1)"),

@@ -76,6 +76,7 @@ final class SimulatedServer {
           case RAFT -> new RaftPromises(machine, options.electionTimeout());
           case PAXOS -> new PaxosPromises(machine);
         };
+    JudgedStore judged = new JudgedStore(store, machine, life, snapshots.count());
     HostedNode<CommandResult> node =
         new HostedNode<>(
             self,
@@ -83,11 +84,12 @@ final class SimulatedServer {
             told.protocol(),
             machine.disk().telling(life::synced),
             snapshots,
-            new JudgedStore(store, machine, life, snapshots.count()),
+            judged,
             life);
     return new Node(
         node,
         life,
+        judged,
         new EtcdService(
             node.clients(),
             store,
@@ -151,7 +153,8 @@ final class SimulatedServer {
    * @param life knows the node's log
    * @param etcd what clients speak to
    */
-  record Node(HostedNode<CommandResult> hosted, WatchedLife life, EtcdService etcd)
+  record Node(
+      HostedNode<CommandResult> hosted, WatchedLife life, JudgedStore store, EtcdService etcd)
       implements SimulatedNode {
 
     @Override

@@ -133,6 +133,8 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
     private @Nullable CompletableFuture<WatchResponse> asked;
     private @Nullable SimulatedNode node;
     private @Nullable WatchStream stream;
+    private Runnable unjudged = () -> {};
+    private long sent;
 
     NodeSide(ByteSequence prefix, WatchOption option) {
       this.prefix = prefix;
@@ -143,7 +145,7 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
       WatchStream opened = SimulatedEtcdTransport.etcd(at).watch(this);
       node = at;
       stream = opened;
-
+      unjudged = ((SimulatedServer.Node) at).store().watched(() -> wasOverdue(opened));
       opened.request(
           io.etcd.jetcd.api.WatchRequest.newBuilder()
               .setCreateRequest(
@@ -160,6 +162,13 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
                               .build()))
               .build());
       return next(at);
+    }
+
+    /** To look after a watch does nothing at a node that has told it all there is. */
+    private boolean wasOverdue(WatchStream opened) {
+      long before = sent;
+      opened.advance();
+      return sent != before;
     }
 
     private static ByteString bytes(ByteSequence sequence) {
@@ -194,6 +203,7 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
     CompletionStage<Boolean> close(SimulatedNode at) {
       if (stream != null && at.equals(node)) {
         stream.close();
+        unjudged.run();
       }
       return CompletableFuture.completedStage(true);
     }
@@ -205,6 +215,7 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
 
     @Override
     public void send(WatchResponse response) {
+      sent++;
       CompletableFuture<WatchResponse> next = asked;
       if (next == null) {
         waiting.add(response);

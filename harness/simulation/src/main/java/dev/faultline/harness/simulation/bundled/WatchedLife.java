@@ -21,6 +21,7 @@ import dev.faultline.raft.node.HostedNode;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -105,8 +106,8 @@ abstract class WatchedLife implements HostedNode.Host {
     return true;
   }
 
-  /** The node makes a snapshot of its store. */
-  void makesSnapshot() {}
+  /** Takes a snapshot that the node has made of its store. */
+  void made(Snapshot snapshot) {}
 
   /** A client is about to be told of a command that is not applied yet. */
   void answeredEarly(byte[] command) {}
@@ -207,7 +208,12 @@ abstract class WatchedLife implements HostedNode.Host {
       }
       Step step = new Step(inputs, effects, before, status, nowNanos);
       inputs.forEach(input -> tellOf(input, step));
-      stepped(step);
+      try {
+        stepped(step);
+      } catch (BrokenPromiseException e) {
+        tellLastHeard(step);
+        throw e;
+      }
       effects.forEach(effect -> tellOf(effect, status.appliedIndex()));
       return effects;
     }
@@ -224,8 +230,11 @@ abstract class WatchedLife implements HostedNode.Host {
 
     @Override
     public @Nullable Snapshot snapshot(Iterable<byte[]> contents) {
-      makesSnapshot();
-      return consensus.snapshot(contents);
+      Snapshot snapshot = consensus.snapshot(contents);
+      if (snapshot != null) {
+        made(snapshot);
+      }
+      return snapshot;
     }
 
     @Override
@@ -236,6 +245,18 @@ abstract class WatchedLife implements HostedNode.Host {
     @Override
     public ConsensusStatus status() {
       return status;
+    }
+  }
+
+  private void tellLastHeard(Step step) {
+    if (step.inputs().getLast() instanceof Input.Receive(NodeId from, Message message)) {
+      List<Object> answers = new ArrayList<>();
+      for (Effect effect : step.effects()) {
+        if (effect instanceof Effect.Send(NodeId to, Message answer) && to.equals(from)) {
+          answers.add(answer);
+        }
+      }
+      tell((nanos, self) -> new LifeEvent.HeardLast(nanos, self, from.name(), message, answers));
     }
   }
 

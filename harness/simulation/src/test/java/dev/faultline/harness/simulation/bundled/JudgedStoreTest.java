@@ -78,6 +78,19 @@ class JudgedStoreTest {
         ServerPromise.LEASES_LAST, () -> n2.apply(5, 1, new Command.LeaseExpiry(7, 2).encode()));
   }
 
+  @Test
+  void aWatcherIsToldOfEachChangeByTheNextStep() {
+    n2.watched(() -> false);
+    Runnable close = n2.watched(() -> true);
+    n2.due(0, () -> LEADS); // Nothing has changed.
+    close.run();
+    n2.apply(1, 1, put("a"));
+    n2.due(1, () -> LEADS);
+    n2.watched(() -> true);
+    n2.apply(2, 1, put("b"));
+    SharedMachines.assertBreaks(ServerPromise.WATCHERS_ARE_TOLD, () -> n2.due(2, () -> LEADS));
+  }
+
   private static byte[] renewal() {
     return new Command.LeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().setID(7).build()).encode();
   }

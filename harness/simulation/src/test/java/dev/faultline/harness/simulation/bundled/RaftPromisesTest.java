@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import static dev.faultline.harness.simulation.bundled.JudgedNode.entry;
 
+import dev.faultline.raft.consensus.BootState.Snapshot;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Consensus.Effect;
 import dev.faultline.raft.consensus.Consensus.Input;
@@ -12,6 +13,8 @@ import dev.faultline.raft.consensus.MemberChange;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.core.RaftProtocol.HardState;
+import dev.faultline.raft.requests.Remembered;
+import dev.faultline.raft.requests.SessionTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -69,26 +72,6 @@ class RaftPromisesTest {
   }
 
   @Test
-  void aNodeThatHearsNoLeaderVotesForALogAsGoodAsItsOwn() {
-    RaftMessage.VoteRequest asks = new RaftMessage.VoteRequest(2, 1, 1, false);
-    n1.term(1, null).appends(entry(1, 1, 'a')).syncs();
-    n1.isAsked("n2", new RaftMessage.VoteRequest(2, 0, 0, false)); // Its log is worse.
-    SharedMachines.assertBreaks(ServerPromise.VOTES_IF_IT_CAN, () -> n1.isAsked("n2", asks));
-    n1.isAsked(
-        "n2", asks, new Effect.Persist(1, new HardState(2, new NodeId("n2")), null, List.of()));
-    n1.isAsked("n3", asks); // It has voted.
-  }
-
-  @Test
-  void aNodeThatHearsNoLeaderWouldVoteForALogAsGoodAsItsOwn() {
-    RaftMessage.VoteRequest asks = new RaftMessage.VoteRequest(2, 1, 1, true);
-    n1.term(1, null).appends(entry(1, 1, 'a'));
-    n1.isAsked(
-        "n2", asks, new Effect.Send(new NodeId("n2"), new RaftMessage.VoteResponse(2, true, true)));
-    SharedMachines.assertBreaks(ServerPromise.VOTES_IF_IT_CAN, () -> n1.isAsked("n2", asks));
-  }
-
-  @Test
   void aLeaderCommitsWhatAMajorityHas() {
     n1.term(1, "n1").leads().appends(entry(1, 1, 'a')).syncs();
     n2.appends(entry(1, 1, 'a')).syncs();
@@ -133,25 +116,6 @@ class RaftPromisesTest {
         () -> n1.hears("n3", 1).waits(JudgedNode.ELECTION_TIMEOUT));
   }
 
-  /** As a node does that is ahead of the leader in its term, and does not tell it so. */
-  @Test
-  void aMemberThatHearsTheLeaderAndSpeaksGetsEntries() {
-    n1.term(1, "n1").leads().appends(entry(1, 1, 'a')).syncs();
-    n2.appends(entry(1, 1, 'a')).syncs();
-    n1.hears("n2", 1).commits(1);
-    for (int i = 0; i < 20; i++) {
-      waitsWhileThirdNodeAsksForVotes();
-    }
-    SharedMachines.assertBreaks(
-        ServerPromise.MEMBERS_GET_ENTRIES, this::waitsWhileThirdNodeAsksForVotes);
-  }
-
-  private void waitsWhileThirdNodeAsksForVotes() {
-    n3.receives("n1", new RaftMessage.AppendRequest(1, 0, 0, List.of(), 1, 1));
-    n1.isAsked("n3", new RaftMessage.VoteRequest(3, 0, 0, true));
-    n1.hears("n2", 1).waits(JudgedNode.ELECTION_TIMEOUT);
-  }
-
   @Test
   void whatIsCommittedStaysSo() {
     commitTwoEntries();
@@ -190,10 +154,10 @@ class RaftPromisesTest {
       confirmsRound(round);
     }
     n1.owes(1);
-    for (int round = 6; round <= 8; round++) {
+    for (int round = 6; round <= 7; round++) {
       confirmsRound(round);
     }
-    SharedMachines.assertBreaks(ServerPromise.TAKES_PROPOSALS, () -> confirmsRound(9));
+    SharedMachines.assertBreaks(ServerPromise.TAKES_PROPOSALS, () -> confirmsRound(8));
   }
 
   private void confirmsRound(long round) {
@@ -234,6 +198,15 @@ class RaftPromisesTest {
     n3.takesSnapshot(2, 2).syncs().commits(2);
     n1.appends(entry(3, 2, 'c'));
     SharedMachines.assertBreaks(ServerPromise.COMMITTED_SNAPSHOT, () -> n3.takesSnapshot(3, 2));
+  }
+
+  @Test
+  void aSnapshotHasTheMembersOfItsLastEntry() {
+    Configuration two = Objects.requireNonNull(MemberChange.broughtBy(removal(2, 1)));
+    byte[] state = new Remembered(1, new SessionTable(), two).toBytes(true);
+    n1.appends(entry(1, 1, 'a'), removal(2, 1)).promises.made(new Snapshot(2, 1, state, List.of()));
+    SharedMachines.assertBreaks(
+        ServerPromise.SAME_SNAPSHOT, () -> n1.promises.made(new Snapshot(1, 1, state, List.of())));
   }
 
   @Test

@@ -1,0 +1,22 @@
+package dev.faultline.harness.simulation;
+
+import dev.faultline.harness.system.NodeEvent;
+import java.util.List;
+
+/** Something that the world does to a node's machine, and that stands in no plan of faults. */
+public sealed interface MachineEvent extends NodeEvent {
+
+  /**
+   * A fault begins or ends.
+   *
+   * @param what what follows the node's name in a sentence, such as "is cut off"
+   */
+  record Struck(long nanos, String node, String what) implements MachineEvent {}
+
+  /**
+   * The node's life ends as if the power failed.
+   *
+   * @param torn the files that are shorter than they were, and by how much, for people
+   */
+  record LostPower(long nanos, String node, List<String> torn) implements MachineEvent {}
+}

@@ -1,0 +1,172 @@
+package dev.faultline.harness.simulation.bundled;
+
+import dev.faultline.checkers.About;
+import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
+import dev.faultline.harness.simulation.bundled.WatchedLife.Step;
+import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.raft.consensus.BootState.Snapshot;
+import dev.faultline.raft.consensus.Configuration;
+import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
+import dev.faultline.raft.consensus.Consensus.Effect;
+import dev.faultline.raft.consensus.Consensus.Input;
+import dev.faultline.raft.consensus.Consensus.Role;
+import dev.faultline.raft.consensus.NodeId;
+import dev.faultline.raft.core.RaftMessage;
+import dev.faultline.raft.core.RaftProtocol.HardState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one life of a Raft node owes the candidates and leaders that ask it (paper, figures 2 and
+ * 13). A node that keeps still breaks no safety rule, and others make up for it until they are
+ * away.
+ */
+final class FollowerDuties {
+
+  private final String node;
+  private final ClusterLogs cluster;
+
+  /** The write after which the node's term and vote are durable, and the last one that is done. */
+  private long stateSequence;
+
+  private long persistedSequence;
+
+  /** The latest round of heartbeats that the node has answered, and of which term. */
+  private long answeredTerm;
+
+  private long answeredRound;
+
+  FollowerDuties(String node, ClusterLogs cluster) {
+    this.node = node;
+    this.cluster = cluster;
+  }
+
+  /**
+   * Takes a step before the node's {@code log} knows of it.
+   *
+   * @param members none if the node does not know them yet; it must not vote then
+   */
+  void stepped(Step step, LogCopy log, Configuration members) {
+    votes(step, log, members);
+    for (Effect effect : step.effects()) {
+      if (effect instanceof Effect.Persist persist) {
+        stateSequence = persist.state() == null ? stateSequence : persist.sequence();
+        keepsEntries(step, persist.snapshot(), log);
+      } else if (effect instanceof Effect.Send(var unused, RaftMessage.AppendResponse answer)
+          && !answer.isToEarlierTerm()) {
+        answeredRound = Math.max(answer.term() == answeredTerm ? answeredRound : 0, answer.round());
+        answeredTerm = answer.term();
+      }
+    }
+    for (Input input : step.inputs()) {
+      if (input instanceof Input.Persisted(long sequence)) {
+        persistedSequence = sequence;
+      } else if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendRequest request)) {
+        answers(step, from, request, log);
+      }
+    }
+  }
+
+  /**
+   * A node tells a leader of an earlier term of its own. It answers a new heartbeat of its own
+   * leader at once, unless its term is still on its way to the disk.
+   */
+  private void answers(Step step, NodeId leader, RaftMessage.AppendRequest request, LogCopy log) {
+    long term = step.after().term();
+    if (request.term() < step.before().term() && !answers(step, leader)) {
+      throw new BrokenPromiseException(
+          ServerPromise.ANSWERS_LEADERS,
+          "%s is in term %d, and does not tell that to %s, which still leads term %d"
+              .formatted(node, term, leader, request.term()),
+          About.NOTHING.withNodes(node, leader.name()).withTerms(term, request.term()));
+    }
+    if (request.term() == term
+        && request.entries().isEmpty()
+        && stateSequence <= persistedSequence
+        && (answeredTerm != term || answeredRound < request.round())) {
+      throw new BrokenPromiseException(
+          ServerPromise.ANSWERS_LEADERS,
+          ("%s does not answer its leader %s, which asks whether it has entry %d; its log ends with"
+                  + " entry %d, and it has committed entry %d")
+              .formatted(
+                  node, leader, request.prevLogIndex(), log.lastIndex(), log.committedIndex()),
+          About.NOTHING.withNodes(node, leader.name()).withEntries(request.prevLogIndex()));
+    }
+  }
+
+  private static boolean answers(Step step, NodeId leader) {
+    return step.effects().stream()
+        .anyMatch(effect ->
+            effect instanceof Effect.Send(NodeId to, RaftMessage.AppendResponse unused)
+                && to.equals(leader));
+  }
+
+  /** Entries that follow a snapshot's last one stay: the node may have acknowledged them. */
+  private void keepsEntries(Step step, @Nullable Snapshot snapshot, LogCopy log) {
+    if (snapshot != null
+        && step.inputs().size() == 1 // Else a leader may have replaced them just before.
+        && snapshot.index() > log.committedIndex()
+        && snapshot.index() < log.lastIndex()
+        && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
+      throw new BrokenPromiseException(
+          ServerPromise.KEEPS_LATER_ENTRIES,
+          "%s has all of a snapshot up to entry %d in its log, and throws away entries %d to %d for it"
+              .formatted(node, snapshot.index(), snapshot.index() + 1, log.lastIndex()),
+          About.NOTHING.withNodes(node).withEntries(snapshot.index(), log.lastIndex()));
+    }
+  }
+
+  /**
+   * A node that hears no leader votes for a candidate whose log is as good as its own, unless it
+   * has voted for another in that term (paper, sections 5.2 and 5.4.1). Without that there may be
+   * no leader though a majority lives.
+   */
+  private void votes(Step step, LogCopy log, Configuration members) {
+    ConsensusStatus before = step.before();
+    if (step.inputs().size() == 1
+        && step.inputs().getFirst()
+            instanceof Input.Receive(NodeId candidate, RaftMessage.VoteRequest request)
+        && before.role() != Role.LEADER
+        && before.leader() == null
+        && !members.members().isEmpty()
+        && LogEnd.of(request).compareTo(new LogEnd(log.lastTerm(), log.lastIndex())) >= 0
+        && (request.preVote()
+            ? request.term() > before.term() && !wouldVote(step, candidate, request.term())
+            : isFree(log.state(), candidate, request.term())
+                && !hasVoted(step, log.state(), candidate, request.term()))) {
+      throw new BrokenPromiseException(
+          ServerPromise.VOTES_IF_IT_CAN,
+          ("%s refuses %s its vote in term %d, though it hears no leader and has voted for no other;"
+                  + " its log ends with %s, that of %s with %s%s")
+              .formatted(
+                  node,
+                  candidate,
+                  request.term(),
+                  new LogEnd(log.lastTerm(), log.lastIndex()),
+                  candidate,
+                  LogEnd.of(request),
+                  members.voters().contains(new NodeId(node))
+                      ? ""
+                      : "; it takes the members to be " + LogEntry.words(members.members())),
+          About.NOTHING.withNodes(node, candidate.name()).withTerms(request.term()));
+    }
+  }
+
+  private static boolean wouldVote(Step step, NodeId candidate, long term) {
+    return step.effects()
+        .contains(new Effect.Send(candidate, new RaftMessage.VoteResponse(term, true, true)));
+  }
+
+  private static boolean isFree(HardState state, NodeId candidate, long term) {
+    return term > state.term()
+        || (term == state.term()
+            && (state.votedFor() == null || state.votedFor().equals(candidate)));
+  }
+
+  private static boolean hasVoted(Step step, HardState before, NodeId candidate, long term) {
+    HardState vote = new HardState(term, candidate);
+    return before.equals(vote)
+        || step.effects().stream()
+            .anyMatch(
+                effect -> effect instanceof Effect.Persist persist && vote.equals(persist.state()));
+  }
+}

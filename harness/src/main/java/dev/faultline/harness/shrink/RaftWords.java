@@ -1,0 +1,51 @@
+package dev.faultline.harness.shrink;
+
+import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
+import dev.faultline.raft.core.RaftMessage;
+import dev.faultline.raft.node.Snapshots.SnapshotMessage;
+import java.util.Optional;
+
+/** Says what messages of Raft mean, in words that follow "sends" or "gets". */
+final class RaftWords {
+
+  private RaftWords() {}
+
+  /** Returns nothing for a message that stories do not tell of. */
+  static Optional<String> of(Object message) {
+    return Optional.ofNullable(
+        switch (message) {
+          case RaftMessage.VoteRequest request ->
+              "a request for a %s in term %d, with a log that ends with %s"
+                  .formatted(
+                      vote(request.preVote()),
+                      request.term(),
+                      new LogEnd(request.lastLogTerm(), request.lastLogIndex()));
+          case RaftMessage.VoteResponse answer ->
+              "%s as its %s, in the name of term %d"
+                  .formatted(
+                      answer.granted() ? "yes" : "no", vote(answer.preVote()), answer.term());
+          case RaftMessage.AppendRequest request ->
+              "%s to follow %s, with all up to entry %d committed"
+                  .formatted(
+                      request.entries().isEmpty() ? "a heartbeat" : "entries",
+                      new LogEnd(request.prevLogTerm(), request.prevLogIndex()),
+                      request.commitIndex());
+          case RaftMessage.AppendResponse answer when answer.accepted() ->
+              "word that it has all up to entry " + answer.matchIndex();
+          case RaftMessage.AppendResponse answer when !answer.isToEarlierTerm() ->
+              "a refusal that asks for entries from %d on".formatted(answer.conflictIndex());
+          case RaftMessage.ReadIndexResponse answer ->
+              "word that the read with the number %d has to see entry %d"
+                  .formatted(answer.token(), answer.index());
+          case SnapshotMessage.Part part ->
+              "part %d of a snapshot up to entry %d".formatted(part.number(), part.index());
+          case SnapshotMessage.Wanted wanted ->
+              "a request for part %d of its snapshot".formatted(wanted.number());
+          default -> null;
+        });
+  }
+
+  private static String vote(boolean isPreVote) {
+    return isPreVote ? "pre-vote" : "vote";
+  }
+}

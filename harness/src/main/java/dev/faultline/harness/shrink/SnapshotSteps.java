@@ -1,0 +1,132 @@
+package dev.faultline.harness.shrink;
+
+import dev.faultline.checkers.About;
+import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.system.NodeEvent;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** The steps of a story that are about snapshots: who makes, sends and takes one. */
+final class SnapshotSteps {
+
+  /** Takes a step, which the name of the event's node stands before. */
+  interface Teller {
+    void tell(NodeEvent event, Weight weight, String text);
+  }
+
+  private final Subject subject;
+  private final Teller teller;
+  private final Weight weight;
+
+  /** Who has been told to send each node a snapshot, until one has arrived. */
+  private final Map<String, Set<String>> senders = new HashMap<>();
+
+  /** The last entries of the snapshots that some node has written. */
+  private final Set<Long> keptIndexes = new HashSet<>();
+
+  /** What each part of a snapshot held when it was sent first. */
+  private final Map<String, Integer> parts = new HashMap<>();
+
+  /** The part that was wanted last of each snapshot. */
+  private final Map<String, Integer> wanted = new HashMap<>();
+
+  SnapshotSteps(Subject subject, Teller teller) {
+    this.subject = subject;
+    this.teller = teller;
+    this.weight =
+        subject.breaks(
+                ServerPromise.COMMITTED_SNAPSHOT,
+                ServerPromise.KEEPS_LATER_ENTRIES,
+                ServerPromise.SAME_SNAPSHOT,
+                ServerPromise.LOG_COMPACTION,
+                ServerPromise.REGULAR_SNAPSHOTS)
+            ? Weight.PROOF
+            : Weight.BACKGROUND;
+  }
+
+  /** Takes the next event, and tells what matters of it. */
+  void see(NodeEvent event) {
+    switch (event) {
+      case LifeEvent.SentPart sent -> send(sent);
+      case LifeEvent.WantedPart wants -> want(wants);
+      case LifeEvent.KeptSnapshot kept -> keep(kept);
+      case LifeEvent.SentSnapshot sent -> {
+        if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
+          teller.tell(
+              sent,
+              weight,
+              "sends %s a snapshot up to entry %d, in place of entries that its log has no more"
+                  .formatted(sent.peer(), sent.index()));
+        }
+      }
+      case LifeEvent.TookSnapshot took -> take(took);
+      case LifeEvent.RefusedSnapshot refused -> {
+        senders.remove(refused.node());
+        teller.tell(
+            refused,
+            weight,
+            "gets a snapshot up to entry %d and leaves it, for it has committed entry %d"
+                .formatted(refused.index(), refused.committed()));
+      }
+      default -> {}
+    }
+  }
+
+  private void send(LifeEvent.SentPart sent) {
+    String part = sent.node() + " " + sent.transfer() + " " + sent.part();
+    Integer first = parts.putIfAbsent(part, sent.hash());
+    if (first != null && first != sent.hash()) {
+      teller.tell(
+          sent,
+          Weight.PROOF,
+          "sends %s part %d of the snapshot up to entry %d again, with other contents than before"
+              .formatted(sent.peer(), sent.part(), sent.index()));
+    }
+  }
+
+  private void want(LifeEvent.WantedPart wants) {
+    Integer before = wanted.put(wants.peer() + " " + wants.transfer(), wants.part());
+    if (before != null && wants.part() < before) {
+      teller.tell(
+          wants,
+          weight,
+          "wants the snapshot of %s from part %d on, and had wanted part %d"
+              .formatted(wants.peer(), wants.part(), before));
+    }
+  }
+
+  /** A snapshot that was taken meanwhile matters where the node makes none any more. */
+  private void keep(LifeEvent.KeptSnapshot kept) {
+    About about = subject.about();
+    if (subject.breaks(ServerPromise.REGULAR_SNAPSHOTS)
+        && about.nodes().contains(kept.node())
+        && kept.index() < about.entries().getFirst()) {
+      teller.tell(
+          kept,
+          Weight.PROOF,
+          "has written its own snapshot, which it had begun before it took that up to entry "
+              + about.entries().getFirst());
+    } else if (weight == Weight.PROOF && keptIndexes.add(kept.index())) {
+      teller.tell( // Others do the same later.
+          kept,
+          Weight.BACKGROUND,
+          "has a snapshot up to entry " + kept.index() + " on its disk, in place of its log");
+    }
+  }
+
+  private void take(LifeEvent.TookSnapshot took) {
+    senders.remove(took.node());
+    boolean older = took.index() <= took.committed();
+    teller.tell(
+        took,
+        older ? Weight.PROOF : Weight.TURN,
+        "takes a snapshot up to entry "
+            + took.index()
+            + " in place of its log"
+            + (older ? ", though it had committed entry " + took.committed() : ""));
+  }
+}
