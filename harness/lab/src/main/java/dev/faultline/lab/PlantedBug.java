@@ -25,9 +25,13 @@ record PlantedBug(String what, String known, Path file, String text, String beco
   private static final String DATA = "harness/lab/planted.yaml";
   private static final String SOURCES = "docker/raft-server/src/main/java/dev/faultline/raft";
 
+  static Path checkout() {
+    return Path.of(System.getProperty("faultline.home", "."));
+  }
+
   /** Returns all bugs by their names, in the order of the file. */
   static SequencedMap<String, PlantedBug> all() throws IOException {
-    Path checkout = Path.of(System.getProperty("faultline.home", "."));
+    Path checkout = checkout();
     SequencedMap<String, PlantedBug> bugs = new LinkedHashMap<>();
     YamlNode.Mapping file = YamlNode.read(checkout.resolve(DATA)).mapping(DATA, List.of());
     for (Map.Entry<String, YamlNode.Entry> entry : file.entries().entrySet()) {

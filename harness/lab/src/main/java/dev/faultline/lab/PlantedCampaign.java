@@ -1,16 +1,13 @@
 package dev.faultline.lab;
 
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cli.Main;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.MarkdownDocument;
-import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,11 +42,18 @@ final class PlantedCampaign extends LabCommand {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "the most processor time for each bug (300)")
+      description =
+          "the most processor time for each bug (300); no hunt takes more than ten minutes")
   long seconds = 300;
 
   @Option(names = "--seed", description = "of the hunts (1)")
   String seed = "1";
+
+  @Option(
+      names = "--stories",
+      paramLabel = "TIME",
+      description = "make each finding small for so long, and keep its story in BUG/shrink.txt")
+  @Nullable String stories;
 
   @Option(
       names = "--out",
@@ -78,6 +83,9 @@ final class PlantedCampaign extends LabCommand {
       List<String> kinds =
           record.findings().stream().filter(HuntFinding::broken).map(HuntFinding::kind).toList();
       found += kinds.isEmpty() ? 0 : 1;
+      if (stories != null && !kinds.isEmpty()) {
+        start(own, classes, "shrink", "latest", "--for=" + stories).waitFor();
+      }
       out()
           .print(
               MarkdownDocument.row(
@@ -95,22 +103,15 @@ final class PlantedCampaign extends LabCommand {
 
   /** Hunts with {@code classes} before all others; returns how much processor time that took. */
   private Duration hunt(Path own, Path classes) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> !flag.startsWith("-XX:AOT")) // Caches know other classes.
-        .forEach(command::add);
-    command.add("-XX:TieredStopAtLevel=1"); // To compile better takes longer than most hunts do.
-    command.add("-cp");
-    command.add(classes + File.pathSeparator + System.getProperty("java.class.path"));
-    command.add(Main.class.getName());
-    command.addAll(List.of("hunt", "--until-found", "--for=24h", "--threads=1", "--seed=" + seed));
-    command.addAll(List.of("--out=" + own, "--regressions=" + own.resolve("none.txt")));
     Process hunt =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(own.resolve("hunt.txt").toFile())
-            .start();
+        start(
+            own,
+            classes,
+            "hunt",
+            "--until-found",
+            "--threads=1",
+            "--seed=" + seed,
+            "--regressions=" + own.resolve("none.txt"));
     Duration taken = Duration.ZERO;
     while (!hunt.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
       taken = hunt.info().totalCpuDuration().orElse(taken);
@@ -120,5 +121,19 @@ final class PlantedCampaign extends LabCommand {
       }
     }
     return taken;
+  }
+
+  /** Starts a command as users do; its runs and a file with what it prints go to {@code own}. */
+  private static Process start(Path own, Path classes, String... words) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(PlantedBug.checkout().resolve("faultline").toString());
+    command.addAll(List.of(words));
+    command.add("--out=" + own);
+    ProcessBuilder launcher = new ProcessBuilder(command);
+    launcher.environment().put("FAULTLINE_FIRST_CLASSES", classes.toAbsolutePath().toString());
+    return launcher
+        .redirectErrorStream(true)
+        .redirectOutput(own.resolve(words[0] + ".txt").toFile())
+        .start();
   }
 }
