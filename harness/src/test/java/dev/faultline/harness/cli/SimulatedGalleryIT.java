@@ -162,6 +162,15 @@ class SimulatedGalleryIT {
         .contains("ran   dev.faultline.raft.server.Main.main", "never dev.faultline.raft.");
   }
 
+  /** They are of classes that the clients' process must not have a second time. */
+  @Test
+  void operationsOfAWorkloadsOwnReachAJavaServer() throws Exception {
+    List<String> words = new ArrayList<>(List.of("run", "--system=raft-server", "--nodes=1"));
+    words.addAll(List.of("--cluster=simulated", "--workload=requests", "--faults=none"));
+    words.addAll(List.of("--duration=2s", "--seed=1", "--out=" + directory));
+    assertThat(run(words.toArray(String[]::new)).status()).isZero();
+  }
+
   /** Its run would take hours, and to end it in order would as well. */
   @Test
   void aHuntThatIsToldToEndGivesItsRunUp() throws Exception {

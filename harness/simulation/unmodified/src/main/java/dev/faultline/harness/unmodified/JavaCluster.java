@@ -206,9 +206,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     harness.began(); // Faultline itself goes on, however many threads of clients end.
     JavaChance.beginPools();
     this.direct =
-        choice.kind() == ProgramKind.JAVA
-            ? null
-            : DirectClients.etcd(system)
+        DirectClients.etcd(system)
                 .map(etcd ->
                     etcd.statusProbe(
                         new DirectClients.Calls(new ClientSockets(network, harness), clients)))
@@ -658,7 +656,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
 
   @Override
   public ClientFactory clients(SystemUnderTest of, Duration timeout) {
-    if (choice.kind() == ProgramKind.LINUX && DirectClients.etcd(of).isPresent()) {
+    if (DirectClients.etcd(of).isPresent()) {
       Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
       nodes.forEach((name, node) -> addresses.put(name, node.addresses.client()));
       return new DirectClients(new ClientSockets(network, harness), addresses, timeout);
