@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class NodeSteps {
 
+  private static final int MOST_FILES = 6;
+
   final Subject subject;
   private final SnapshotSteps snapshots;
   private final List<StoryStep> steps = new ArrayList<>();
@@ -92,6 +94,8 @@ abstract class NodeSteps {
         hasThrown = true;
         prove(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
       }
+      case LifeEvent.ProposedEnd end when subject.breaks(ServerPromise.LEASES_END) ->
+          tell(end, Weight.TURN, "proposes the end of lease " + end.lease());
       case LifeEvent.Found found -> disks.put(found.node(), found);
       case LifeEvent.Forwarded forwarded -> forward(forwarded);
       case LifeEvent.Synced synced -> sync(synced);
@@ -103,8 +107,13 @@ abstract class NodeSteps {
   private void fail(NodeEvent.Failed failed) {
     MachineEvent.LostPower lost = powerCuts.get(failed.node());
     if (lost != null) {
-      String torn = lost.torn().isEmpty() ? "" : "; " + ScreenText.listed(lost.torn());
-      prove(lost, "loses its power, and what was not synced" + torn);
+      List<String> files = lost.files();
+      List<String> last = files.subList(Math.max(0, files.size() - MOST_FILES), files.size());
+      prove(
+          lost,
+          "loses its power, and what was not synced; left are "
+              + (last.size() < files.size() ? "… " : "")
+              + (last.isEmpty() ? "no files" : ScreenText.listed(last)));
     }
     if (!(failed.cause() instanceof BrokenPromiseException)) {
       Throwable cause = Throwables.getRootCause(failed.cause());

@@ -9,6 +9,7 @@ import dev.faultline.harness.simulation.bundled.PaxosEvent;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.raft.core.RaftMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,7 +35,18 @@ final class NodeStory implements NodeWatch {
 
   private boolean hasFailure;
 
-  private record Channel(String from, String to, Class<?> sort) {}
+  /** Heartbeats go on where entries do not, and so are of another sort. */
+  private record Channel(String from, String to, Class<?> sort, boolean hasEntries) {
+
+    static Channel of(NodeEvent.Sent sent) {
+      return new Channel(
+          sent.node(),
+          sent.peer(),
+          sent.message().getClass(),
+          sent.message() instanceof RaftMessage.AppendRequest request
+              && !request.entries().isEmpty());
+    }
+  }
 
   /**
    * Keeps {@code event}. What messages mean is told by other events, but for the last ones before a
@@ -45,7 +57,7 @@ final class NodeStory implements NodeWatch {
     switch (event) {
       case NodeEvent.Sent sent -> {
         if (!hasFailure) {
-          lastWords.put(new Channel(sent.node(), sent.peer(), sent.message().getClass()), sent);
+          lastWords.put(Channel.of(sent), sent);
         }
       }
       case NodeEvent.Ran unused -> {}

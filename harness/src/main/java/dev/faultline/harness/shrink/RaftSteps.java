@@ -54,16 +54,18 @@ final class RaftSteps extends NodeSteps {
                   .formatted(would.candidate(), would.term()));
         }
       }
-      case RaftEvent.Led led ->
-          tell(
-              led,
-              Weight.TURN,
-              "leads term %d%s"
-                  .formatted(
-                      led.term(),
-                      led.voters().isEmpty()
-                          ? ""
-                          : ", by the votes of " + ScreenText.listed(led.voters())));
+      case RaftEvent.Led led -> {
+        forget(led.node() + " is to leave");
+        tell(
+            led,
+            Weight.TURN,
+            "leads term %d%s"
+                .formatted(
+                    led.term(),
+                    led.voters().isEmpty()
+                        ? ""
+                        : ", by the votes of " + ScreenText.listed(led.voters())));
+      }
       case RaftEvent.Appended appended -> append(appended);
       case RaftEvent.Cut cut ->
           tell(
@@ -82,6 +84,14 @@ final class RaftSteps extends NodeSteps {
         }
       }
       case LifeEvent.HeardLast heard -> hear(heard);
+      case RaftEvent.AskedToLeave asked -> {
+        if (subject.waits() && isNew(asked.node() + " is to leave")) {
+          tell(
+              asked,
+              Weight.TURN,
+              "is asked to remove itself, and has to hand over its office first");
+        }
+      }
       case RaftEvent.AskedRead asked -> askRead(asked);
       case NodeEvent.Began began -> {
         lives.merge(began.node(), 1L, Long::sum);

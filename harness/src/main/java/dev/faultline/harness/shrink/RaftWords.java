@@ -27,7 +27,9 @@ final class RaftWords {
           case RaftMessage.AppendRequest request ->
               "%s to follow %s, with all up to entry %d committed"
                   .formatted(
-                      request.entries().isEmpty() ? "a heartbeat" : "entries",
+                      request.entries().isEmpty()
+                          ? "a heartbeat"
+                          : "entries up to entry " + request.entries().getLast().index(),
                       new LogEnd(request.prevLogTerm(), request.prevLogIndex()),
                       request.commitIndex());
           case RaftMessage.AppendResponse answer when answer.accepted() ->

@@ -40,7 +40,6 @@ final class SnapshotSteps {
     this.weight =
         subject.breaks(
                 ServerPromise.COMMITTED_SNAPSHOT,
-                ServerPromise.KEEPS_LATER_ENTRIES,
                 ServerPromise.SAME_SNAPSHOT,
                 ServerPromise.LOG_COMPACTION,
                 ServerPromise.REGULAR_SNAPSHOTS)

@@ -28,6 +28,9 @@ import java.util.TreeMap;
  */
 record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
 
+  /** A follower is behind whose log has stood still for so long while its leader's has grown. */
+  private static final long STUCK_NANOS = 1_000_000_000;
+
   /** Returns the steps, given the last message of each sort between any two nodes. */
   List<StoryStep> of(Collection<NodeEvent.Sent> lastWords) {
     Optional<RaftEvent.Led> elected =
@@ -80,18 +83,28 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
     };
   }
 
-  private static boolean isRefusal(RaftMessage.AppendResponse answer) {
-    return !answer.accepted() && !answer.isToEarlierTerm();
-  }
-
-  /** Tells whether the finding names {@code node}, or whether that has refused its leader last. */
+  /** Tells whether the finding names {@code node}, or its last words show that it lacks entries. */
   private boolean isBehind(String node, List<NodeEvent.Sent> said) {
     return subject.about().nodes().contains(node)
         || said.stream()
             .anyMatch(sent ->
-                sent.node().equals(node)
-                    && sent.message() instanceof RaftMessage.AppendResponse answer
-                    && isRefusal(answer));
+                switch (sent.message()) {
+                  case RaftMessage.AppendResponse answer ->
+                      sent.node().equals(node) && !answer.accepted() && !answer.isToEarlierTerm();
+                  case RaftMessage.AppendRequest unused ->
+                      sent.peer().equals(node)
+                          && grownNanos(node) < grownNanos(sent.node()) - STUCK_NANOS;
+                  default -> false;
+                });
+  }
+
+  /** Returns when {@code node} has last put an entry into its log. */
+  private long grownNanos(String node) {
+    return events.reversed().stream()
+        .filter(event -> event instanceof RaftEvent.Appended && event.node().equals(node))
+        .mapToLong(NodeEvent::nanos)
+        .findFirst()
+        .orElse(0);
   }
 
   /** Says whom each node takes for a member, if members have ever changed. */

@@ -245,13 +245,14 @@ class RaftStepsTest {
             About.NOTHING,
             new MachineEvent.LostPower(1, "n2", List.of()),
             new MachineEvent.Struck(2, "n1", "is cut off"),
-            new MachineEvent.LostPower(3, "n1", List.of("wal-1.log keeps 9 of 20 bytes")),
+            new MachineEvent.LostPower(3, "n1", List.of("wal-1.log with 9 of 20 bytes")),
             new NodeEvent.Failed(4, "n1", new IllegalStateException("a hole")));
     assertThat(told)
         .hasSize(3)
         .startsWith(
             "BACKGROUND n1 is cut off",
-            "PROOF n1 loses its power, and what was not synced; wal-1.log keeps 9 of 20 bytes");
+            "PROOF n1 loses its power, and what was not synced; left are wal-1.log with 9 of"
+                + " 20 bytes");
     assertThat(told.getLast()).startsWith("PROOF n1 begins anew, and throws ");
   }
 
@@ -269,6 +270,21 @@ class RaftStepsTest {
         .containsExactly(
             "PROOF n1 gets from n2 a request for a pre-vote in term 3, with a log that ends with"
                 + " entry 5 of term 2; it sends back yes as its pre-vote, in the name of term 2");
+  }
+
+  @Test
+  void whatANodeHasBegunThatNeverEnds() {
+    NodeEvent[] events = {
+      new RaftEvent.AskedToLeave(1, "n1"),
+      new RaftEvent.AskedToLeave(2, "n1"),
+      new LifeEvent.ProposedEnd(3, "n1", 7)
+    };
+    assertThat(told(About.NOTHING, events)).isEmpty();
+    assertThat(told(About.NOTHING.withWhich(ServerPromise.TAKES_PROPOSALS.word()), events))
+        .containsExactly(
+            "TURN n1 is asked to remove itself, and has to hand over its office first");
+    assertThat(told(About.NOTHING.withWhich(ServerPromise.LEASES_END.word()), events))
+        .containsExactly("TURN n1 proposes the end of lease 7");
   }
 
   @Test

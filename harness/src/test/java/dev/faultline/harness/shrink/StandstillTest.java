@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
@@ -47,6 +48,21 @@ class StandstillTest {
             "7 n1 last sends n2 a heartbeat to follow entry 45 of term 3, with all up to entry 45"
                 + " committed",
             "8 n2 last sends n1 a refusal that asks for entries from 1 on");
+  }
+
+  @Test
+  void aFollowerThatAnswersAndGetsNothing() {
+    LogEntry entry = new LogEntry(46, 3, null, null, null);
+    assertThat(
+            told(
+                List.of(
+                    new RaftEvent.Appended(2_000_000_000, "n1", entry),
+                    new RaftEvent.Appended(2_000_000_000, "n3", entry)),
+                said(7, "n1", "n2", new RaftMessage.AppendRequest(3, 45, 3, List.of(), 45, 8)),
+                said(8, "n2", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8)),
+                said(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 46, 0, 0, 8))))
+        .hasSize(2)
+        .endsWith("8 n2 last sends n1 word that it has all up to entry 45");
   }
 
   @Test

@@ -20,6 +20,8 @@ import io.etcd.jetcd.api.ResponseHeader;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -231,9 +233,13 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     return leases.all().stream().map(Lease::id).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns how long the first lease still lasts that ends; negative if its time is over. */
-  public long leastLeaseSeconds() {
-    return leases.all().stream().mapToLong(leases::remainingSeconds).min().orElse(Long.MAX_VALUE);
+  /**
+   * Returns the lease that ends first, and how long it still lasts: negative if its time is over.
+   */
+  public Optional<Map.Entry<Long, Long>> leastLeaseSeconds() {
+    return leases.all().stream()
+        .map(lease -> Map.entry(lease.id(), leases.remainingSeconds(lease)))
+        .min(Map.Entry.comparingByValue());
   }
 
   void addListener(Listener listener) {

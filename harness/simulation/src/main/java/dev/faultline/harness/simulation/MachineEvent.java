@@ -16,7 +16,7 @@ public sealed interface MachineEvent extends NodeEvent {
   /**
    * The node's life ends as if the power failed.
    *
-   * @param torn the files that are shorter than they were, and by how much, for people
+   * @param files those that are left, and how much of each that is shorter now, for people
    */
-  record LostPower(long nanos, String node, List<String> torn) implements MachineEvent {}
+  record LostPower(long nanos, String node, List<String> files) implements MachineEvent {}
 }

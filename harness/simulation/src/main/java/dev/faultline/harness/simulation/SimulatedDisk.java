@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -85,9 +86,10 @@ final class SimulatedDisk {
 
   /**
    * Loses what had not reached the platter, but for a beginning that {@code torn} draws. Half of
-   * the planned power cuts leave none. Returns what is left of each file that is shorter now.
+   * the planned power cuts leave none. Returns what names the files that are left, and how much of
+   * those that are shorter now.
    */
-  List<String> crash(RandomGenerator torn, WorldSettings world) {
+  Supplier<List<String>> crash(RandomGenerator torn, WorldSettings world) {
     Map<String, Integer> written = directory.sizes();
     RandomGenerator kept = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
     directory.crash(kept);
@@ -95,15 +97,15 @@ final class SimulatedDisk {
     if (!directory.isDamaged() && world.brings(WorldFault.DECAY, random)) {
       directory.damage(random);
     }
-    List<String> shorter = new ArrayList<>();
-    directory
-        .sizes()
-        .forEach((name, size) -> {
-          if (size < written.getOrDefault(name, 0)) {
-            shorter.add("%s keeps %d of %d bytes".formatted(name, size, written.get(name)));
-          }
-        });
-    return shorter;
+    Map<String, Integer> left = directory.sizes();
+    return () ->
+        left.entrySet().stream()
+            .map(file ->
+                file.getValue() < written.getOrDefault(file.getKey(), 0)
+                    ? "%s with %d of %d bytes"
+                        .formatted(file.getKey(), file.getValue(), written.get(file.getKey()))
+                    : file.getKey())
+            .toList();
   }
 
   /** Tells whether it holds another bit than was written, which its reader must notice. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,9 +134,10 @@ final class SimulatedHost {
     life = null;
     condition = after;
     awaitsRepair = false;
-    List<String> torn = disk.crash(cluster.random, world);
+    Supplier<List<String>> files = disk.crash(cluster.random, world);
     if (lived) {
-      cluster.tell(() -> new MachineEvent.LostPower(cluster.scheduler.nowNanos(), name, torn));
+      cluster.tell(
+          () -> new MachineEvent.LostPower(cluster.scheduler.nowNanos(), name, files.get()));
     }
     List<Runnable> callers = List.copyOf(hangUps);
     hangUps.clear();

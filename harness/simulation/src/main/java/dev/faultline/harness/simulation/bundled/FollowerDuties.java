@@ -75,7 +75,7 @@ final class FollowerDuties {
     if (request.term() < step.before().term() && !answers(step, leader)) {
       throw new BrokenPromiseException(
           ServerPromise.ANSWERS_LEADERS,
-          "%s is in term %d, and does not tell that to %s, which still leads term %d"
+          "%s is in term %d, and does not tell that to %s, which has spoken to it as the leader of term %d"
               .formatted(node, term, leader, request.term()),
           About.NOTHING.withNodes(node, leader.name()).withTerms(term, request.term()));
     }
@@ -109,8 +109,8 @@ final class FollowerDuties {
         && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
       throw new BrokenPromiseException(
           ServerPromise.KEEPS_LATER_ENTRIES,
-          "%s has all of a snapshot up to entry %d in its log, and throws away entries %d to %d for it"
-              .formatted(node, snapshot.index(), snapshot.index() + 1, log.lastIndex()),
+          "%s has all of a snapshot up to entry %d in its log, and throws away what follows, up to entry %d"
+              .formatted(node, snapshot.index(), log.lastIndex()),
           About.NOTHING.withNodes(node).withEntries(snapshot.index(), log.lastIndex()));
     }
   }
@@ -135,11 +135,12 @@ final class FollowerDuties {
                 && !hasVoted(step, log.state(), candidate, request.term()))) {
       throw new BrokenPromiseException(
           ServerPromise.VOTES_IF_IT_CAN,
-          ("%s refuses %s its vote in term %d, though it hears no leader and has voted for no other;"
+          ("%s does not give %s its %s for term %d, though it hears no leader and has voted for no other;"
                   + " its log ends with %s, that of %s with %s%s")
               .formatted(
                   node,
                   candidate,
+                  request.preVote() ? "pre-vote" : "vote",
                   request.term(),
                   new LogEnd(log.lastTerm(), log.lastIndex()),
                   candidate,

@@ -201,16 +201,21 @@ final class JudgedStore implements StateMachine<CommandResult> {
     }
     tellsWatchers();
     List<byte[]> due = store.due(nowNanos, status);
-    if (due.stream().anyMatch(command -> Command.decode(command) instanceof Command.LeaseExpiry)) {
+    for (byte[] command : due) {
+      if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
+        life.tell((nanos, self) -> new LifeEvent.ProposedEnd(nanos, self, lease));
+        nextLookNanos = nowNanos + OVERDUE_NANOS;
+      }
+    }
+    if (nowNanos >= nextLookNanos) {
       nextLookNanos = nowNanos + OVERDUE_NANOS;
-    } else if (nowNanos >= nextLookNanos) {
-      nextLookNanos = nowNanos + OVERDUE_NANOS;
-      long seconds = store.leastLeaseSeconds();
-      if (seconds < 0 && status.get().role() == Role.LEADER) {
+      Map.Entry<Long, Long> seconds = store.leastLeaseSeconds().orElse(null);
+      if (seconds != null && seconds.getValue() < 0 && status.get().role() == Role.LEADER) {
         throw new BrokenPromiseException(
             ServerPromise.LEASES_END,
-            "%s leads, and does not end a lease whose time has been over for %d s; it %s"
-                .formatted(machine.node(), -seconds, nextLook(nowNanos)),
+            "%s leads, and does not end lease %d, whose time has been over for %d s; it %s"
+                .formatted(
+                    machine.node(), seconds.getKey(), -seconds.getValue(), nextLook(nowNanos)),
             About.NOTHING.withNodes(machine.node()));
       }
     }

@@ -32,6 +32,9 @@ public sealed interface LifeEvent extends NodeEvent {
   record HeardLast(long nanos, String node, String peer, Object message, List<Object> answers)
       implements LifeEvent {}
 
+  /** The node found that the time of a lease is over, and proposed its end. */
+  record ProposedEnd(long nanos, String node, long lease) implements LifeEvent {}
+
   /** The node's store threw an exception at the command of entry {@code index}. */
   record NotApplied(long nanos, String node, long index, String command) implements LifeEvent {}
 

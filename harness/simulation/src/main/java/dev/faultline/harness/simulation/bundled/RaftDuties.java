@@ -194,9 +194,16 @@ final class RaftDuties {
     if (now.commitIndex() < committableIndex && membersIndex == members.index()) {
       throw new BrokenPromiseException(
           ServerPromise.COMMITS_WHAT_IT_CAN,
-          ("%s leads term %d, whose entries begin with entry %d, and has committed entry %d, though a"
-                  + " majority has had entry %d for long")
-              .formatted(node, term, log.termBegins(term), now.commitIndex(), committableIndex),
+          ("%s leads term %d and has committed entry %d, though a majority has had entry %d for long;"
+                  + " the next one to be committed is of %s")
+              .formatted(
+                  node,
+                  term,
+                  now.commitIndex(),
+                  committableIndex,
+                  now.commitIndex() + 1 < log.termBegins(term)
+                      ? "an earlier term"
+                      : "its own term"),
           about().withEntries(committableIndex));
     }
     long index = ofMajority(members, log.durableIndex(), follower -> follower.matchIndex);

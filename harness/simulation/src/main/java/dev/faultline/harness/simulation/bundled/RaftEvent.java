@@ -75,6 +75,9 @@ public sealed interface RaftEvent extends NodeEvent {
    */
   record HasMembers(long nanos, String node, long index, String members) implements RaftEvent {}
 
+  /** The node, as a leader, was asked to remove itself. */
+  record AskedToLeave(long nanos, String node) implements RaftEvent {}
+
   /** The node asked {@code leader} up to where it has to apply before it answers a read. */
   record AskedRead(long nanos, String node, String leader, long token) implements RaftEvent {}
 

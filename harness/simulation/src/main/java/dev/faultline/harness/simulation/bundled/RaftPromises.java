@@ -16,6 +16,7 @@ import dev.faultline.raft.consensus.Consensus.Input;
 import dev.faultline.raft.consensus.Consensus.Role;
 import dev.faultline.raft.consensus.Entry;
 import dev.faultline.raft.consensus.Entry.Payload;
+import dev.faultline.raft.consensus.MemberChange;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.Protocol.Message;
 import dev.faultline.raft.core.RaftMessage;
@@ -268,6 +269,20 @@ final class RaftPromises extends WatchedLife {
     if (input instanceof Input.Compact(long index, long unused)) {
       log.writesSnapshot(false);
       log.givesUp(index);
+    } else if (leads && input instanceof Input.Propose propose) {
+      tellIfToLeave(propose.command());
+    } else if (leads
+        && input instanceof Input.Receive(var unused, RaftMessage.ForwardProposal forwarded)) {
+      tellIfToLeave(forwarded.command().command());
+    }
+  }
+
+  private void tellIfToLeave(byte[] command) {
+    if (MemberChange.isIn(command)) {
+      MemberChange wish = MemberChange.read(command);
+      if (wish.action() == MemberChange.Action.REMOVE && wish.member().node().name().equals(node)) {
+        tell(RaftEvent.AskedToLeave::new);
+      }
     }
   }
 
@@ -282,7 +297,7 @@ final class RaftPromises extends WatchedLife {
     if (kept.index() != members.index()) {
       throw new BrokenPromiseException(
           ServerPromise.SAME_SNAPSHOT,
-          "%s makes one up to entry %d with the members of entry %d, and those of entry %d count there"
+          "the snapshot of %s up to entry %d has the members of entry %d, not those of entry %d"
               .formatted(node, snapshot.index(), kept.index(), members.index()),
           About.NOTHING.withNodes(node).withEntries(kept.index(), members.index()));
     }

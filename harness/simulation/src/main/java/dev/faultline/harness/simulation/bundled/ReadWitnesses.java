@@ -5,10 +5,13 @@ import dev.faultline.raft.consensus.Consensus.Input;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.core.RaftMessage;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Knows whether a Raft node may answer a read: whether a majority has followed it, or a leader has
@@ -43,14 +46,14 @@ final class ReadWitnesses {
   private long round;
   private long leaderAnswers;
 
-  /** What this leader has yet to answer. */
-  private final Set<Question> open = new LinkedHashSet<>();
+  /** What this leader has yet to answer, with the last round that it had begun before. */
+  private final SequencedMap<Question, Long> open = new LinkedHashMap<>();
 
   /** What it has to have answered once a majority has followed it in a round, and why not yet. */
   private final Set<Question> due = new LinkedHashSet<>();
 
-  /** How many that came after these have been answered. */
-  private long laterAnswers;
+  /** The last one that waited on when a later one was answered that waited for the same round. */
+  private @Nullable Question passedOver;
 
   private long dueRound;
   private long dueMembers;
@@ -92,7 +95,7 @@ final class ReadWitnesses {
       case Input.Read(long token) -> {
         reads.put(token, new Asked(term, round, leaderAnswers, committedIndex));
         if (leads) {
-          open.add(new Question(self, token));
+          open.putIfAbsent(new Question(self, token), round);
         }
       }
       case Input.Receive(NodeId from, RaftMessage.AppendResponse answer)
@@ -100,7 +103,7 @@ final class ReadWitnesses {
           followed.merge(from, answer.round(), Math::max);
       case Input.Receive(NodeId from, RaftMessage.ReadIndexRequest(long asked, long token))
           when leads && asked == term ->
-          open.add(new Question(from, token));
+          open.putIfAbsent(new Question(from, token), round);
       case Input.Receive(var unused, RaftMessage.ReadIndexResponse unused2) -> leaderAnswers++;
       default -> {}
     }
@@ -126,8 +129,10 @@ final class ReadWitnesses {
    */
   void answers(NodeId to, long token) {
     Question answered = new Question(to, token);
-    if (open.remove(answered) && !due.remove(answered)) {
-      laterAnswers++;
+    Long since = open.remove(answered);
+    due.remove(answered);
+    if (!open.isEmpty() && open.firstEntry().getValue().equals(since)) {
+      passedOver = open.firstEntry().getKey();
     }
   }
 
@@ -156,13 +161,14 @@ final class ReadWitnesses {
     Optional<String> unanswered =
         isSilent
             ? Optional.of(
-                "it leaves %d of its reads without an answer, and has answered %d that came later"
-                    .formatted(due.size(), laterAnswers))
+                "it does not answer a read"
+                    + (due.contains(passedOver)
+                        ? ", while it has answered another one that waited for the same round of heartbeats"
+                        : ""))
             : Optional.empty();
-    laterAnswers = 0;
     due.clear();
     if (maySettle) {
-      due.addAll(open);
+      due.addAll(open.keySet());
     }
     dueRound = round + 1;
     dueIndex = 0;

@@ -207,10 +207,10 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     JavaChance.beginPools();
     this.direct =
         DirectClients.etcd(system)
-                .map(etcd ->
-                    etcd.statusProbe(
-                        new DirectClients.Calls(new ClientSockets(network, harness), clients)))
-                .orElse(null);
+            .map(etcd ->
+                etcd.statusProbe(
+                    new DirectClients.Calls(new ClientSockets(network, harness), clients)))
+            .orElse(null);
     this.probes =
         world.askNow(
             harness,
