@@ -7,12 +7,10 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
-import dev.faultline.harness.cluster.MemberChanges;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.ClientEndpoint;
-import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SimulatedConnection;
@@ -34,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,13 +75,6 @@ public final class SimulatedCluster implements ManagedCluster {
 
   private static final Duration TRIAL_PATIENCE = Duration.ofSeconds(1);
 
-  /**
-   * How long members may take to agree on another one, and after which time they are asked again.
-   */
-  private static final Duration AGREED_WITHIN = Duration.ofSeconds(2);
-
-  private static final Duration MOMENT = Duration.ofMillis(200);
-
   private final SimulatedSystem system;
   private final SystemOptions options;
   private final ClusterEvents events;
@@ -93,12 +83,8 @@ public final class SimulatedCluster implements ManagedCluster {
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
   private final Map<String, Throwable> deaths = new HashMap<>();
   private final Moments moments = new Moments();
-  private final @Nullable MemberChanges members;
-  private final @Nullable Operators operators;
+  private final SimulatedMembers members;
   private final Coups coups;
-
-  /** Nodes whose disks are about to be erased: none of them may start meanwhile. */
-  private final Set<String> beingErased = new HashSet<>(); // Only ever asked for one.
 
   private @Nullable QuorumTrial trial;
   private @Nullable SimulatedHost isolated;
@@ -144,32 +130,7 @@ public final class SimulatedCluster implements ManagedCluster {
     this.blackouts = new Blackouts(this);
     this.coups = new Coups(this, options.electionTimeout());
     nodes.forEach(node -> hosts.put(node, new SimulatedHost(node, this, world.calm())));
-    boolean hasOperators = world.share(WorldFault.OPERATORS) > 0 && operator(true).isPresent();
-    this.operators =
-        hasOperators
-            ? new Operators(
-                nodes,
-                learners -> operator(learners).orElseThrow(),
-                ambush::hitAny,
-                scheduler,
-                random,
-                2 * options.electionTimeout().toNanos())
-            : null;
-    // What others have changed meanwhile must be known then. The one place for a learner may be
-    // taken by a member that never starts, so that new members do not wait for it.
-    this.members =
-        (hasOperators ? operator(false) : system.simulatedMembership(connections(), AGREED_WITHIN))
-            .map(membership ->
-                new MemberChanges(
-                    nodes,
-                    membership,
-                    new Machines(),
-                    task -> scheduler.after(MOMENT.toNanos(), task)))
-            .orElse(null);
-  }
-
-  private Optional<Membership> operator(boolean learners) {
-    return system.simulatedOperator(connections(), learners, AGREED_WITHIN);
+    this.members = new SimulatedMembers(this, system, world, options.electionTimeout());
   }
 
   /** Begins a life of a node. */
@@ -219,9 +180,7 @@ public final class SimulatedCluster implements ManagedCluster {
   /** Lets the world be as bad as it is: the cluster is up, and clients are about to begin. */
   public void unleash() {
     become(world);
-    if (operators != null) {
-      operators.begin();
-    }
+    members.unleash();
     if (world.share(WorldFault.COUPS) > 0 && system.tellsStatus()) {
       coups.rest();
     }
@@ -247,19 +206,11 @@ public final class SimulatedCluster implements ManagedCluster {
     if (isTried) {
       Collections.shuffle(drawn, random);
     }
-    if (operators != null) {
-      operators.end(this::areSettled, isTried ? () -> tryMajority(drawn) : () -> {});
-    } else if (isTried) {
-      tryMajority(drawn);
-    }
-  }
-
-  private boolean areSettled() {
-    return members == null || hosts.keySet().stream().allMatch(members::isSettled);
+    members.whenLeftAlone(isTried ? () -> tryMajority(drawn) : () -> {});
   }
 
   private void tryMajority(List<SimulatedHost> drawn) {
-    if (!areSettled()) {
+    if (!members.areSettled()) {
       return; // Who is a majority changes as long as members come back.
     }
     become(world.calm());
@@ -327,7 +278,7 @@ public final class SimulatedCluster implements ManagedCluster {
     return new ArrayList<>(hosts.values());
   }
 
-  private SimulatedHost host(String node) {
+  SimulatedHost host(String node) {
     return Objects.requireNonNull(hosts.get(node), node);
   }
 
@@ -399,72 +350,14 @@ public final class SimulatedCluster implements ManagedCluster {
     return connections;
   }
 
-  private final class Machines implements MemberChanges.Hosts {
-
-    @Override
-    public CompletionStage<Void> mayEnd(String node, boolean may) {
-      return done(() -> {}); // A node that ends by itself is a defect all the same.
-    }
-
-    @Override
-    public CompletionStage<Void> erase(String node) {
-      if (operators == null) {
-        return done(() -> host(node).erase());
-      }
-      return eraseOnceGone(node, operators);
-    }
-
-    @Override
-    public CompletionStage<Void> startJoining(String node, List<String> all) {
-      return done(() -> runAgain(node));
-    }
-  }
-
-  /**
-   * Erases the disk of {@code node} once nobody relies on it. Others may have added the node again,
-   * and need it to agree. So it runs until it is removed, and is stopped before the last look.
-   */
-  private CompletionStage<Void> eraseOnceGone(String node, Operators others) {
-    return others
-        .remove(node)
-        .thenCompose(unused -> {
-          host(node).crash(NodeCondition.DOWN);
-          beingErased.add(node);
-          return others.isGone(node);
-        })
-        .thenCompose(isGone -> {
-          beingErased.remove(node);
-          if (isGone) {
-            return done(() -> host(node).erase());
-          }
-          host(node).start();
-          return eraseOnceGone(node, others);
-        });
-  }
-
-  private void runAgain(String node) {
-    startUnlessErased(node);
-    host(node).resume();
-  }
-
-  private void startUnlessErased(String node) {
-    if (!beingErased.contains(node)) {
-      host(node).start();
-    }
-  }
-
   @Override
   public CompletionStage<Void> leave(String node) {
-    return members == null ? ManagedCluster.super.leave(node) : members.leave(node);
+    return members.leave(node).orElseGet(() -> ManagedCluster.super.leave(node));
   }
 
   @Override
   public CompletionStage<Void> join(String node) {
-    if (operators
-        != null) { // They may have added it meanwhile, so that nothing goes on without it.
-      runAgain(node);
-    }
-    return members == null ? ManagedCluster.super.join(node) : members.join(node);
+    return members.join(node).orElseGet(() -> ManagedCluster.super.join(node));
   }
 
   @Override
@@ -474,7 +367,7 @@ public final class SimulatedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> start(String node) {
-    return done(() -> startUnlessErased(node));
+    return done(() -> members.start(node));
   }
 
   @Override
@@ -545,9 +438,7 @@ public final class SimulatedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<NodeCondition> condition(String node) {
-    return members == null || members.isSettled(node)
-        ? CompletableFuture.completedFuture(host(node).condition())
-        : members.hasVote(node).thenApply(votes -> votes ? host(node).condition() : ABSENT);
+    return members.hasVote(node).thenApply(votes -> votes ? host(node).condition() : ABSENT);
   }
 
   /**
@@ -556,8 +447,7 @@ public final class SimulatedCluster implements ManagedCluster {
    */
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    if ((members != null && !members.isSettled(node))
-        || (operators != null && operators.areAt(node))) {
+    if (members.isChanging(node)) {
       return CompletableFuture.failedFuture(new IOException(node + " is no member"));
     }
     return new HostConnection(host(node), Runnable::run, scheduler)
@@ -598,9 +488,7 @@ public final class SimulatedCluster implements ManagedCluster {
     if (trial != null) {
       trial.abandon();
     }
-    if (members != null) {
-      members.close();
-    }
+    members.close();
     hosts.values().forEach(host -> host.crash(NodeCondition.DOWN));
   }
 }

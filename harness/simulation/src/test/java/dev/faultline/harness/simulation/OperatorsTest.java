@@ -35,10 +35,7 @@ class OperatorsTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void allNodesVoteAgainAndNobodyElseIsLeft(long seed) {
-    SimulatedCluster cluster = cluster(seed);
-    cluster.startAll();
-    scheduler.runFor(Duration.ofSeconds(5));
-    cluster.unleash();
+    SimulatedCluster cluster = unleashed(seed);
     for (int i = 0; i < 12; i++) {
       String node = NODES.get(i % NODES.size());
       cluster.leave(node);
@@ -61,10 +58,7 @@ class OperatorsTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void aNodeThatHasLeftRunsAgainAsSoonAsItIsWanted(long seed) {
-    SimulatedCluster cluster = cluster(seed);
-    cluster.startAll();
-    scheduler.runFor(Duration.ofSeconds(5));
-    cluster.unleash();
+    SimulatedCluster cluster = unleashed(seed);
     for (int i = 0; i < 12; i++) {
       String node = NODES.get(i % NODES.size());
       cluster.leave(node);
@@ -95,6 +89,14 @@ class OperatorsTest {
     var answer = membership.members(through).toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(1));
     return answer.join();
+  }
+
+  private SimulatedCluster unleashed(long seed) {
+    SimulatedCluster cluster = cluster(seed);
+    cluster.startAll();
+    scheduler.runFor(Duration.ofSeconds(5));
+    cluster.unleash();
+    return cluster;
   }
 
   private SimulatedCluster cluster(long seed) {
