@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
  * Proves or refutes that a history is linearizable with respect to a {@link Model}.
  *
  * <p>Keys are independent and checked in parallel, small ones first, each with an equal share of
- * what is left of the time. One violation is enough for INVALID, but every key is looked at, so
- * that the findings say how far the damage goes. See the package's essay for the algorithm.
+ * what is left of the time. Those that need more get what the others have left. One violation is
+ * enough for INVALID, but every key is looked at, so that the findings say how far the damage goes.
+ * See the package's essay for the algorithm.
  */
 public final class LinearizabilityChecker implements Checker {
 

@@ -15,12 +15,17 @@ import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Checks the keys of one history under one budget, as many at once as there are processors. */
 final class ParallelKeyCheck {
@@ -64,9 +69,48 @@ final class ParallelKeyCheck {
             .filter(this::isWanted)
             .sorted(Comparator.comparingInt(key -> key.length))
             .toArray(int[][]::new);
-    int threads = Math.min(checker.threads, smallFirst.length);
+    Queue<Unfinished> unfinished = new ConcurrentLinkedQueue<>();
+    forEach(
+        List.of(smallFirst),
+        (key, share) -> {
+          check(key, share, result -> unfinished.add(new Unfinished(key, result, share.nanos())));
+          checker.progress.advanced(done.incrementAndGet(), smallFirst.length);
+        });
+    forEach(
+        List.copyOf(unfinished),
+        (key, share) -> {
+          if (share.nanos() > key.shareNanos()) {
+            check(key.invocations(), share, report::searched);
+          } else {
+            report.searched(key.result());
+          }
+        });
+  }
+
+  /**
+   * A key whose share of the time was over. Among many keys that is less than a pause of the JVM
+   * may take, so it gets what the others have left.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Unfinished(int[] invocations, KeyResult result, long shareNanos) {}
+
+  /** What a key may spend: it and the keys that are left share what is left of the time. */
+  private record Share(long nanos, Limits limits) {}
+
+  private <K> void forEach(List<K> wanted, BiConsumer<K, Share> checking) {
+    int threads = Math.min(checker.threads, wanted.size());
     AtomicInteger next = new AtomicInteger();
-    Runnable worker = () -> checkFurther(smallFirst, next, threads);
+    Runnable worker =
+        () -> {
+          try {
+            for (int i; (i = next.getAndIncrement()) < wanted.size() && !stopped; ) {
+              checking.accept(wanted.get(i), share(wanted.size() - i, threads));
+            }
+          } catch (RuntimeException e) {
+            stopped = true; // The model is broken; what the others find is of no interest any more.
+            throw e;
+          }
+        };
     if (threads <= 1) {
       worker.run();
     } else {
@@ -74,18 +118,11 @@ final class ParallelKeyCheck {
     }
   }
 
-  private void checkFurther(int[][] wanted, AtomicInteger next, int threads) {
-    try {
-      int i = next.getAndIncrement();
-      while (i < wanted.length && !stopped) {
-        check(wanted[i], wanted.length - i, threads);
-        checker.progress.advanced(done.incrementAndGet(), wanted.length);
-        i = next.getAndIncrement();
-      }
-    } catch (RuntimeException e) {
-      stopped = true; // The model is broken; what the others find is of no interest any more.
-      throw e;
-    }
+  private Share share(int keysLeft, int threads) {
+    long now = checker.clock.getAsLong();
+    long nanos = Math.max(0, deadlineNanos - now) / ((keysLeft + threads - 1) / threads);
+    return new Share(
+        nanos, new Limits(now + nanos, memoryBytes / threads, checker.clock).until(() -> stopped));
   }
 
   private boolean isWanted(int[] key) {
@@ -111,41 +148,44 @@ final class ParallelKeyCheck {
     }
   }
 
-  /** Checks one key; it and the keys that are left share what is left of the time. */
-  private void check(int[] key, int keysLeft, int threads) {
-    long now = checker.clock.getAsLong();
-    long share = Math.max(0, deadlineNanos - now) / ((keysLeft + threads - 1) / threads);
-    Limits limits =
-        new Limits(now + share, memoryBytes / threads, checker.clock).until(() -> stopped);
+  /** Checks one key; {@code outOfTime} is told in place of the report if its search needs more. */
+  private void check(int[] key, Share share, Consumer<KeyResult> outOfTime) {
+    Limits limits = share.limits();
     try {
       if (key.length * BYTES_AN_OPERATION > limits.memoryBytes()) {
-        gaveUp(key, true);
+        report.searched(gaveUp(key, true));
       } else {
-        check(key, limits);
+        search(key, limits, outOfTime);
       }
     } catch (UnsuitableCallException e) {
       report.unsuitable(e);
     } catch (BudgetSpentException unused) {
-      gaveUp(key, false);
+      report.searched(gaveUp(key, false));
     } catch (OutOfMemoryError unused) {
       // The budget promised more than there is. All that this key took is garbage by now.
-      gaveUp(key, true);
+      report.searched(gaveUp(key, true));
     }
   }
 
-  private void gaveUp(int[] key, boolean outOfMemory) {
+  private KeyResult gaveUp(int[] key, boolean outOfMemory) {
     SearchResult result = new SearchResult.GaveUp(outOfMemory, 0, 0, 0);
-    report.searched(new KeyResult(history.key(key[0]), key.length, result));
+    return new KeyResult(history.key(key[0]), key.length, result);
   }
 
-  private void check(int[] invocations, Limits limits) {
+  private void search(int[] invocations, Limits limits, Consumer<KeyResult> outOfTime) {
     String name = history.key(invocations[0]);
     Model<?> object =
         checker.model instanceof Register register
             ? register.in(history, invocations)
             : checker.model;
     KeyHistory recorded = new KeyHistory(history, object, invocations);
-    Operations operations = recorded.encode(limits);
+    Operations operations;
+    try {
+      operations = recorded.encode(limits);
+    } catch (BudgetSpentException unused) {
+      outOfTime.accept(gaveUp(invocations, false));
+      return;
+    }
     if (operations.hasAnswer()) {
       report.answered();
     }
@@ -167,7 +207,8 @@ final class ParallelKeyCheck {
                   order -> report.ordered(name, places(order)), () -> report.orderNotFound(name));
         }
       }
-      case SearchResult.GaveUp unused -> report.searched(key);
+      case SearchResult.GaveUp gaveUp when gaveUp.outOfMemory() -> report.searched(key);
+      case SearchResult.GaveUp unused -> outOfTime.accept(key);
       case SearchResult.Blocked(int completion, long unused, long unused2) -> {
         long rank = rank(invocations);
         if (report.explains(rank)) {

@@ -71,6 +71,20 @@ class BudgetTest {
     assertThat(looks.get()).isGreaterThan(passes * 100_000 / 2_048);
   }
 
+  /** The pause is longer than a third of the minute, and falls into the search of the first key. */
+  @Test
+  void aKeyThatAPauseHasCostItsShareGetsWhatTheOthersLeave() {
+    Script script = new Script();
+    List.of("a", "b", "c").forEach(key -> hard(script.key(key), false));
+    AtomicInteger looks = new AtomicInteger();
+    LinearizabilityChecker paused =
+        checker
+            .withThreads(1)
+            .withClock(() -> looks.incrementAndGet() < 100 ? 0 : Duration.ofSeconds(25).toNanos());
+    assertThat(paused.check(new Recording(script.history(), null), budget(PLENTY)).verdict())
+        .isEqualTo(Verdict.valid());
+  }
+
   @Test
   void outOfTimeTellsHowFarItCame() {
     History history = hard(false);
@@ -196,8 +210,11 @@ class BudgetTest {
 
   /** Many operations at once on few values, linearizable by construction unless a read is stale. */
   private static History hard(boolean stale) {
+    return hard(new Script(), stale).history();
+  }
+
+  private static Script hard(Script script, boolean stale) {
     Random random = new Random(3);
-    Script script = new Script();
     int processes = 16;
     String[] waiting = new String[processes];
     Arrays.fill(waiting, "");
@@ -222,6 +239,6 @@ class BudgetTest {
       }
     }
     script.did(99, "write", "7").did(99, "write", "8");
-    return script.did(98, "read", stale ? "7" : "8").history();
+    return script.did(98, "read", stale ? "7" : "8");
   }
 }
