@@ -147,7 +147,10 @@ look() {
 }
 
 # Forgets what the node has written to its directory $1.
-erase() { slay && { [ ! -d "$1" ] || find "$1" -mindepth 1 -delete; }; }
+erase() {
+  data=${here:?}/${1##*/} # Nothing outside of the run's own directory, whatever is asked.
+  slay && { [ ! -d "$data" ] || find "$data" -mindepth 1 -delete; }
+}
 
 # Takes away a disk that could be made to fail, whose program has ended.
 unmount() {
