@@ -145,12 +145,12 @@ final class KnownChanges {
   /** Returns what each key was set to last that {@code read} did not find. */
   Map<String, Change> notFoundBy(Read read) {
     Map<String, Change> changes = new LinkedHashMap<>();
-    for (String key : byKey.keySet()) {
-      Change last = last(key, read.revision());
-      if (key.startsWith(read.prefix())
-          && !read.found().containsKey(key)
-          && last != null
-          && !last.value().equals(Json.NULL)) {
+    for (String key : byKey.tailMap(read.prefix()).keySet()) {
+      if (!key.startsWith(read.prefix())) {
+        break;
+      }
+      Change last = read.found().containsKey(key) ? null : last(key, read.revision());
+      if (last != null && !last.value().equals(Json.NULL)) {
         changes.put(key, last);
       }
     }
