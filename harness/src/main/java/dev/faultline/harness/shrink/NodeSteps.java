@@ -5,7 +5,6 @@ import dev.faultline.checkers.revisions.RevisionAnomaly;
 import dev.faultline.harness.shrink.Story.StoryStep;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.MachineEvent;
-import dev.faultline.harness.simulation.MachineEvent.LeftFile;
 import dev.faultline.harness.simulation.StackText;
 import dev.faultline.harness.simulation.bundled.LifeEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
@@ -28,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class NodeSteps {
 
-  private static final int MOST_FILES = 6;
-
   final Subject subject;
+  final DiskSteps disk;
   private final SnapshotSteps snapshots;
   private final List<StoryStep> steps = new ArrayList<>();
 
@@ -41,12 +39,10 @@ abstract class NodeSteps {
   private final Set<String> told = new HashSet<>();
 
   /** What the next life of a node begins with. */
-  private final Map<String, LifeEvent.Found> disks = new HashMap<>();
+  private final Map<String, LifeEvent.Found> boots = new HashMap<>();
 
-  /** How the last life of each node ended that has not begun another one. */
-  private final Map<String, MachineEvent.LostPower> powerCuts = new HashMap<>();
-
-  private final List<MachineEvent.LostPower> allPowerCuts = new ArrayList<>();
+  /** The nodes that have lost their power, and not begun since. */
+  private final Set<String> down = new HashSet<>();
 
   /** Which life each node took the last one for. */
   private final Map<String, Long> incarnations = new HashMap<>();
@@ -54,26 +50,29 @@ abstract class NodeSteps {
   /** Where each client's proposal took effect first. */
   private final Map<String, LogEntry> effects = new HashMap<>();
 
-  /** The files on each node's disk. */
-  private final Map<String, List<String>> files = new HashMap<>();
-
   /** When the latest entry that has a store forget its past was applied first. */
   private LifeEvent.@Nullable Applied compaction;
 
   /** Whether a store could not apply a command. */
   private boolean hasThrown;
 
+  private boolean hasFailedByItself;
+
   NodeSteps(Subject subject) {
     this.subject = subject;
+    this.disk = new DiskSteps(subject, this::tell);
     this.snapshots = new SnapshotSteps(subject, this::tell);
   }
 
   /** Returns the steps that {@code events} make, by the world's clock; to be called once. */
   final List<StoryStep> of(List<? extends NodeEvent> events) {
     for (NodeEvent event : events) {
-      if (event instanceof NodeEvent.Failed failed
-          && failed.cause() instanceof BrokenPromiseException broken) {
-        proof.addAll(broken.events());
+      if (event instanceof NodeEvent.Failed failed) {
+        if (failed.cause() instanceof BrokenPromiseException broken) {
+          proof.addAll(broken.events());
+        } else {
+          hasFailedByItself = true;
+        }
       }
     }
     events.forEach(this::see);
@@ -93,8 +92,8 @@ abstract class NodeSteps {
       case NodeEvent.Failed failed -> fail(failed);
       case MachineEvent.Struck struck -> tell(struck, Weight.BACKGROUND, struck.what());
       case MachineEvent.LostPower lost -> {
-        powerCuts.put(lost.node(), lost);
-        allPowerCuts.add(lost);
+        down.add(lost.node());
+        disk.lostPower(lost);
       }
       case LifeEvent.NotApplied failed -> {
         hasThrown = true;
@@ -102,67 +101,43 @@ abstract class NodeSteps {
       }
       case LifeEvent.ProposedEnd end when subject.breaks(ServerPromise.LEASES_END) ->
           tell(end, Weight.TURN, "proposes the end of lease " + end.lease());
-      case LifeEvent.Found found -> disks.put(found.node(), found);
+      case LifeEvent.Found found -> boots.put(found.node(), found);
       case LifeEvent.Forwarded forwarded -> forward(forwarded);
-      case LifeEvent.Synced synced -> sync(synced);
+      case LifeEvent.Synced synced -> disk.synced(synced);
       default -> snapshots.see(event);
     }
   }
 
   /** What breaks a promise is the finding itself, and so is what an exception says. */
   private void fail(NodeEvent.Failed failed) {
-    MachineEvent.LostPower lost = powerCuts.get(failed.node());
-    if (lost != null) {
-      tellEarlierTear(lost);
-      List<String> files = lost.files().stream().map(LeftFile::toString).toList();
-      List<String> last = files.subList(Math.max(0, files.size() - MOST_FILES), files.size());
-      prove(
-          lost,
-          "loses its power, and what was not synced; left are "
-              + (last.size() < files.size() ? "… " : "")
-              + (last.isEmpty() ? "no files" : ScreenText.listed(last)));
+    disk.tellNewFiles();
+    boolean starts = down.contains(failed.node());
+    if (starts) {
+      disk.tellLeft(failed.node());
     }
     if (!(failed.cause() instanceof BrokenPromiseException)) {
       Throwable cause = Throwables.getRootCause(failed.cause());
       boolean isTold = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
       prove(
           failed,
-          (lost == null ? "" : "begins anew, and ")
+          (starts ? "begins anew, and " : "")
               + "throws "
               + (isTold ? cause.getClass().getSimpleName() : cause)
               + " in "
               + StackText.of(cause.getStackTrace()));
-    }
-  }
-
-  /** A node that does not start may stumble over what an earlier life of its own had to mend. */
-  private void tellEarlierTear(MachineEvent.LostPower last) {
-    Map<String, Integer> sizes = new HashMap<>();
-    last.files().forEach(file -> sizes.put(file.name(), file.sizeBytes()));
-    for (MachineEvent.LostPower earlier : allPowerCuts.reversed()) {
-      for (LeftFile file : earlier.files()) {
-        if (earlier.node().equals(last.node())
-            && !earlier.equals(last)
-            && file.isTorn()
-            && sizes.containsKey(file.name())) {
-          prove(
-              earlier,
-              "stops in the middle of a write, and leaves %s; at its last start that file has %d bytes"
-                  .formatted(file, sizes.get(file.name())));
-          return;
-        }
-      }
+    } else if (starts) {
+      prove(failed, "begins anew, and reads its disk");
     }
   }
 
   private void begin(NodeEvent.Began began) {
-    powerCuts.remove(began.node());
-    LifeEvent.Found disk = disks.get(began.node());
-    List<LogEntry> gone = disk == null ? List.of() : disk.lost();
-    Long before = disk == null ? null : incarnations.put(began.node(), disk.incarnation());
+    down.remove(began.node());
+    LifeEvent.Found found = boots.get(began.node());
+    List<LogEntry> gone = found == null ? List.of() : found.lost();
+    Long before = found == null ? null : incarnations.put(began.node(), found.incarnation());
     if (began.life() > 1) {
-      boolean again = before != null && disk != null && disk.incarnation() <= before;
-      long snapshot = disk == null ? 0 : disk.snapshotIndex();
+      boolean again = before != null && found != null && found.incarnation() <= before;
+      long snapshot = found == null ? 0 : found.snapshotIndex();
       String withoutSnapshot =
           subject.breaks(ServerPromise.MEMBERS_OF_LOG) ? ", from its log: it has no snapshot" : "";
       tell(
@@ -187,22 +162,6 @@ abstract class NodeSteps {
           forwarded,
           "hands a proposal (%s) on to %s, which it takes for the leader"
               .formatted(proposal.effect().orElse("of another kind"), forwarded.peer()));
-    }
-  }
-
-  /** Where a node's disk lacks something, it matters which file that was written to. */
-  private void sync(LifeEvent.Synced synced) {
-    List<String> before = files.put(synced.node(), synced.files());
-    List<String> begun = new ArrayList<>(synced.files());
-    begun.removeAll(before == null ? begun : before);
-    if (!begun.isEmpty()
-        && subject.breaks(
-            ServerPromise.PERSISTENT_STATE,
-            ServerPromise.STABLE_STORAGE,
-            ServerPromise.LOG_COMPACTION,
-            ServerPromise.COMMITTED_SNAPSHOT)
-        && subject.about().nodes().contains(synced.node())) {
-      tell(synced, Weight.TURN, "goes on in a new file, " + String.join(" and ", begun));
     }
   }
 
@@ -243,6 +202,11 @@ abstract class NodeSteps {
   /** Tells whether {@code event} proves that a promise was broken. */
   final boolean isProof(NodeEvent event) {
     return proof.contains(event);
+  }
+
+  /** Tells whether a node has thrown an exception of its own. */
+  final boolean hasFailedByItself() {
+    return hasFailedByItself;
   }
 
   /** Tells whether {@code what} is seen for the first time. */

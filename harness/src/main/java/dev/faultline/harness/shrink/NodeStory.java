@@ -1,5 +1,6 @@
 package dev.faultline.harness.shrink;
 
+import com.google.common.collect.MapMaker;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.shrink.Story.StoryStep;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
@@ -28,10 +29,16 @@ import java.util.stream.Stream;
  */
 final class NodeStory implements NodeWatch {
 
+  /** A message that takes longer has been held up. */
+  private static final long LATE_NANOS = 100_000_000;
+
   private final List<NodeEvent> events = new ArrayList<>();
 
   /** The last message of each sort that each node sent to each other, until one of them failed. */
   private final Map<Channel, NodeEvent.Sent> lastWords = new LinkedHashMap<>();
+
+  /** When each message was sent that may still arrive. */
+  private final Map<Object, Long> sentNanos = new MapMaker().weakKeys().makeMap();
 
   private boolean hasFailure;
 
@@ -50,7 +57,7 @@ final class NodeStory implements NodeWatch {
 
   /**
    * Keeps {@code event}. What messages mean is told by other events, but for the last ones before a
-   * node finds a promise broken.
+   * node fails.
    */
   @Override
   public void happened(NodeEvent event) {
@@ -58,7 +65,15 @@ final class NodeStory implements NodeWatch {
       case NodeEvent.Sent sent -> {
         if (!hasFailure) {
           lastWords.put(Channel.of(sent), sent);
+          sentNanos.put(sent.message(), sent.nanos());
         }
+      }
+      case LifeEvent.HeardLast heard -> {
+        long nanos = sentNanos.getOrDefault(heard.message(), heard.nanos());
+        if (heard.nanos() - nanos > LATE_NANOS) {
+          events.add(new NodeEvent.Sent(nanos, heard.peer(), heard.node(), heard.message(), 0));
+        }
+        events.add(heard);
       }
       case NodeEvent.Ran unused -> {}
       case NodeEvent.LostTurn unused -> {}

@@ -22,6 +22,7 @@ final class RaftSteps extends NodeSteps {
   private static final Promise[] AT_A_MESSAGE = {
     ServerPromise.VOTES_IF_IT_CAN,
     ServerPromise.MAJORITY_ELECTS,
+    ServerPromise.MAJORITY_COMMITS,
     ServerPromise.ANSWERS_LEADERS,
     ServerPromise.COMMITTED_STAYS,
     ServerPromise.READS_ARE_CURRENT
@@ -32,12 +33,8 @@ final class RaftSteps extends NodeSteps {
   /** What was told last to be written to each key, until that is deleted. */
   private final Map<String, String> written = new HashMap<>();
 
-  /**
-   * How often each node has begun, and in which of these lives it has used a read's number first.
-   */
-  private final Map<String, Long> lives = new HashMap<>();
-
-  private final Map<String, Long> readers = new HashMap<>();
+  /** When each node has begun last. */
+  private final Map<String, Long> beginNanos = new HashMap<>();
 
   /** When each node has last asked about a read, by its name and the read's number. */
   private final Map<String, RaftEvent.AskedRead> questions = new HashMap<>();
@@ -94,6 +91,10 @@ final class RaftSteps extends NodeSteps {
               "tells its client that " + entry(early.entry()) + " is done, before it is committed");
         }
       }
+      case NodeEvent.Sent late when isAtAMessage() ->
+          RaftWords.of(late.message())
+              .ifPresent(words ->
+                  prove(late, "sends %s %s, which is held up".formatted(late.peer(), words)));
       case LifeEvent.HeardLast heard -> hear(heard);
       case RaftEvent.AskedToLeave asked -> {
         if (subject.waits() && isNew(asked.node() + " is to leave")) {
@@ -111,19 +112,19 @@ final class RaftSteps extends NodeSteps {
         seeLife(failed);
       }
       case NodeEvent.Began began -> {
-        lives.merge(began.node(), 1L, Long::sum);
+        beginNanos.put(began.node(), began.nanos());
         seeLife(began);
       }
       default -> seeLife(event);
     }
   }
 
-  /** A promise that a node breaks at a message is broken by what it makes of that one. */
+  /** A node that fails at a message does so by what it makes of that one. */
   private void hear(LifeEvent.HeardLast heard) {
     List<String> answers =
         heard.answers().stream().flatMap(answer -> RaftWords.of(answer).stream()).toList();
     RaftWords.of(heard.message())
-        .filter(unused -> subject.breaks(AT_A_MESSAGE))
+        .filter(unused -> isAtAMessage())
         .ifPresent(words ->
             prove(
                 heard,
@@ -134,12 +135,17 @@ final class RaftSteps extends NodeSteps {
                         answers.isEmpty() ? "" : "; it sends back " + answers.getFirst())));
   }
 
+  private boolean isAtAMessage() {
+    return hasFailedByItself() || subject.breaks(AT_A_MESSAGE);
+  }
+
   /** An answer that is still under way may be taken for that to another read then. */
   private void askRead(RaftEvent.AskedRead asked) {
-    questions.put(asked.node() + " " + asked.token(), asked);
-    long life = lives.getOrDefault(asked.node(), 0L);
-    Long first = readers.putIfAbsent(asked.node() + " " + asked.token(), life);
-    if (first != null && first != life && isNew("read numbers of " + asked.node() + " " + life)) {
+    RaftEvent.AskedRead before = questions.put(asked.node() + " " + asked.token(), asked);
+    long begun = beginNanos.getOrDefault(asked.node(), Long.MIN_VALUE);
+    if (before != null
+        && before.nanos() < begun
+        && isNew("read numbers of " + asked.node() + " " + begun)) {
       prove(
           asked,
           "asks %s about a read by the number %d, as an earlier life of its own did"
@@ -159,6 +165,7 @@ final class RaftSteps extends NodeSteps {
               .formatted(vote, voted.candidates(), voted.own()));
     } else if (isProof(voted)) {
       prove(voted, vote);
+      disk.voted(voted.node());
     }
   }
 
@@ -222,8 +229,14 @@ final class RaftSteps extends NodeSteps {
     }
     prove(
         allowed,
-        "tells %s that its read %d has to see entry %d"
-            .formatted(allowed.reader(), allowed.token(), allowed.index()));
+        "tells %s that its read %d has to see entry %d%s"
+            .formatted(
+                allowed.reader(),
+                allowed.token(),
+                allowed.index(),
+                allowed.confirmed()
+                    ? ""
+                    : ", though no majority has answered a round of heartbeats begun since that was asked"));
   }
 
   /** A read that misses what is committed is what a reader looks for. */

@@ -13,11 +13,6 @@ import java.util.Set;
 /** The steps of a story that are about snapshots: who makes, sends and takes one. */
 final class SnapshotSteps {
 
-  /** Takes a step, which the name of the event's node stands before. */
-  interface Teller {
-    void tell(NodeEvent event, Weight weight, String text);
-  }
-
   private final Subject subject;
   private final Teller teller;
   private final Weight weight;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.harness.simulation.MachineEvent;
@@ -70,7 +71,8 @@ class RaftStepsTest {
                 found(ServerPromise.PERSISTENT_STATE)))
         .containsExactly(
             "PROOF n1 stops in the middle of a write, and leaves wal-1.log with 9 of 20 bytes; at its last start that file has 40 bytes",
-            "PROOF n1 loses its power, and what was not synced; left are wal-1.log");
+            "PROOF n1 loses its power, and what was not synced; left are wal-1.log",
+            "PROOF n1 begins anew, and reads its disk");
   }
 
   @Test
@@ -80,12 +82,14 @@ class RaftStepsTest {
                 About.NOTHING.withEntries(6, 7).withWhich(ServerPromise.READS_ARE_CURRENT.word()),
                 new RaftEvent.Committed(1, "n2", List.of(ONE), List.of("n2", "n3")),
                 new RaftEvent.AskedRead(2, "n1", "n2", 5),
-                new RaftEvent.AllowedRead(3, "n2", "n1", 5, 6),
+                new RaftEvent.AllowedRead(3, "n2", "n1", 5, 6, true),
+                new RaftEvent.AllowedRead(4, "n2", "n3", 8, 6, false),
                 found(ServerPromise.READS_ARE_CURRENT)))
         .containsExactly(
             "PROOF n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
             "PROOF n1 asks n2 about its read 5",
-            "PROOF n2 tells n1 that its read 5 has to see entry 6");
+            "PROOF n2 tells n1 that its read 5 has to see entry 6",
+            "PROOF n2 tells n3 that its read 8 has to see entry 6, though no majority has answered a round of heartbeats begun since that was asked");
   }
 
   @Test
@@ -209,9 +213,14 @@ class RaftStepsTest {
                 new LifeEvent.Synced(3, "n1", List.of("wal-1.log")),
                 new LifeEvent.Synced(4, "n1", List.of("wal-1.log", "wal-2.log")),
                 new LifeEvent.Synced(5, "n2", List.of("wal-1.log", "wal-2.log")),
+                new LifeEvent.Synced(6, "n1", List.of("wal-1.log", "wal-2.log", "wal-3.log")),
+                new LifeEvent.Synced(7, "n1", List.of("wal-3.log", "wal-4.log")),
                 found(ServerPromise.PERSISTENT_STATE, vote)))
         .containsExactly(
-            "PROOF n1 votes for n3 in term 2", "TURN n1 goes on in a new file, wal-2.log");
+            "PROOF n1 votes for n3 in term 2",
+            "PROOF n1 has removed wal-1.log, which it wrote that vote to, and goes on with later files",
+            "TURN n1 goes on in a new file, wal-3.log",
+            "TURN n1 goes on in a new file, wal-4.log");
   }
 
   @Test
@@ -300,6 +309,29 @@ class RaftStepsTest {
         .containsExactly(
             "PROOF n1 gets from n2 a request for a pre-vote in term 3, with a log that ends with"
                 + " entry 5 of term 2; it sends back yes as its pre-vote, in the name of term 2");
+  }
+
+  @Test
+  void theMessageAtWhichANodeThrowsAndWhenALateOneWasSent() {
+    Object request = new RaftMessage.VoteRequest(3, 5, 2, false);
+    NodeStory nodes = new NodeStory();
+    nodes.happened(new NodeEvent.Sent(1, "n2", "n1", request, 40));
+    nodes.happened(new LifeEvent.HeardLast(2_000_000_000, "n1", "n2", request, List.of()));
+    nodes.happened(new NodeEvent.Failed(2_000_000_000, "n1", new IllegalStateException("no")));
+    Finding finding =
+        new Finding(Finding.Severity.VIOLATION, "it is so", null, List.of(0), List.of());
+
+    assertThat(
+            nodes.steps(
+                new HistoryBuilder().build(),
+                new Subject(finding, List.of(), Set.of()),
+                0,
+                2_000_000_000))
+        .extracting(step -> step.nanos() + " " + step.text().split(" a request| in ", -1)[0])
+        .containsExactly(
+            "1 n2 sends n1",
+            "2000000000 n1 gets from n2",
+            "2000000000 n1 throws IllegalStateException");
   }
 
   @Test

@@ -25,7 +25,7 @@ public sealed interface LifeEvent extends NodeEvent {
   record Applied(long nanos, String node, LogEntry entry, boolean duplicate) implements LifeEvent {}
 
   /**
-   * The node has broken a promise in the step in which it got {@code message}.
+   * The node has failed, or broken a promise, in the step in which it got {@code message}.
    *
    * @param answers what it meant to send to {@code peer} in that step
    */

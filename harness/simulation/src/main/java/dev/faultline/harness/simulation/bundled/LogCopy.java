@@ -58,6 +58,11 @@ final class LogCopy {
       return hashes[(int) index];
     }
 
+    /** Returns the term of the entry at {@code index}; 0 before the first one. */
+    long termAt(long index) {
+      return index == 0 ? 0 : entries[(int) index].term();
+    }
+
     /** Returns the entries from {@code first} to {@code last}, as far as they are there. */
     List<Entry> range(long first, long last) {
       int end = (int) Math.min(last, lastIndex) + 1;

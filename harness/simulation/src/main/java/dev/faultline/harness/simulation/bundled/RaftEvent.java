@@ -90,7 +90,9 @@ public sealed interface RaftEvent extends NodeEvent {
    * @param reader the other one
    * @param token the number that the other one has for the read
    * @param index up to where that has to have applied the log first
+   * @param confirmed whether a majority has followed it in a round that began after it was asked
    */
-  record AllowedRead(long nanos, String node, String reader, long token, long index)
+  record AllowedRead(
+      long nanos, String node, String reader, long token, long index, boolean confirmed)
       implements RaftEvent {}
 }

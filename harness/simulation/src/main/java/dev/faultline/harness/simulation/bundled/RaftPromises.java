@@ -193,8 +193,17 @@ final class RaftPromises extends WatchedLife {
           isCurrent(read, index);
         }
         case Effect.ReadDropped(long token) -> reads.answers(new NodeId(node), token);
-        case Effect.Send(NodeId to, RaftMessage.ReadIndexResponse answer) ->
-            reads.answers(to, answer.token());
+        case Effect.Send(NodeId to, RaftMessage.ReadIndexResponse answer) -> {
+          tell((nanos, self) ->
+              new RaftEvent.AllowedRead(
+                  nanos,
+                  self,
+                  to.name(),
+                  answer.token(),
+                  answer.index(),
+                  reads.isConfirmed(to, answer.token(), members)));
+          reads.answers(to, answer.token());
+        }
         case Effect.SendSnapshot unused -> sendsSnapshot = true;
         default -> {}
       }
@@ -302,6 +311,17 @@ final class RaftPromises extends WatchedLife {
   void made(Snapshot snapshot) {
     if (!sendsSnapshot) {
       log.writesSnapshot(true);
+    }
+    long term = log.entries.termAt(snapshot.index());
+    if (snapshot.term() != term) {
+      throw new BrokenPromiseException(
+          ServerPromise.SAME_SNAPSHOT,
+          "the snapshot of %s up to entry %d names term %d, and that entry is of term %d"
+              .formatted(node, snapshot.index(), snapshot.term(), term),
+          About.NOTHING
+              .withNodes(node)
+              .withEntries(snapshot.index())
+              .withTerms(snapshot.term(), term));
     }
     Configuration kept = Remembered.of(snapshot, true).configuration();
     Configuration members = log.entries.membersAt(snapshot.index(), firstMembers);
@@ -431,9 +451,6 @@ final class RaftPromises extends WatchedLife {
       case RaftMessage.ForwardProposal(long term, var command) -> forwards(to, term, command);
       case RaftMessage.ReadIndexRequest request ->
           tell((nanos, self) -> new RaftEvent.AskedRead(nanos, self, to.name(), request.token()));
-      case RaftMessage.ReadIndexResponse answer ->
-          tell((nanos, self) ->
-              new RaftEvent.AllowedRead(nanos, self, to.name(), answer.token(), answer.index()));
       case SnapshotMessage.Part unused -> duties.tellsSnapshot(to);
       default -> {}
     }

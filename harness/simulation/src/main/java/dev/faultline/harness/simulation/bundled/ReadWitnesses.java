@@ -136,6 +136,12 @@ final class ReadWitnesses {
     }
   }
 
+  /** Tells whether a majority has followed it in a round that began after {@code from} asked. */
+  boolean isConfirmed(NodeId from, long token, Configuration members) {
+    Long since = open.get(new Question(from, token));
+    return since == null || isFollowed(since + 1, members);
+  }
+
   /** Tells whether a majority, with this node, has answered a round from {@code least} on. */
   private boolean isFollowed(long least, Configuration members) {
     long followers =

@@ -201,17 +201,18 @@ abstract class WatchedLife implements HostedNode.Host {
     public List<Effect> step(List<Input> inputs, long nowNanos, long entropy) {
       ConsensusStatus before = status;
       takes(inputs, before);
-      List<Effect> effects = consensus.step(inputs, nowNanos, entropy);
-      status = consensus.status();
-      if (status.role() != before.role()) {
-        changes(before.role());
-      }
-      Step step = new Step(inputs, effects, before, status, nowNanos);
-      inputs.forEach(input -> tellOf(input, step));
+      List<Effect> effects = List.of();
       try {
+        effects = consensus.step(inputs, nowNanos, entropy);
+        status = consensus.status();
+        if (status.role() != before.role()) {
+          changes(before.role());
+        }
+        Step step = new Step(inputs, effects, before, status, nowNanos);
+        inputs.forEach(input -> tellOf(input, step));
         stepped(step);
-      } catch (BrokenPromiseException e) {
-        tellLastHeard(step);
+      } catch (RuntimeException e) {
+        tellLastHeard(inputs, effects);
         throw e;
       }
       effects.forEach(effect -> tellOf(effect, status.appliedIndex()));
@@ -248,10 +249,11 @@ abstract class WatchedLife implements HostedNode.Host {
     }
   }
 
-  private void tellLastHeard(Step step) {
-    if (step.inputs().getLast() instanceof Input.Receive(NodeId from, Message message)) {
+  private void tellLastHeard(List<Input> inputs, List<Effect> effects) {
+    if (!inputs.isEmpty()
+        && inputs.getLast() instanceof Input.Receive(NodeId from, Message message)) {
       List<Object> answers = new ArrayList<>();
-      for (Effect effect : step.effects()) {
+      for (Effect effect : effects) {
         if (effect instanceof Effect.Send(NodeId to, Message answer) && to.equals(from)) {
           answers.add(answer);
         }

@@ -210,6 +210,15 @@ class RaftPromisesTest {
   }
 
   @Test
+  void aSnapshotHasTheTermOfItsLastEntry() {
+    Configuration two = Objects.requireNonNull(MemberChange.broughtBy(removal(1, 1)));
+    byte[] state = new Remembered(1, new SessionTable(), two).toBytes(true);
+    n1.appends(removal(1, 1), entry(2, 2, 'a')).promises.made(new Snapshot(1, 1, state, List.of()));
+    SharedMachines.assertBreaks(
+        ServerPromise.SAME_SNAPSHOT, () -> n1.promises.made(new Snapshot(1, 2, state, List.of())));
+  }
+
+  @Test
   void aSnapshotTakesNoNodeBack() {
     commitTwoEntries();
     n2.commits(2);

@@ -1,0 +1,123 @@
+package dev.faultline.harness.shrink;
+
+import com.google.common.collect.EvictingQueue;
+import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.simulation.MachineEvent.LeftFile;
+import dev.faultline.harness.simulation.MachineEvent.LostPower;
+import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.results.text.ScreenText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/** The steps of a story that are about files: which a node begins, removes, and leaves torn. */
+final class DiskSteps {
+
+  private static final int MOST_FILES = 6;
+  private static final int MOST_NEW_FILES = 2;
+
+  private final Subject subject;
+  private final Teller teller;
+
+  /** How the lives of each node have ended, in order. */
+  private final Map<String, List<LostPower>> powerCuts = new HashMap<>();
+
+  /** The files on each node's disk. */
+  private final Map<String, List<String>> files = new HashMap<>();
+
+  /** The file that each node wrote to when it gave the vote that the finding is about. */
+  private final Map<String, String> votes = new HashMap<>();
+
+  private final Queue<NewFiles> newFiles = EvictingQueue.create(MOST_NEW_FILES);
+
+  private record NewFiles(LifeEvent.Synced synced, List<String> names) {}
+
+  DiskSteps(Subject subject, Teller teller) {
+    this.subject = subject;
+    this.teller = teller;
+  }
+
+  void lostPower(LostPower lost) {
+    powerCuts.computeIfAbsent(lost.node(), unused -> new ArrayList<>()).add(lost);
+  }
+
+  /** Takes that {@code node} has just written the vote that the finding is about. */
+  void voted(String node) {
+    List<String> now = files.getOrDefault(node, List.of());
+    if (!now.isEmpty()) {
+      votes.put(node, now.getLast());
+    }
+  }
+
+  /** Where a node's disk lacks something, it matters which file that was written to. */
+  void synced(LifeEvent.Synced synced) {
+    List<String> before = files.put(synced.node(), synced.files());
+    if (before == null
+        || !subject.about().nodes().contains(synced.node())
+        || !subject.breaks(
+            ServerPromise.PERSISTENT_STATE,
+            ServerPromise.STABLE_STORAGE,
+            ServerPromise.LOG_COMPACTION,
+            ServerPromise.COMMITTED_SNAPSHOT)) {
+      return;
+    }
+    List<String> begun = synced.files().stream().filter(name -> !before.contains(name)).toList();
+    if (!begun.isEmpty()) {
+      newFiles.add(new NewFiles(synced, begun));
+    }
+    String vote = votes.get(synced.node());
+    if (vote != null && !synced.files().contains(vote)) {
+      votes.remove(synced.node());
+      teller.tell(
+          synced,
+          Weight.PROOF,
+          "has removed " + vote + ", which it wrote that vote to, and goes on with later files");
+    }
+  }
+
+  /** Tells of the last files that were begun before a node failed. */
+  void tellNewFiles() {
+    for (NewFiles begun = newFiles.poll(); begun != null; begun = newFiles.poll()) {
+      teller.tell(
+          begun.synced(),
+          Weight.TURN,
+          "goes on in a new file, " + String.join(" and ", begun.names()));
+    }
+  }
+
+  /** Tells what a node that does not start has found: it has lost its power before. */
+  void tellLeft(String node) {
+    List<LostPower> cuts = powerCuts.getOrDefault(node, List.of());
+    LostPower lost = cuts.getLast();
+    tellEarlierTear(cuts.subList(0, cuts.size() - 1), lost);
+    List<String> left = lost.files().stream().map(LeftFile::toString).toList();
+    List<String> last = left.subList(Math.max(0, left.size() - MOST_FILES), left.size());
+    teller.tell(
+        lost,
+        Weight.PROOF,
+        "loses its power, and what was not synced; left are "
+            + (last.size() < left.size() ? "… " : "")
+            + (last.isEmpty() ? "no files" : ScreenText.listed(last)));
+  }
+
+  /** A node that does not start may stumble over what an earlier life of its own had to mend. */
+  private void tellEarlierTear(List<LostPower> earlier, LostPower last) {
+    Map<String, Integer> sizes = new HashMap<>();
+    last.files().forEach(file -> sizes.put(file.name(), file.sizeBytes()));
+    for (LostPower cut : earlier.reversed()) {
+      for (LeftFile file : cut.files()) {
+        if (file.isTorn() && sizes.containsKey(file.name())) {
+          teller.tell(
+              cut,
+              Weight.PROOF,
+              "stops in the middle of a write, and leaves %s; at its last start that file has %d bytes"
+                  .formatted(file, sizes.get(file.name())));
+          return;
+        }
+      }
+    }
+  }
+}
