@@ -93,8 +93,6 @@
     <!-- What takes long and shows the same once more: -Dnightly runs it too, as .ci/run does. -->
     <excludedGroups>nightly</excludedGroups>
 
-    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:AvoidCommonTypeNames:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</errorprone>
-
     <!-- Test classes share nothing. Most use one processor, or wait for clusters: two run side by side. -->
     <forkCount>2</forkCount>
 
@@ -450,6 +448,9 @@
           <name>!quick</name>
         </property>
       </activation>
+      <modules>
+        <module>harness/lint</module>
+      </modules>
       <build>
         <plugins>
           <plugin>
@@ -460,33 +461,8 @@
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
                 <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
             </configuration>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>${errorprone}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -555,7 +531,7 @@
       </build>
     </profile>
 
-    <!-- All that there is: the tests that are tagged so, and Error Prone on the code of tests. -->
+    <!-- All that there is: the tests that are tagged so, and in harness/lint Error Prone on the code of tests. -->
     <profile>
       <id>nightly</id>
       <activation>
@@ -566,24 +542,6 @@
       <properties>
         <excludedGroups/>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>${errorprone}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
 
     <!-- What runs, and nothing else: main code is compiled without checks, tests not at all. -->

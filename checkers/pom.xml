@@ -63,7 +63,7 @@
                 <configuration>
                   <!-- JMH's generator and what it generates are not free of warnings. -->
                   <compilerArgs combine.self="override"/>
-                  <annotationProcessorPaths combine.self="override">
+                  <annotationProcessorPaths>
                     <path>
                       <groupId>org.openjdk.jmh</groupId>
                       <artifactId>jmh-generator-annprocess</artifactId>

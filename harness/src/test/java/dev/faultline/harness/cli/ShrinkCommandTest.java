@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,10 +24,7 @@ class ShrinkCommandTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({
-    "raft, leader-local-read, ' leads term '",
-    "paxos, accept-below-promise, ' asks for promises under number '"
-  })
+  @CsvSource("paxos, accept-below-promise, ' asks for promises under number '")
   void aFindingIsMadeSmallAndStillShows(String system, String bug, String step) throws Exception {
     Ran found =
         run(
@@ -65,6 +63,13 @@ class ShrinkCommandTest {
     words.subList(0, 2).clear();
     words.addAll(List.of("--out", directory + "/typed"));
     assertThat(headline(run(words.toArray(String[]::new)))).isEqualTo(headline(shrunk));
+  }
+
+  /** This one takes five times as long. */
+  @Tag("nightly")
+  @Test
+  void soIsAStaleRead() throws Exception {
+    aFindingIsMadeSmallAndStillShows("raft", "leader-local-read", " leads term ");
   }
 
   private static int lines(String text) {
