@@ -12,11 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.stream.IntStream;
 
 /** The steps of a story that are about files: which a node begins, removes, and leaves torn. */
 final class DiskSteps {
 
-  private static final int MOST_FILES = 6;
+  private static final int MOST_WHOLE_FILES = 3;
   private static final int MOST_NEW_FILES = 2;
 
   private final Subject subject;
@@ -93,14 +94,18 @@ final class DiskSteps {
     List<LostPower> cuts = powerCuts.getOrDefault(node, List.of());
     LostPower lost = cuts.getLast();
     tellEarlierTear(cuts.subList(0, cuts.size() - 1), lost);
-    List<String> left = lost.files().stream().map(LeftFile::toString).toList();
-    List<String> last = left.subList(Math.max(0, left.size() - MOST_FILES), left.size());
+    List<LeftFile> left = lost.files();
+    List<String> shown =
+        IntStream.range(0, left.size())
+            .filter(i -> i >= left.size() - MOST_WHOLE_FILES || left.get(i).isTorn())
+            .mapToObj(i -> left.get(i).toString())
+            .toList();
     teller.tell(
         lost,
         Weight.PROOF,
         "loses its power, and what was not synced; left are "
-            + (last.size() < left.size() ? "… " : "")
-            + (last.isEmpty() ? "no files" : ScreenText.listed(last)));
+            + (shown.isEmpty() ? "no files" : ScreenText.listed(shown))
+            + (shown.size() < left.size() ? ", among others" : ""));
   }
 
   /** A node that does not start may stumble over what an earlier life of its own had to mend. */
@@ -113,7 +118,7 @@ final class DiskSteps {
           teller.tell(
               cut,
               Weight.PROOF,
-              "stops in the middle of a write, and leaves %s; at its last start that file has %d bytes"
+              "stops in the middle of a write, and leaves %s; when it fails to start, that file has %d bytes"
                   .formatted(file, sizes.get(file.name())));
           return;
         }

@@ -89,7 +89,7 @@ abstract class NodeSteps {
   final void seeLife(NodeEvent event) {
     switch (event) {
       case NodeEvent.Began began -> begin(began);
-      case NodeEvent.Failed failed -> fail(failed);
+      case NodeEvent.Failed failed when isNew("failure") -> fail(failed);
       case MachineEvent.Struck struck -> tell(struck, Weight.BACKGROUND, struck.what());
       case MachineEvent.LostPower lost -> {
         down.add(lost.node());
@@ -99,7 +99,8 @@ abstract class NodeSteps {
         hasThrown = true;
         prove(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
       }
-      case LifeEvent.ProposedEnd end when subject.breaks(ServerPromise.LEASES_END) ->
+      case LifeEvent.ProposedEnd end
+          when subject.breaks(ServerPromise.LEASES_END, ServerPromise.LEASES_LAST) ->
           tell(end, Weight.TURN, "proposes the end of lease " + end.lease());
       case LifeEvent.Found found -> boots.put(found.node(), found);
       case LifeEvent.Forwarded forwarded -> forward(forwarded);

@@ -68,13 +68,7 @@ final class NodeStory implements NodeWatch {
           sentNanos.put(sent.message(), sent.nanos());
         }
       }
-      case LifeEvent.HeardLast heard -> {
-        long nanos = sentNanos.getOrDefault(heard.message(), heard.nanos());
-        if (heard.nanos() - nanos > LATE_NANOS) {
-          events.add(new NodeEvent.Sent(nanos, heard.peer(), heard.node(), heard.message(), 0));
-        }
-        events.add(heard);
-      }
+      case LifeEvent.HeardLast heard -> hear(heard);
       case NodeEvent.Ran unused -> {}
       case NodeEvent.LostTurn unused -> {}
       case NodeEvent.Called unused -> {}
@@ -83,6 +77,24 @@ final class NodeStory implements NodeWatch {
         events.add(failed);
       }
       default -> events.add(event);
+    }
+  }
+
+  /** A message stands before what the node has made of it, and is told of only after that. */
+  private void hear(LifeEvent.HeardLast heard) {
+    int first = events.size();
+    while (first > 0
+        && events.get(first - 1).nanos() == heard.nanos()
+        && events.get(first - 1).node().equals(heard.node())) {
+      first--;
+    }
+    events.add(first, heard);
+    long nanos = sentNanos.getOrDefault(heard.message(), heard.nanos());
+    if (heard.nanos() - nanos > LATE_NANOS) {
+      events.add(
+          first,
+          new NodeEvent.Sent(
+              nanos, /* node= */ heard.peer(), /* peer= */ heard.node(), heard.message(), 0));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.simulation.bundled.ServerPromise;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
+import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.results.text.ScreenText;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +59,7 @@ final class RaftSteps extends NodeSteps {
         if (isProof(would)) {
           prove(
               would,
-              "says that it would vote for %s in term %d"
+              "gives %s its pre-vote: it would vote for it in term %d"
                   .formatted(would.candidate(), would.term()));
         }
       }
@@ -122,7 +123,12 @@ final class RaftSteps extends NodeSteps {
   /** A node that fails at a message does so by what it makes of that one. */
   private void hear(LifeEvent.HeardLast heard) {
     List<String> answers =
-        heard.answers().stream().flatMap(answer -> RaftWords.of(answer).stream()).toList();
+        heard.answers().stream()
+            .filter(answer ->
+                answer instanceof RaftMessage.VoteResponse
+                    == heard.message() instanceof RaftMessage.VoteRequest)
+            .flatMap(answer -> RaftWords.of(answer).stream())
+            .toList();
     RaftWords.of(heard.message())
         .filter(unused -> isAtAMessage())
         .ifPresent(words ->

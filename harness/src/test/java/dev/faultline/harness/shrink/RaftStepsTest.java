@@ -17,6 +17,7 @@ import dev.faultline.harness.simulation.bundled.ServerPromise;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -70,8 +71,24 @@ class RaftStepsTest {
                 new MachineEvent.LostPower(3, "n1", List.of(new LeftFile("wal-1.log", 40, 40))),
                 found(ServerPromise.PERSISTENT_STATE)))
         .containsExactly(
-            "PROOF n1 stops in the middle of a write, and leaves wal-1.log with 9 of 20 bytes; at its last start that file has 40 bytes",
+            "PROOF n1 stops in the middle of a write, and leaves wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
             "PROOF n1 loses its power, and what was not synced; left are wal-1.log",
+            "PROOF n1 begins anew, and reads its disk");
+  }
+
+  @Test
+  void aTornFileIsToldOfAmongManyAndOnlyTheFirstNodeThatFails() {
+    List<LeftFile> files = new ArrayList<>(List.of(new LeftFile("a.snap", 9, 20)));
+    List.of("b", "c", "d", "e").forEach(name -> files.add(new LeftFile(name, 1, 1)));
+    assertThat(
+            told(
+                About.NOTHING,
+                new MachineEvent.LostPower(1, "n1", files),
+                new MachineEvent.LostPower(1, "n2", files),
+                found(ServerPromise.PERSISTENT_STATE),
+                new NodeEvent.Failed(9, "n2", new IllegalStateException("no"))))
+        .containsExactly(
+            "PROOF n1 loses its power, and what was not synced; left are a.snap with 9 of 20 bytes, c, d and e, among others",
             "PROOF n1 begins anew, and reads its disk");
   }
 
@@ -199,7 +216,8 @@ class RaftStepsTest {
                 vote,
                 found(ServerPromise.PRE_VOTE, would, vote)))
         .containsExactly(
-            "PROOF n2 says that it would vote for n1 in term 2", "PROOF n2 votes for n1 in term 2");
+            "PROOF n2 gives n1 its pre-vote: it would vote for it in term 2",
+            "PROOF n2 votes for n1 in term 2");
   }
 
   @Test
@@ -303,7 +321,9 @@ class RaftStepsTest {
             "n1",
             "n2",
             new RaftMessage.VoteRequest(3, 5, 2, true),
-            List.of(new RaftMessage.VoteResponse(2, true, true)));
+            List.of(
+                new RaftMessage.ReadIndexResponse(2, 1, 1),
+                new RaftMessage.VoteResponse(2, true, true)));
     assertThat(told(About.NOTHING.withWhich(ServerPromise.CHECK_QUORUM.word()), heard)).isEmpty();
     assertThat(told(About.NOTHING.withWhich(ServerPromise.VOTES_IF_IT_CAN.word()), heard))
         .containsExactly(

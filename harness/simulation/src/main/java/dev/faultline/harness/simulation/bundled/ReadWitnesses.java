@@ -136,10 +136,15 @@ final class ReadWitnesses {
     }
   }
 
-  /** Tells whether a majority has followed it in a round that began after {@code from} asked. */
+  /**
+   * Tells whether a majority has followed it in a round that began after {@code from} asked, or the
+   * two are a majority by themselves.
+   */
   boolean isConfirmed(NodeId from, long token, Configuration members) {
     Long since = open.get(new Question(from, token));
-    return since == null || isFollowed(since + 1, members);
+    return since == null
+        || isFollowed(since + 1, members)
+        || (members.quorum() <= 2 && members.voters().contains(from));
   }
 
   /** Tells whether a majority, with this node, has answered a round from {@code least} on. */
