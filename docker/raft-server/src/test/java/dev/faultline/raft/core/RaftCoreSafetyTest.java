@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Random faults over many seeds; {@link SafetyOracle} watches each step of each run. */
 class RaftCoreSafetyTest {
 
-  private static final int SEEDS = 100;
+  private static final int SEEDS = Boolean.getBoolean("nightly") ? 100 : 25;
 
   @Test
   void everySeedIsSafeAndRecovers() {

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.harness.proxy;
-
-import org.jspecify.annotations.NullMarked;

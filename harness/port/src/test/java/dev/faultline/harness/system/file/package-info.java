@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.harness.system.file;
-
-import org.jspecify.annotations.NullMarked;

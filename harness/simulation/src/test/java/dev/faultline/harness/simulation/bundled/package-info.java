@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.harness.simulation.bundled;
-
-import org.jspecify.annotations.NullMarked;

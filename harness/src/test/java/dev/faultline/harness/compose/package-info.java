@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.harness.compose;
-
-import org.jspecify.annotations.NullMarked;

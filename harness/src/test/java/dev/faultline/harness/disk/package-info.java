@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.harness.disk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.harness.nemesis;
-
-import org.jspecify.annotations.NullMarked;

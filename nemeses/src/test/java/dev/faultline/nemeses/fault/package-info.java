@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.nemeses.fault;
-
-import org.jspecify.annotations.NullMarked;

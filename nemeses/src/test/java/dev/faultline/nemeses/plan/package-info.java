@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.nemeses.plan;
-
-import org.jspecify.annotations.NullMarked;

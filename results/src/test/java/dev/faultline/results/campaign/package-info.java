@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.results.campaign;
-
-import org.jspecify.annotations.NullMarked;

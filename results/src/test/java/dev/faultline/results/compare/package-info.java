@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.results.compare;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.results;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.results.page;
-
-import org.jspecify.annotations.NullMarked;

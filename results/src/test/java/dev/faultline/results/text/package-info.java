@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.results.text;
-
-import org.jspecify.annotations.NullMarked;

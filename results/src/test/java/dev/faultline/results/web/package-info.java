@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.results.web;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.workloads.etcd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.faultline.workloads.jetcd;
-
-import org.jspecify.annotations.NullMarked;
