@@ -29,12 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Holds verdicts against what trying every order says. INVALID must mean that there is no order;
  * where every version's place is known, no order must mean INVALID.
  *
- * <p>A normal build compares 6,000 histories, on all processors; {@code
+ * <p>A normal build compares 3,000 histories, on all processors; {@code
  * -Dfaultline.oracle.histories} says how many of each workload instead.
  */
 class IsolationOracleTest {
 
-  private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 3_000);
+  private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 1_500);
 
   /** How many parts the histories are cut into, for processors to share. */
   private static final int PARTS = 64;

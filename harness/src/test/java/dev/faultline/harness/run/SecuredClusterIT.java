@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters whose nodes, clients and probes speak TLS, on the bundled server and on etcd. */
 @Timeout(300)
+@Tag("nightly")
 class SecuredClusterIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class MicroRaftSystemTest {
   }
 
   /** Another JVM has other identity hash codes, and other orders of {@code Set.of}. */
+  @Tag("nightly")
   @Test
   void aSeedGivesTheSameHistoryInAnotherJvm() throws Exception {
     Process other =
