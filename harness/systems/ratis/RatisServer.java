@@ -23,6 +23,7 @@ public class RatisServer extends BaseStateMachine {
 
   private final SimpleStateMachineStorage files = new SimpleStateMachineStorage();
   private TreeMap<String, String> texts = new TreeMap<>();
+  private volatile SingleFileSnapshotInfo latest;
 
   /** Takes the node's name, its directory, the addresses of all nodes, and settings of Ratis. */
   public static void main(String[] words) throws Exception {
@@ -80,7 +81,7 @@ public class RatisServer extends BaseStateMachine {
   }
 
   private synchronized void load() throws IOException {
-    SingleFileSnapshotInfo latest = files.getLatestSnapshot();
+    latest = files.getLatestSnapshot();
     if (latest != null) {
       byte[] bytes = java.nio.file.Files.readAllBytes(latest.getFile().getPath());
       texts = read(ByteString.copyFrom(bytes));
@@ -96,8 +97,14 @@ public class RatisServer extends BaseStateMachine {
       out.write(message(texts).getContent().toByteArray());
     }
     FileInfo written = new FileInfo(file.toPath(), MD5FileUtil.computeAndSaveMd5ForFile(file));
-    files.updateLatestSnapshot(new SingleFileSnapshotInfo(written, last));
+    latest = files.updateLatestSnapshot(new SingleFileSnapshotInfo(written, last));
     return last.getIndex();
+  }
+
+  /** A leader asks all the time, and while there is none the storage lists its files each time. */
+  @Override
+  public SingleFileSnapshotInfo getLatestSnapshot() {
+    return latest;
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
 import dev.faultline.lab.SimulationBenchmark.Cost;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -39,6 +40,9 @@ public final class UnmodifiedBenchmark extends LabCommand {
   @Option(names = "--runs", description = "how many (40)")
   int runs = 40;
 
+  @Option(names = "--compilers", description = "FIRST, or BOTH as long hunts have them (FIRST)")
+  Compilers compilers = Compilers.FIRST;
+
   /** Measures in a JVM that can simulate them; returns its exit code. */
   @Override
   public Integer call() throws EnvironmentException, IOException {
@@ -47,7 +51,8 @@ public final class UnmodifiedBenchmark extends LabCommand {
             .orElseThrow()
             .command(
                 UnmodifiedBenchmark.class.getName(),
-                List.of(system, duration, Integer.toString(runs)));
+                List.of(system, duration, Integer.toString(runs)),
+                compilers);
     return new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue();
   }
 

@@ -64,9 +64,6 @@ final class HuntCommand extends FaultlineCommand {
   /** How many runs of unmodified servers a JVM makes at most: it keeps something of each. */
   private static final int RUNS_IN_A_JVM = 100;
 
-  private static final int MANY_RUNS = 10;
-  private static final Duration MANY_RUNS_TAKE = Duration.ofMinutes(2);
-
   static final Path STANDARD_RUNS = Path.of("results", "runs");
 
   @Option(
@@ -150,7 +147,7 @@ final class HuntCommand extends FaultlineCommand {
     Hunt hunt =
         new Hunt(given, begun.seed(), new Hunt.Limits(time, inThisJvm, untilFound), screen::ended);
     if (unmodified && !OtherJvm.isHere()) {
-      return huntElsewhere(time, compilers(common, time));
+      return huntElsewhere(time, OtherJvm.compilers(common, runs, time));
     }
     keep(begun, out);
     if (!resume) {
@@ -258,12 +255,6 @@ final class HuntCommand extends FaultlineCommand {
       last = Leads.next(last, begun.part());
     }
     return last;
-  }
-
-  /** The second compiler pays from the fifth run of Linux programs on. */
-  private Compilers compilers(Scenario common, Duration time) {
-    boolean isLong = runs >= MANY_RUNS && time.compareTo(MANY_RUNS_TAKE) >= 0;
-    return isLong && OtherJvm.takesLinuxPrograms(common) ? Compilers.BOTH : Compilers.FIRST;
   }
 
   /** Hunts unmodified servers, in one JVM after the other. */

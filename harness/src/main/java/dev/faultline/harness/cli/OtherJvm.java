@@ -12,6 +12,7 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -37,8 +38,18 @@ final class OtherJvm {
     return !(system instanceof SimulatedSystem);
   }
 
-  /** Tells whether the nodes of {@code scenario} are simulated as Linux programs. */
-  static boolean takesLinuxPrograms(Scenario scenario) {
+  /**
+   * Chooses for a hunt of at most {@code runs} in at most {@code time}. The second compiler pays
+   * from the fifth run of Linux programs on; servers in Java give it minutes of work.
+   */
+  static Compilers compilers(Scenario common, long runs, Duration time) {
+    boolean isLong =
+        (runs >= 100 && time.toMinutes() >= 10)
+            || (runs >= 10 && time.toMinutes() >= 2 && takesLinuxPrograms(common));
+    return isLong ? Compilers.BOTH : Compilers.FIRST;
+  }
+
+  private static boolean takesLinuxPrograms(Scenario scenario) {
     UnmodifiedServers servers = UnmodifiedServers.find().orElseThrow();
     return Preparation.ask(
         scenario,

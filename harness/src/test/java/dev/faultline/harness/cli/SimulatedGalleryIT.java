@@ -44,6 +44,7 @@ class SimulatedGalleryIT {
     Process other = simulation(first, system, faults, time).start();
     ProcessBuilder beside = simulation(second, system, faults, time);
     beside.environment().put("JAVA_TOOL_OPTIONS", "-Dnews=none"); // Some read all options.
+    beside.environment().put("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4"); // As long hunts have it.
     assertThat(history(second, system, beside.start()))
         .hasSameBinaryContentAs(history(first, system, other));
   }

@@ -68,9 +68,9 @@ public interface UnmodifiedServers {
 
   /** Which of its two compilers a JVM uses. Histories are the same with either. */
   enum Compilers {
-    /** The quick one alone. Servers in Java have more code than the other pays for. */
+    /** The quick one alone, for single runs and short hunts. */
     FIRST,
-    /** Both: seconds more at first, and then a quarter less for what Linux programs ask for. */
+    /** Both: the first runs cost more, and later ones much less. */
     BOTH
   }
 

@@ -121,6 +121,8 @@ public final class JavaServers implements UnmodifiedServers {
             "-Dhttp.keepAlive=false",
             "-XX:ActiveProcessorCount=2",
             "-XX:+UseSerialGC",
+            // The second compiler would take the words from exceptions, whenever it gets to that.
+            "-XX:-OmitStackTraceInFastThrow",
             // When an object is finalized is not for the simulation to decide.
             "--finalization=disabled",
             // Nor when soft references end: by the JVM's rule, some time after their last use.
