@@ -1,0 +1,59 @@
+package dev.faultline.harness.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Pages of {@code docs/findings} that name a seed of a simulated run show what that run says today.
+ * A change of the simulation gives seeds other histories; then a page needs another seed.
+ */
+@Tag("nightly")
+class WrittenFindingsIT {
+
+  private static final Path HOME = Path.of(System.getProperty("faultline.home"));
+
+  private static final Pattern RUN_AND_HEADLINE =
+      Pattern.compile("```sh\n\\./faultline (run [^`]*)```[^`]*```text\n(INVALID .*)");
+
+  static List<Arguments> pages() throws IOException {
+    List<Arguments> pages = new ArrayList<>();
+    try (Stream<Path> files = Files.list(HOME.resolve("docs/findings"))) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        Matcher page = RUN_AND_HEADLINE.matcher(Files.readString(file));
+        if (page.find() && page.group(1).matches("(?s).*--cluster simulated.*--seed.*")) {
+          pages.add(Arguments.of(file.getFileName(), page.group(1), page.group(2)));
+        }
+      }
+    }
+    return pages;
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("pages")
+  void theSeedShowsIt(Path page, String command, String headline, @TempDir Path runs)
+      throws Exception {
+    List<String> words = new ArrayList<>(HarnessProcess.JVM);
+    words.addAll(List.of(command.strip().split("[\\s\\\\]+")));
+    words.addAll(List.of("--progress=none", "--out=" + runs));
+    Process run =
+        new ProcessBuilder(words).directory(HOME.toFile()).redirectErrorStream(true).start();
+    String screen = new String(run.getInputStream().readAllBytes(), UTF_8);
+    GalleryIT.assumeLibraries(screen);
+    assertThat(run.waitFor()).as("%s: %s", page, screen).isEqualTo(1);
+    assertThat(screen).containsIgnoringWhitespaces(headline);
+  }
+}
