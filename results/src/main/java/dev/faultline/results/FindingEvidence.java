@@ -39,6 +39,7 @@ public final class FindingEvidence {
   private final boolean timed;
   private final List<FaultWindow> faults;
   private final LeaderTimeline leadership;
+  private final List<PowerFailure> powerFailures;
 
   public FindingEvidence(History history) {
     this.history = history;
@@ -50,6 +51,7 @@ public final class FindingEvidence {
             .filter(fault -> !WITHOUT_EFFECT.contains(fault.effect()))
             .toList();
     this.leadership = LeaderTimeline.of(nemesis);
+    this.powerFailures = PowerFailure.allIn(nemesis);
   }
 
   public int operations(Finding finding) {
@@ -84,6 +86,12 @@ public final class FindingEvidence {
       lines.addAll(ScreenText.wrap("  elsewhere then: ", describe(others), width));
     }
     LongSummaryStatistics times = times(finding);
+    List<PowerFailure> before =
+        powerFailures.stream().filter(failure -> failure.timeNanos() <= times.getMax()).toList();
+    if (!before.isEmpty()) {
+      lines.addAll(
+          ScreenText.wrap("  power failed before: ", PowerFailure.describe(before), width));
+    }
     String leaders =
         times.getCount() == 0 ? "" : leadership.between(times.getMin(), times.getMax());
     if (!leaders.isEmpty()) {

@@ -40,6 +40,32 @@ class FindingEvidenceTest {
             "  leader then: n2, term 3; n5, term 4, seen from 3.5 s");
   }
 
+  @Test
+  void powerThatFailedBeforeIsToldOfWhereItStruckMostNodes() {
+    String failed =
+        """
+        {"time":%d000000000,"process":"nemesis","type":"info","f":"phase","value":{"phase":"power-failed","nodes":[%s]}}
+        """;
+    History told =
+        Runs.history(
+            scratch,
+            failed.formatted(1, "\"n1\",\"n2\"")
+                + failed.formatted(2, "\"n3\"")
+                + failed.formatted(3, "\"n1\"")
+                + failed.formatted(4, "\"n2\"")
+                + """
+                {"time":5000000000,"process":0,"type":"invoke","f":"read","key":"k","value":null,"node":"n2"}
+                {"time":5100000000,"process":0,"type":"ok","f":"read","key":"k","value":1,"node":"n2"}
+                """
+                + failed.formatted(6, "\"n1\",\"n2\",\"n3\""));
+
+    assertThat(
+            lines(
+                told, new Finding(Finding.Severity.VIOLATION, "x", "k", List.of(4, 5), List.of())))
+        .endsWith(
+            "  power failed before: n1 and n2 at 1.0 s; n1 at 3.0 s; n2 at 4.0 s; and 1 time more");
+  }
+
   /** A node is told to stand still some time before it does. */
   @Test
   void aNodeThatAnsweredBeforeItsPauseWasInPlaceIsNotCalledPaused() {

@@ -39,6 +39,12 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   /** The run is over. */
   public static final String END = "end";
 
+  /** A simulated world took the power of the value's {@link #NODES} for a moment. */
+  public static final String POWER_FAILED = "power-failed";
+
+  /** The member of {@link #POWER_FAILED} that lists the nodes. */
+  public static final String NODES = "nodes";
+
   /** A node ended unasked. */
   public static final String EXITED = "exited";
 

@@ -215,8 +215,13 @@ record ClusterPhase(
           || log.tellsOfATakenPort()) {
         interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());
       } else {
-        interruptions.exited(exit);
+        interruptions.tell(life -> life.nodeExited(exit));
       }
+    }
+
+    @Override
+    public void powerFailed(List<String> nodes) {
+      interruptions.tell(life -> life.powerFailed(nodes));
     }
 
     @Override

@@ -198,6 +198,11 @@ record ClusterStart(
     }
 
     @Override
+    public void powerFailed(List<String> nodes) {
+      later.powerFailed(nodes);
+    }
+
+    @Override
     public void progress(String what) {
       later.progress(what);
     }

@@ -1,11 +1,11 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The interruptions of a run from outside: its user ends it, it loses something that it cannot do
@@ -20,7 +20,7 @@ final class Interruptions {
   private final CompletableFuture<String> loss = new CompletableFuture<>();
   private final CompletableFuture<RunLife> begun = new CompletableFuture<>();
 
-  /** Completes when the life has been told of every exit so far, in their order. */
+  /** Completes when the life has been told of all that has happened so far, in its order. */
   private CompletableFuture<RunLife> told = begun;
 
   /** The user ends the run. */
@@ -55,10 +55,11 @@ final class Interruptions {
     return Optional.ofNullable(loss.getNow(null));
   }
 
-  synchronized void exited(NodeExit exit) {
+  /** Has the life take what has happened to nodes. */
+  synchronized void tell(Consumer<RunLife> news) {
     told =
         told.thenApply(life -> {
-          life.nodeExited(exit);
+          news.accept(life);
           return life;
         });
   }

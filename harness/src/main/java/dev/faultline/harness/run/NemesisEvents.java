@@ -98,6 +98,11 @@ public final class NemesisEvents {
     return phase(timeNanos, of("deposed").with("node", Json.of(node)).with("term", Json.of(term)));
   }
 
+  static Event powerFailed(long timeNanos, List<String> nodes) {
+    Json names = new Json.Array(nodes.stream().map(Json::of).toList());
+    return phase(timeNanos, of(Phase.POWER_FAILED).with(Phase.NODES, names));
+  }
+
   static Event exited(long timeNanos, NodeExit exit) {
     Json.Obj end =
         of("exited").with("node", Json.of(exit.node())).with("code", Json.of(exit.exitCode()));

@@ -1,5 +1,8 @@
 package dev.faultline.harness.run;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import dev.faultline.checkers.history.OperationError;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
@@ -9,13 +12,14 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.log.LogOperation;
 import dev.faultline.workloads.objects.QueueOperation;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +44,18 @@ final class RecoveryWait {
   private long written;
   private boolean allTakeWrites;
 
+  /** The nodes that did not carry out {@code operation}, and what the first of them said. */
+  private record Silent(Operation operation, List<String> nodes, String answer) {
+
+    /** Returns "" if there are none. */
+    String complaint() {
+      return nodes.isEmpty()
+          ? ""
+          : "no %s succeeded through %s (%s)"
+              .formatted(operation.f(), String.join(", ", nodes), answer);
+    }
+  }
+
   /**
    * Makes one.
    *
@@ -62,7 +78,8 @@ final class RecoveryWait {
   CompletionStage<?> meet() {
     return tellsLeader()
         ? CompletableFuture.completedFuture(null)
-        : silent(cluster.nodes(), write()).thenAccept(silent -> allTakeWrites = silent.isEmpty());
+        : silent(cluster.nodes(), write())
+            .thenAccept(silent -> allTakeWrites = silent.nodes().isEmpty());
   }
 
   private boolean tellsLeader() {
@@ -71,7 +88,9 @@ final class RecoveryWait {
 
   /** Completes with the recovery; exceptionally with what is missing after {@code patience}. */
   CompletionStage<?> await(Duration patience) {
-    return tellsLeader() ? untilLevel(patience) : untilServing(this::nodesThatDoNotServe, patience);
+    return tellsLeader()
+        ? untilLevel(patience)
+        : watch.until(this::nodesThatDoNotServe, patience, Silent::complaint);
   }
 
   private CompletionStage<?> untilLevel(Duration patience) {
@@ -83,12 +102,12 @@ final class RecoveryWait {
         })
         .thenCompose(view ->
             view.leader().orElseThrow().tellsApplied()
-                ? CompletableFuture.completedFuture(List.of())
-                : untilServing(this::leaderThatDoesNotServe, patience));
+                ? CompletableFuture.<Silent>completedFuture(null)
+                : watch.until(this::leaderThatDoesNotServe, patience, Silent::complaint));
   }
 
   /** Looks for the leader each time: another one may follow it, and the first refuse writes. */
-  private CompletionStage<List<String>> leaderThatDoesNotServe() {
+  private CompletionStage<Silent> leaderThatDoesNotServe() {
     return watch
         .look()
         .thenCompose(view ->
@@ -97,36 +116,40 @@ final class RecoveryWait {
                 write()));
   }
 
-  private CompletionStage<List<String>> untilServing(
-      Supplier<CompletionStage<List<String>>> look, Duration patience) {
-    return watch.until(
-        look,
-        patience,
-        silent ->
-            silent.isEmpty()
-                ? ""
-                : "no operation was answered through " + String.join(", ", silent));
-  }
-
-  private CompletionStage<List<String>> nodesThatDoNotServe() {
+  private CompletionStage<Silent> nodesThatDoNotServe() {
     return silent(cluster.nodes(), write())
         .thenCompose(silent ->
-            allTakeWrites || silent.isEmpty() || silent.size() == cluster.nodes().size()
+            allTakeWrites
+                    || silent.nodes().isEmpty()
+                    || silent.nodes().size() == cluster.nodes().size()
                 ? CompletableFuture.completedFuture(silent)
-                : silent(silent, new Operation.Read(KEY)));
+                : silent(silent.nodes(), new Operation.Read(KEY)));
   }
 
   /** Completes with those of {@code nodes} that do not carry out {@code operation}. */
-  private CompletionStage<List<String>> silent(List<String> nodes, Operation operation) {
+  private CompletionStage<Silent> silent(List<String> nodes, Operation operation) {
     return watch
         .ask(nodes, answerWithin, "an operation through ", node -> operate(node, operation))
-        .thenApply(answers ->
-            answers.entrySet().stream()
-                .filter(answer ->
-                    answer.getValue().isCompletedExceptionally()
-                        || !(answer.getValue().resultNow() instanceof Outcome.Ok))
-                .map(Map.Entry::getKey)
-                .toList());
+        .thenApply(answers -> {
+          Map<String, String> errors = new LinkedHashMap<>();
+          answers.forEach(
+              (node, answer) -> error(answer).ifPresent(text -> errors.put(node, text)));
+          return new Silent(
+              operation, List.copyOf(errors.keySet()), Iterables.getFirst(errors.values(), ""));
+        });
+  }
+
+  private static Optional<String> error(CompletableFuture<Outcome> answer) {
+    if (answer.isCompletedExceptionally()) {
+      Throwable cause = Throwables.getRootCause(answer.handle((unused, error) -> error).join());
+      return Optional.of(
+          cause instanceof TimeoutException ? "no answer in time" : cause.toString());
+    }
+    return switch (answer.resultNow()) {
+      case Outcome.Ok unused -> Optional.empty();
+      case Outcome.Fail(OperationError error) -> Optional.of(error.message());
+      case Outcome.Info(OperationError error) -> Optional.of(error.message());
+    };
   }
 
   private CompletionStage<Outcome> operate(String node, Operation operation) {

@@ -162,6 +162,13 @@ final class RunLife {
     scheduler.post(() -> noteExit(exit));
   }
 
+  /** Is called on the scheduler, and gives it no task: that would change what a seed leads to. */
+  void powerFailed(List<String> nodes) {
+    if (!over) {
+      recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
+    }
+  }
+
   /**
    * The nemesis found that {@code node} has ended. Whether that counts against the system is known
    * by whoever is told of exits by the cluster, which may be under way; a run that is stopped by

@@ -13,6 +13,7 @@ import dev.faultline.harness.run.NemesisEvents;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.LeaderTimeline;
+import dev.faultline.results.PowerFailure;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.time.Duration;
@@ -57,6 +58,14 @@ final class Story {
     List<StoryStep> steps = new ArrayList<>(ClientSteps.of(history, subject));
     steps.addAll(nodes.steps(history, subject, offsetNanos(history), endNanos));
     nemesis.windows().forEach(fault -> steps.addAll(stepsOf(fault)));
+    for (PowerFailure failure : PowerFailure.allIn(nemesis)) {
+      String text = "the power of %s fails for a moment, and what was not synced is lost";
+      steps.add(
+          new StoryStep(
+              failure.timeNanos(),
+              failure.nodes().size() > 1 ? Weight.PROOF : Weight.TURN,
+              text.formatted(ScreenText.listed(failure.nodes()))));
+    }
     if (nodes.isSilent()) {
       LeaderTimeline.of(nemesis)
           .terms()

@@ -119,7 +119,7 @@ class RunLifeTest {
     clients.mute = "n2";
     lead(KILL_ONE);
     assertThat(said(Phase.UNRECOVERED, Phase.MISSING))
-        .isEqualTo(Json.of("no operation was answered through n2"));
+        .isEqualTo(Json.of("no read succeeded through n2 (no answer in time)"));
     assertThat(phases()).containsExactly("main", "heal", "unrecovered", "final", "end");
     assertThat(verdict()).isEqualTo(Verdict.invalid());
   }

@@ -33,6 +33,25 @@ class StoryTest {
         {"index":1,"time":1000000000,"process":0,"type":"invoke","f":"write","key":"k0","value":7,"node":"n2"}
         {"index":2,"time":1100000000,"process":0,"type":"ok","f":"write","key":"k0","value":7,"node":"n2"}
         """);
+
+    assertThat(firstStep(file)).contains("n2 is seen to lead");
+  }
+
+  @Test
+  void soIsPowerThatFailed() throws Exception {
+    Path file = directory.resolve("history.ndjson");
+    Files.writeString(
+        file,
+        """
+        {"index":0,"time":0,"process":"nemesis","type":"info","f":"phase","value":{"phase":"power-failed","nodes":["n1","n3"]}}
+        {"index":1,"time":1000000000,"process":0,"type":"invoke","f":"write","key":"k0","value":7,"node":"n2"}
+        {"index":2,"time":1100000000,"process":0,"type":"ok","f":"write","key":"k0","value":7,"node":"n2"}
+        """);
+
+    assertThat(firstStep(file)).startsWith("the power of n1 and n3 fails");
+  }
+
+  private static String firstStep(Path file) throws Exception {
     History history = HistoryReader.read(file);
     Finding finding =
         new Finding(Finding.Severity.VIOLATION, "it was lost", "k0", List.of(1, 2), List.of());
@@ -47,9 +66,7 @@ class StoryTest {
             0);
     NodeStory nodes = new NodeStory();
     nodes.happened(new NodeEvent.Ran(0, "n2", "main"));
-
-    assertThat(Story.tell(history, List.of(result), nodes).getFirst().text())
-        .contains("n2 is seen to lead");
+    return Story.tell(history, List.of(result), nodes).getFirst().text();
   }
 
   @Test

@@ -513,6 +513,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
             .filter(each -> each.equals(name) || power.nextDouble() < othersToo)
             .filter(each -> node(each).condition == NodeCondition.RUNNING)
             .toList();
+    around.events().powerFailed(hit);
     hit.forEach(this::losePower);
     hit.forEach(this::start);
   }

@@ -1,0 +1,52 @@
+package dev.faultline.results;
+
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ScreenText;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A moment at which a simulated world, not the plan, took the power of released servers.
+ *
+ * @param timeNanos when, by the run's clock
+ * @param nodes those that began anew at once, with what they had synced
+ */
+public record PowerFailure(long timeNanos, List<String> nodes) {
+
+  private static final int MOST_TOLD = 3;
+
+  /** Returns those of a run, in order. */
+  public static List<PowerFailure> allIn(FaultWindows nemesis) {
+    return nemesis.phases().stream()
+        .filter(phase -> phase.name().equals(Phase.POWER_FAILED))
+        .map(phase ->
+            new PowerFailure(
+                phase.timeNanos(),
+                Members.elements(phase.value(), Phase.NODES).stream()
+                    .map(node -> node instanceof Json.Text(String name) ? name : "?")
+                    .toList()))
+        .toList();
+  }
+
+  /** Tells of a few: of those that struck most nodes, and of these the last. */
+  static String describe(List<PowerFailure> all) {
+    String told =
+        all.reversed().stream()
+            .sorted(Comparator.comparingInt(failure -> -failure.nodes.size()))
+            .limit(MOST_TOLD)
+            .sorted(Comparator.comparingLong(PowerFailure::timeNanos))
+            .map(failure ->
+                ScreenText.unbroken(
+                    ScreenText.listed(failure.nodes)
+                        + " at "
+                        + NumberText.roundedSeconds(failure.timeNanos)))
+            .collect(Collectors.joining("; "));
+    int others = all.size() - MOST_TOLD;
+    return others > 0 ? told + "; and " + NumberText.count(others, "time") + " more" : told;
+  }
+}
