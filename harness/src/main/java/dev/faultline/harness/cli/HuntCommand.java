@@ -14,6 +14,7 @@ import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.run.NotKeptException;
 import dev.faultline.harness.run.Preparation;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -147,6 +148,9 @@ final class HuntCommand extends FaultlineCommand {
     Hunt hunt =
         new Hunt(given, begun.seed(), new Hunt.Limits(time, inThisJvm, untilFound), screen::ended);
     if (unmodified && !OtherJvm.isHere()) {
+      if (common.faults().kinds().isEmpty() && given.text(FaultSettings.FAULTS).isEmpty()) {
+        screen.line("no run has faults, as the system's file says; --faults names some");
+      }
       return huntElsewhere(time, OtherJvm.compilers(common, runs, time));
     }
     keep(begun, out);

@@ -211,6 +211,7 @@ class SimulatedGalleryIT {
         peers: direct
         api: http
         http: {read: GET /, write: PUT /}
+        run: {faults: none}
         """);
     List<String> words = new ArrayList<>(HarnessProcess.JVM);
     words.addAll(List.of("hunt", "--system=" + system, "--runs=1", "--nodes=1"));
@@ -221,7 +222,7 @@ class SimulatedGalleryIT {
     assertThat(hunt.waitFor()).isEqualTo(2);
     assertThat(screen)
         .content()
-        .contains("UNKNOWN  the cluster did not come up", "exit code 7")
+        .contains("no run has faults", "UNKNOWN  the cluster did not come up", "exit code 7")
         .doesNotContain("INVALID");
   }
 

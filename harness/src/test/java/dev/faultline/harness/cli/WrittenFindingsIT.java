@@ -29,17 +29,29 @@ class WrittenFindingsIT {
   private static final Pattern RUN_AND_HEADLINE =
       Pattern.compile("```sh\n\\./faultline (run [^`]*)```[^`]*```text\n(INVALID .*)");
 
+  private static final Pattern SEEDED =
+      Pattern.compile("(?s)--system ([a-z-]+) .*--cluster simulated.*--seed");
+
   static List<Arguments> pages() throws IOException {
     List<Arguments> pages = new ArrayList<>();
     try (Stream<Path> files = Files.list(HOME.resolve("docs/findings"))) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         Matcher page = RUN_AND_HEADLINE.matcher(Files.readString(file));
-        if (page.find() && page.group(1).matches("(?s).*--cluster simulated.*--seed.*")) {
+        if (page.find() && isOfAJavaServer(page.group(1))) {
           pages.add(Arguments.of(file.getFileName(), page.group(1), page.group(2)));
         }
       }
     }
     return pages;
+  }
+
+  /** What a seed leads to with other programs depends on the build that the machine has. */
+  private static boolean isOfAJavaServer(String command) throws IOException {
+    Matcher seeded = SEEDED.matcher(command);
+    return seeded.find()
+        && Files.readString(
+                HOME.resolve("harness/systems/%1$s/%1$s.yaml".formatted(seeded.group(1))))
+            .contains("{java}");
   }
 
   @ParameterizedTest(name = "{0}")
