@@ -20,15 +20,21 @@ other_is_primary() {
     'select not pg_is_in_recovery()' 2>/dev/null)" = t ]
 }
 other_answers() { timeout 1 "$bin/pg_isready" -q -U postgres -h 127.0.0.1 -p "$other"; }
-if [ ! -e made ] && [ "$index" = 1 ]; then
+# A copy takes the place of the server's own data only once it is whole: either server may end meanwhile.
+copy_other() {
+  other_is_primary && rm -rf partial &&
+    $as "$bin/pg_basebackup" -h 127.0.0.1 -p "$other" -U postgres -D "$data/partial" -R -c fast && mv partial whole
+}
+take_copy() { [ ! -e whole ] || { rm -rf db && mv whole db; }; }
+take_copy
+if [ -e made ]; then
+  copy_other || true
+elif [ "$index" = 1 ]; then
   $as "$bin/initdb" -D "$data/db" -U postgres --auth=trust --no-locale -E UTF8 >/dev/null
 else
-  [ -e made ] || until other_is_primary; do sleep 0.2; done
-  if other_is_primary; then
-    rm -rf "$data/db"
-    $as "$bin/pg_basebackup" -h 127.0.0.1 -p "$other" -U postgres -D "$data/db" -R -c fast
-  fi
+  until copy_other; do sleep 0.2; done
 fi
+take_copy
 touch made
 (
   sleep 2

@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -124,6 +125,22 @@ class SimulatedGalleryIT {
         .as("several commands run at a time, and none hinders another one")
         .filteredOn(line -> line.contains("\"ok\",\"f\":\"parallel_driver_put\""))
         .hasSizeGreaterThan(20);
+  }
+
+  /** With this seed the standby is killed while it copies the primary. */
+  @Tag("nightly")
+  @Test
+  void aStandbyKeepsItsDataUntilItHasAWholeCopy() throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
+    List<String> words = new ArrayList<>(HarnessProcess.JVM);
+    words.addAll(List.of("run", "--system=postgresql-standby", "--cluster=simulated"));
+    words.addAll(List.of("--faults=kill,pause,partition", "--every=2s", "--for=1s"));
+    words.addAll(List.of("--duration=10s", "--election=500ms", "--ops-per-key=10", "--keys=4"));
+    words.addAll(List.of("--with=absence", "--seed=0xf82dd64f5c4587cf", "--out=" + directory));
+    Process run = new ProcessBuilder(words).redirectErrorStream(true).start();
+    String screen = new String(run.getInputStream().readAllBytes(), UTF_8);
+    GalleryIT.assumeLibraries(screen);
+    assertThat(screen).contains("recovery ").doesNotContain("exited unasked");
   }
 
   private static void write(Path command, String script) throws IOException {
