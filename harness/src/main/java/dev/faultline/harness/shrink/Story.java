@@ -59,12 +59,12 @@ final class Story {
     steps.addAll(nodes.steps(history, subject, offsetNanos(history), endNanos));
     nemesis.windows().forEach(fault -> steps.addAll(stepsOf(fault)));
     for (PowerFailure failure : PowerFailure.allIn(nemesis)) {
-      String text = "the power of %s fails for a moment, and what was not synced is lost";
       steps.add(
           new StoryStep(
               failure.timeNanos(),
               failure.nodes().size() > 1 ? Weight.PROOF : Weight.TURN,
-              text.formatted(ScreenText.listed(failure.nodes()))));
+              "the power of %s fails for a moment, and what was not synced is lost"
+                  .formatted(ScreenText.listed(failure.nodes()))));
     }
     if (nodes.isSilent()) {
       LeaderTimeline.of(nemesis)
