@@ -6,6 +6,7 @@ import dev.faultline.harness.hunt.CodeFile;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.run.Preparation;
 import dev.faultline.harness.run.Run;
@@ -21,6 +22,7 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -56,6 +58,7 @@ record HuntReport(
     PrintWriter to = command.out();
     HuntRecord record = hunt.record();
     boolean known = given.text(ClusterSettings.DEVIATION).isPresent();
+    listOthers();
     for (HuntFinding finding : record.findings()) {
       show(finding);
       if (finding.broken() && finding.number() > 0 && !known) {
@@ -132,7 +135,33 @@ record HuntReport(
       makeAgain(finding, again, finding.number() == 0 ? options : given.overlaidWith(options));
     }
     if (finding.runs() > 1) {
-      command.out().println("  and " + (finding.runs() - 1) + " more runs like this");
+      String more = "  and " + NumberText.count(finding.runs() - 1, "more run") + " like this";
+      command.out().println(finding.others().isEmpty() ? more : more + "; see " + others());
+    }
+  }
+
+  private Path others() {
+    return runs.resolve("other-runs.txt");
+  }
+
+  /** Writes the commands of the runs that are not shown, each with what it found. */
+  private void listOthers() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (HuntFinding finding : hunt.record().findings()) {
+      if (!finding.others().isEmpty()) {
+        lines.add(
+            "# %s; %d of %d runs"
+                .formatted(finding.kind(), finding.others().size(), finding.runs()));
+      }
+      for (OtherRun run : finding.others()) {
+        lines.add("# " + HuntScreen.found(run.number(), run.summary().replace('\n', ' ')));
+        lines.addAll(again(hunt, run.number(), run.options()));
+      }
+    }
+    if (lines.isEmpty()) {
+      Files.deleteIfExists(others()); // Of an earlier hunt.
+    } else {
+      Files.write(others(), lines);
     }
   }
 

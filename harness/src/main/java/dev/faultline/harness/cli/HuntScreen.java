@@ -49,8 +49,7 @@ final class HuntScreen {
 
   void ended(HuntedRun run) throws IOException {
     if (hunt.record().add(run)) {
-      line(
-          (run.number() == 0 ? "a run of before: " : "run " + run.number() + ": ") + run.summary());
+      line(found(run.number(), run.summary()));
     }
     long now = System.nanoTime();
     hunt.record().lasted(Duration.ofNanos(huntedNanos + now - startNanos));
@@ -66,6 +65,11 @@ final class HuntScreen {
     if (now - keptNanos >= KEPT_EVERY_NANOS) {
       keep();
     }
+  }
+
+  /** Says what the run of a number has found. */
+  static String found(long number, String summary) {
+    return (number == 0 ? "a run of before: " : "run " + number + ": ") + summary;
   }
 
   /** The hunt is over; what is printed next stands in the place of its progress. */

@@ -31,6 +31,22 @@ class HuntCommandTest {
     assertThat(lineWith(repeated.out(), "INVALID")).isEqualTo(finding);
   }
 
+  @Test
+  void runsThatAreNotKeptCanBeMadeAgainToo() throws Exception {
+    String[] options = {"--deviation", "acknowledge-before-flush", "--seed", "1"};
+    Path others = directory.resolve("other-runs.txt");
+    assertThat(hunt(options, "--runs", "6").out()).contains(" like this; see " + others);
+    List<String> lines = Files.readAllLines(others);
+    assertThat(lines.get(1)).startsWith("# run ");
+
+    String command = lines.get(2).replace("./faultline ", "");
+    Ran again = run(words(command + " --progress none --out " + directory));
+    assertThat(again.out()).containsIgnoringWhitespaces(lines.get(1).split(": ", 2)[1]);
+
+    hunt(new String[] {"--duration", "1s", "--rate", "50"}, "--runs", "1");
+    assertThat(others).doesNotExist();
+  }
+
   /** Splits a line as a shell does. */
   private static String[] words(String line) {
     return Pattern.compile("'([^']*)'|\\S+")

@@ -12,12 +12,14 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.campaign.Shard;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +122,33 @@ class HuntFileTest {
     assertThat(whole.leads().reached()).containsExactly("a vote came late"); // It goes on there.
     assertThat(whole.record().findings())
         .containsExactly(
-            new HuntFinding("logs: #", true, "logs: 522", 522, new LinkedHashMap<>(), 700, 2));
+            new HuntFinding(
+                "logs: #",
+                true,
+                "logs: 522",
+                522,
+                new LinkedHashMap<>(),
+                700,
+                2,
+                null,
+                null,
+                List.of(new OtherRun(1034, "logs: 1034", new LinkedHashMap<>()))));
+  }
+
+  @Test
+  void theFirstFiftyRunsBesideTheShortestAreRememberedInWhateverOrderTheyCome() {
+    List<HuntFinding> runs = new ArrayList<>();
+    for (long number = 1; number <= 80; number++) {
+      long events = 100 + Math.abs(number - 7);
+      runs.add(new HuntFinding("logs: #", true, "", number, new LinkedHashMap<>(), events, 1));
+    }
+    HuntFinding all = runs.stream().reduce(HuntFinding::and).orElseThrow();
+
+    assertThat(all.number()).isEqualTo(7);
+    assertThat(all.others())
+        .extracting(OtherRun::number)
+        .isEqualTo(LongStream.rangeClosed(1, 51).filter(number -> number != 7).boxed().toList());
+    assertThat(runs.reversed().stream().reduce(HuntFinding::and)).contains(all);
   }
 
   @Test
