@@ -1,11 +1,11 @@
 package dev.faultline.harness.linux;
 
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call and its answer as people read them, and as two runs that should be the same are compared:
- * with a checksum of what is written, and without addresses, which differ where the system has them
- * at random.
+ * with what is written, and without addresses, which differ where the system has them at random.
  */
 final class CallText {
 
@@ -17,6 +17,7 @@ final class CallText {
 
   private static final int ARGUMENTS = 4;
   private static final int MOST_BYTES = 1 << 20;
+  private static final int SHOWN_BYTES = 80;
 
   private CallText() {}
 
@@ -38,28 +39,44 @@ final class CallText {
       return text.append(" is the kernel's").toString();
     }
     text.append(" = ").append(answer == CallFamily.YIELD ? 0 : answer);
-    boolean isWritten = call.kind() == SystemCall.WRITE || call.kind() == SystemCall.SENDTO;
-    return isWritten && answer > 0 && answer < MOST_BYTES
-        ? text.append(", bytes ").append(checksum(call, (int) answer)).toString()
-        : text.toString();
+    try {
+      Buffers data = answer > 0 && answer < MOST_BYTES ? dataOf(call) : null;
+      if (data != null) {
+        text.append(", bytes ").append(written(data.gather(call, 0, (int) answer)));
+      }
+    } catch (BadAddressException _) {
+      text.append(", bytes unknown");
+    }
+    return text.toString();
+  }
+
+  /** Returns where the bytes are that {@code call} has written; null if it writes none. */
+  private static @Nullable Buffers dataOf(LinuxThread call) throws BadAddressException {
+    return switch (call.kind()) {
+      case WRITE, PWRITE64, SENDTO -> Buffers.of(call.argument(1), call.argument(2));
+      case WRITEV, PWRITEV, PWRITEV2 ->
+          Buffers.list(call, call.argument(1), (int) call.argument(2));
+      case SENDMSG -> {
+        MessageHeader header = MessageHeader.read(call, call.argument(1));
+        yield header == null ? null : header.data();
+      }
+      default -> null;
+    };
   }
 
   /** Returns the text of a write that needed no stop. */
   static String ofWrite(int number, byte[] data) {
-    return "write(%d, ..., %d) = %2$d, bytes %s".formatted(number, data.length, checksum(data));
+    return "write(%d, ..., %d) = %2$d, bytes %s".formatted(number, data.length, written(data));
   }
 
-  private static String checksum(byte[] data) {
+  /** Returns a checksum of all bytes, and the first ones; a dot for each that is no character. */
+  private static String written(byte[] data) {
     CRC32 sum = new CRC32();
     sum.update(data);
-    return Long.toHexString(sum.getValue());
-  }
-
-  private static String checksum(LinuxThread call, int length) {
-    try {
-      return checksum(call.read(call.argument(1), length));
-    } catch (BadAddressException _) {
-      return "unknown";
+    StringBuilder text = new StringBuilder(Long.toHexString(sum.getValue())).append(' ');
+    for (int i = 0; i < Math.min(data.length, SHOWN_BYTES); i++) {
+      text.append(data[i] >= ' ' && data[i] <= '~' ? (char) data[i] : '.');
     }
+    return text.toString();
   }
 }

@@ -26,6 +26,12 @@ record OneProgram(String output, int status, Duration time) {
 
   /** Runs a program to its end on a node of its own. */
   static OneProgram run(Path folder, long seed, String... command) throws IOException {
+    return run(folder, seed, NodeWatch.NONE, command);
+  }
+
+  /** The same, while {@code watch} is told of each call. */
+  static OneProgram run(Path folder, long seed, NodeWatch watch, String... command)
+      throws IOException {
     VirtualScheduler scheduler = new VirtualScheduler();
     Seed chance = new Seed(seed);
     int[] status = {-1};
@@ -43,7 +49,7 @@ record OneProgram(String output, int status, Duration time) {
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
     try (LinuxWorld world =
-        new LinuxWorld(scheduler, chance.fork("turns").random(), NodeWatch.NONE, calls, ours)) {
+        new LinuxWorld(scheduler, chance.fork("turns").random(), watch, calls, ours)) {
       LinuxNode node =
           new LinuxNode(
               "n1",

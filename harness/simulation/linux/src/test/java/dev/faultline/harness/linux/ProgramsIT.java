@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +35,18 @@ class ProgramsIT {
         OneProgram.run(folder, 1, "sh", "-c", "sleep 5; date -u +%T; (exit 3); echo $?; exit 4");
     assertThat(shell.output()).isEqualTo("00:00:05\n3\n");
     assertThat(shell.status()).isEqualTo(4 << 8);
+  }
+
+  /** The loader of programs writes its complaints in several pieces. */
+  @Test
+  void whatIsWrittenIsToldWithItsCall() throws IOException {
+    List<String> events = new ArrayList<>();
+    String script = "(echo hello; LD_PRELOAD=none /bin/true) 2>&1 | cat";
+    OneProgram.run(folder, 1, event -> events.add(event.toString()), "sh", "-c", script);
+    assertThat(events)
+        .anyMatch(event -> event.matches(".*write\\(.* = 6, bytes 363a3020 hello\\..*"))
+        .anyMatch(
+            event -> event.matches(".*writev\\(.*, bytes \\w+ ERROR: ld.so: object 'none'.*"));
   }
 
   @Test
