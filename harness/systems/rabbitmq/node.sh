@@ -6,5 +6,14 @@ data=$1
 shift
 # Erlang finds resolv.conf and hosts there. The script becomes the server if it believes in systemd.
 export HOME="$data" ERL_INET_ETC_DIR="$data" ERL_INETRC="$data/inetrc" ERL_FLAGS="-start_epmd false" RUNNING_UNDER_SYSTEMD=true
-[ -e "$data/peers.beam" ] || erlc -o "$data" "$(dirname "$0")/peers.erl"
-exec $server -pa "$data" -epmd_module peers "$@"
+# Erlang looks for a module in one folder after the other, those of all plugins first: 50,000 times in a start.
+# So the server is the only plugin, and the next folder has links to all modules. Then it looks 4,000 times.
+export RABBITMQ_PLUGINS_DIR="$data/server"
+if [ ! -e "$data/modules/peers.beam" ]; then
+  mkdir -p "$data/server" "$data/modules"
+  ln -sf /usr/lib/rabbitmq/lib/*/plugins/rabbit-* "$data/server"
+  ln -sf /usr/lib/erlang/lib/*/ebin/*.beam /usr/lib/rabbitmq/lib/*/plugins/*/ebin/*.beam "$data/modules"
+  erlc -o "$data/modules" "$(dirname "$0")/peers.erl"
+  sync "$data/modules/peers.beam" "$data/modules" "$data/server" "$data"
+fi
+exec $server -pa "$data/modules" -epmd_module peers "$@"
