@@ -9,9 +9,11 @@ import dev.faultline.harness.simulation.bundled.ServerPromise;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The steps of a story that are about files: which a node begins, removes, and leaves torn. */
@@ -25,6 +27,9 @@ final class DiskSteps {
 
   /** How the lives of each node have ended, in order. */
   private final Map<String, List<LostPower>> powerCuts = new HashMap<>();
+
+  /** The nodes that have lost their power, and not begun since. */
+  private final Set<String> down = new HashSet<>();
 
   /** The files on each node's disk. */
   private final Map<String, List<String>> files = new HashMap<>();
@@ -43,6 +48,16 @@ final class DiskSteps {
 
   void lostPower(LostPower lost) {
     powerCuts.computeIfAbsent(lost.node(), unused -> new ArrayList<>()).add(lost);
+    down.add(lost.node());
+  }
+
+  void began(String node) {
+    down.remove(node);
+  }
+
+  /** Tells whether {@code node} has lost its power, and not begun since. */
+  boolean isDown(String node) {
+    return down.contains(node);
   }
 
   /** Takes that {@code node} has just written the vote that the finding is about. */
@@ -89,8 +104,11 @@ final class DiskSteps {
     }
   }
 
-  /** Tells what a node that does not start has found: it has lost its power before. */
+  /** Tells what a node has found on its disk, if it has failed to start after a loss of power. */
   void tellLeft(String node) {
+    if (!isDown(node)) {
+      return;
+    }
     List<LostPower> cuts = powerCuts.getOrDefault(node, List.of());
     LostPower lost = cuts.getLast();
     tellEarlierTear(cuts.subList(0, cuts.size() - 1), lost);

@@ -41,9 +41,6 @@ abstract class NodeSteps {
   /** What the next life of a node begins with. */
   private final Map<String, LifeEvent.Found> boots = new HashMap<>();
 
-  /** The nodes that have lost their power, and not begun since. */
-  private final Set<String> down = new HashSet<>();
-
   /** Which life each node took the last one for. */
   private final Map<String, Long> incarnations = new HashMap<>();
 
@@ -54,9 +51,10 @@ abstract class NodeSteps {
   private LifeEvent.@Nullable Applied compaction;
 
   /** Whether a store could not apply a command. */
-  private boolean hasThrown;
+  private boolean hasUnappliedEntry;
 
-  private boolean hasFailedByItself;
+  /** Whether a node has ended with an exception of its own, and not for a broken promise. */
+  private boolean hasThrown;
 
   NodeSteps(Subject subject) {
     this.subject = subject;
@@ -71,12 +69,12 @@ abstract class NodeSteps {
         if (failed.cause() instanceof BrokenPromiseException broken) {
           proof.addAll(broken.events());
         } else {
-          hasFailedByItself = true;
+          hasThrown = true;
         }
       }
     }
     events.forEach(this::see);
-    if (compaction != null && (hasThrown || subject.isAboutRevisions())) {
+    if (compaction != null && (hasUnappliedEntry || subject.isAboutRevisions())) {
       prove(compaction, "applies " + entry(compaction.entry()) + ", and forgets what is older");
     }
     return steps;
@@ -91,12 +89,9 @@ abstract class NodeSteps {
       case NodeEvent.Began began -> begin(began);
       case NodeEvent.Failed failed when isNew("failure") -> fail(failed);
       case MachineEvent.Struck struck -> tell(struck, Weight.BACKGROUND, struck.what());
-      case MachineEvent.LostPower lost -> {
-        down.add(lost.node());
-        disk.lostPower(lost);
-      }
+      case MachineEvent.LostPower lost -> disk.lostPower(lost);
       case LifeEvent.NotApplied failed -> {
-        hasThrown = true;
+        hasUnappliedEntry = true;
         prove(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
       }
       case LifeEvent.ProposedEnd end
@@ -112,10 +107,8 @@ abstract class NodeSteps {
   /** What breaks a promise is the finding itself, and so is what an exception says. */
   private void fail(NodeEvent.Failed failed) {
     disk.tellNewFiles();
-    boolean starts = down.contains(failed.node());
-    if (starts) {
-      disk.tellLeft(failed.node());
-    }
+    disk.tellLeft(failed.node());
+    boolean starts = disk.isDown(failed.node());
     if (!(failed.cause() instanceof BrokenPromiseException)) {
       Throwable cause = Throwables.getRootCause(failed.cause());
       boolean isTold = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
@@ -132,7 +125,7 @@ abstract class NodeSteps {
   }
 
   private void begin(NodeEvent.Began began) {
-    down.remove(began.node());
+    disk.began(began.node());
     LifeEvent.Found found = boots.get(began.node());
     List<LogEntry> gone = found == null ? List.of() : found.lost();
     Long before = found == null ? null : incarnations.put(began.node(), found.incarnation());
@@ -206,8 +199,8 @@ abstract class NodeSteps {
   }
 
   /** Tells whether a node has thrown an exception of its own. */
-  final boolean hasFailedByItself() {
-    return hasFailedByItself;
+  final boolean hasThrown() {
+    return hasThrown;
   }
 
   /** Tells whether {@code what} is seen for the first time. */

@@ -142,7 +142,7 @@ final class RaftSteps extends NodeSteps {
   }
 
   private boolean isAtAMessage() {
-    return hasFailedByItself() || subject.breaks(AT_A_MESSAGE);
+    return hasThrown() || subject.breaks(AT_A_MESSAGE);
   }
 
   /** An answer that is still under way may be taken for that to another read then. */
