@@ -14,7 +14,6 @@ import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.run.NotKeptException;
 import dev.faultline.harness.run.Preparation;
 import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -61,9 +60,6 @@ final class HuntCommand extends FaultlineCommand {
 
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration LONG = Duration.ofMinutes(10);
-
-  /** How many runs of unmodified servers a JVM makes at most: it keeps something of each. */
-  private static final int RUNS_IN_A_JVM = 100;
 
   static final Path STANDARD_RUNS = Path.of("results", "runs");
 
@@ -148,7 +144,7 @@ final class HuntCommand extends FaultlineCommand {
     Hunt hunt =
         new Hunt(given, begun.seed(), new Hunt.Limits(time, inThisJvm, untilFound), screen::ended);
     if (unmodified && !OtherJvm.isHere()) {
-      if (common.faults().kinds().isEmpty() && given.text(FaultSettings.FAULTS).isEmpty()) {
+      if (hunt.lacksFaults()) {
         screen.line("no run has faults, as the system's file says; --faults names some");
       }
       return huntElsewhere(time, OtherJvm.compilers(common, runs, time));
@@ -255,7 +251,7 @@ final class HuntCommand extends FaultlineCommand {
 
   private static long lastInThisJvm(HuntFile begun) {
     long last = begun.record().totals().last();
-    for (int i = 0; i < RUNS_IN_A_JVM; i++) {
+    for (int i = 0; i < OtherJvm.MOST_RUNS; i++) {
       last = Leads.next(last, begun.part());
     }
     return last;

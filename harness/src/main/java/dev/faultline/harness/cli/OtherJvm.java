@@ -31,6 +31,22 @@ final class OtherJvm {
   /** The exit code of a process that the system has ended, as it does for want of memory. */
   private static final int KILLED = 137;
 
+  /** How many runs of unmodified servers a JVM makes at most: it keeps something of each. */
+  static final int MOST_RUNS = 100;
+
+  /** The second compiler pays from the fifth run of Linux programs on. */
+  private static final Effort LONG_FOR_LINUX = new Effort(10, Duration.ofMinutes(2));
+
+  /** Servers in Java give it minutes of work, which only all runs of a JVM repay. */
+  private static final Effort LONG_FOR_JAVA = new Effort(MOST_RUNS, Duration.ofMinutes(10));
+
+  private record Effort(long runs, Duration time) {
+
+    boolean reaches(Effort least) {
+      return runs >= least.runs && time.compareTo(least.time) >= 0;
+    }
+  }
+
   private OtherJvm() {}
 
   /** Tells whether {@code system} is simulated as it is released. */
@@ -38,14 +54,11 @@ final class OtherJvm {
     return !(system instanceof SimulatedSystem);
   }
 
-  /**
-   * Chooses for a hunt of at most {@code runs} in at most {@code time}. The second compiler pays
-   * from the fifth run of Linux programs on; servers in Java give it minutes of work.
-   */
+  /** Chooses for a hunt of at most {@code runs} in at most {@code time}. */
   static Compilers compilers(Scenario common, long runs, Duration time) {
+    Effort most = new Effort(runs, time);
     boolean isLong =
-        (runs >= 100 && time.toMinutes() >= 10)
-            || (runs >= 10 && time.toMinutes() >= 2 && takesLinuxPrograms(common));
+        most.reaches(LONG_FOR_JAVA) || (most.reaches(LONG_FOR_LINUX) && takesLinuxPrograms(common));
     return isLong ? Compilers.BOTH : Compilers.FIRST;
   }
 

@@ -10,6 +10,7 @@ import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -107,6 +108,13 @@ public final class Hunt {
       BiFunction<Long, SequencedMap<ScenarioKey<?>, String>, List<String>> again,
       Optional<String> beside,
       Set<String> compared) {}
+
+  /** Tells whether the system's file allows no faults, and the user has asked for none either. */
+  public boolean lacksFaults() {
+    return drawer.faults().isEmpty()
+        && given.text(FaultSettings.FAULTS).isEmpty()
+        && given.text(FaultSettings.PLAN).isEmpty();
+  }
 
   /** Has runs of released servers kept; others are as quickly made once more. */
   public void keep(Keeping how) {
@@ -213,8 +221,7 @@ public final class Hunt {
       }
       HuntedRun run = made.get();
       if (number % REPEATED_ONE_IN == REPEATED_FIRST) {
-        Optional<HuntedRun> again =
-            make(number, options, () -> SimulatedRun.of(request, end), true);
+        Optional<HuntedRun> again = makeAfresh(number, options, common);
         run = again.isPresent() ? run.comparedWith(again.get().run()) : run;
       }
       return Optional.of(
@@ -253,15 +260,24 @@ public final class Hunt {
     }
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.drawn());
     options.put(ClusterSettings.SYSTEM, beside.get());
+    Optional<String> remark =
+        makeAfresh(run.number(), options, common).map(other -> run.beside(beside.get(), other));
+    if (remark.isPresent()) {
+      kept.note("beside", remark.get());
+    }
+    return remark;
+  }
+
+  /**
+   * Makes a run of released servers that is not kept. It has a driver of its own, as it would in
+   * another process: one that has served a run may have counted something.
+   */
+  private Optional<HuntedRun> makeAfresh(
+      long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
+      throws IOException, EnvironmentException {
     Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
     try (Preparation preparation = Preparation.of(scenario)) {
-      Optional<String> remark =
-          make(run.number(), options, () -> SimulatedRun.of(preparation.request(), end), true)
-              .map(other -> run.beside(beside.get(), other));
-      if (remark.isPresent()) {
-        kept.note("beside", remark.get());
-      }
-      return remark;
+      return make(number, options, () -> SimulatedRun.of(preparation.request(), end), true);
     }
   }
 

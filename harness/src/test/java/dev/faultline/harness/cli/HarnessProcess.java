@@ -1,8 +1,10 @@
 package dev.faultline.harness.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +64,23 @@ final class HarnessProcess {
     builder.environment().put("FAULTLINE_STATE", directory.resolve("state").toString());
     builder.environment().putAll(environment);
     return new HarnessProcess(builder.start(), runs, out, err);
+  }
+
+  /** How a command line has ended, and all that it has printed. */
+  record Ended(int status, String screen) {}
+
+  /** Runs a command line in the checkout; skips the test if a driver's libraries cannot be had. */
+  static Ended toItsEnd(List<String> command) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>(JVM);
+    words.addAll(command);
+    Process process =
+        new ProcessBuilder(words)
+            .directory(new File(System.getProperty("faultline.home", "..")))
+            .redirectErrorStream(true)
+            .start();
+    String screen = new String(process.getInputStream().readAllBytes(), UTF_8);
+    GalleryIT.assumeLibraries(screen);
+    return new Ended(process.waitFor(), screen);
   }
 
   /** Waits until clients have been at work for a while. */

@@ -1,7 +1,6 @@
 package dev.faultline.harness.cli;
 
 import static dev.faultline.harness.cli.CommandLineFixture.run;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -50,7 +49,7 @@ class SimulatedGalleryIT {
         .hasSameBinaryContentAs(history(first, system, other));
   }
 
-  /** Histories, what nodes print, and all calls with a checksum of what is written. */
+  /** Histories, what nodes print, and all calls with what is written. */
   @ParameterizedTest
   @CsvSource("etcd, /usr/bin/etcd, 'kill,disk', 4s")
   void aSeedRepeatsLinuxProgramsInOtherSurroundings(
@@ -132,15 +131,27 @@ class SimulatedGalleryIT {
   @Test
   void aStandbyKeepsItsDataUntilItHasAWholeCopy() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
-    List<String> words = new ArrayList<>(HarnessProcess.JVM);
+    List<String> words = new ArrayList<>();
     words.addAll(List.of("run", "--system=postgresql-standby", "--cluster=simulated"));
     words.addAll(List.of("--faults=kill,pause,partition", "--every=2s", "--for=1s"));
     words.addAll(List.of("--duration=10s", "--election=500ms", "--ops-per-key=10", "--keys=4"));
     words.addAll(List.of("--with=absence", "--seed=0xf82dd64f5c4587cf", "--out=" + directory));
-    Process run = new ProcessBuilder(words).redirectErrorStream(true).start();
-    String screen = new String(run.getInputStream().readAllBytes(), UTF_8);
-    GalleryIT.assumeLibraries(screen);
-    assertThat(screen).contains("recovery ").doesNotContain("exited unasked");
+    assertThat(HarnessProcess.toItsEnd(words).screen())
+        .contains("recovery ")
+        .doesNotContain("exited unasked");
+  }
+
+  /** The tenth run of a hunt is made twice, and this driver numbers its leases. */
+  @Tag("nightly")
+  @Test
+  void aDriverThatCountsDoesNotMakeARepeatedRunDiffer() throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/redis-sentinel")), "Redis is not installed");
+    List<String> words = new ArrayList<>(List.of("hunt", "--system=redis", "--workload=lock"));
+    words.addAll(List.of("--nodes=1", "--duration=1s", "--rate=50", "--runs=10", "--seed=1"));
+    words.addAll(List.of("--out=" + directory, "--regressions=" + directory.resolve("none")));
+    assertThat(HarnessProcess.toItsEnd(words).screen())
+        .contains("10 runs in ")
+        .doesNotContain("made twice");
   }
 
   private static void write(Path command, String script) throws IOException {
@@ -230,15 +241,11 @@ class SimulatedGalleryIT {
         http: {read: GET /, write: PUT /}
         run: {faults: none}
         """);
-    List<String> words = new ArrayList<>(HarnessProcess.JVM);
-    words.addAll(List.of("hunt", "--system=" + system, "--runs=1", "--nodes=1"));
-    words.add("--out=" + directory);
-    Path screen = directory.resolve("screen.txt");
-    Process hunt =
-        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(screen.toFile()).start();
-    assertThat(hunt.waitFor()).isEqualTo(2);
-    assertThat(screen)
-        .content()
+    var hunt =
+        HarnessProcess.toItsEnd(
+            List.of("hunt", "--system=" + system, "--runs=1", "--nodes=1", "--out=" + directory));
+    assertThat(hunt.status()).isEqualTo(2);
+    assertThat(hunt.screen())
         .contains("no run has faults", "UNKNOWN  the cluster did not come up", "exit code 7")
         .doesNotContain("INVALID");
   }

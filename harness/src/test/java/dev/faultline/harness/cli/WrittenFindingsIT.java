@@ -1,6 +1,5 @@
 package dev.faultline.harness.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -58,14 +57,10 @@ class WrittenFindingsIT {
   @MethodSource("pages")
   void theSeedShowsIt(Path page, String command, String headline, @TempDir Path runs)
       throws Exception {
-    List<String> words = new ArrayList<>(HarnessProcess.JVM);
-    words.addAll(List.of(command.strip().split("[\\s\\\\]+")));
+    List<String> words = new ArrayList<>(List.of(command.strip().split("[\\s\\\\]+")));
     words.addAll(List.of("--progress=none", "--out=" + runs));
-    Process run =
-        new ProcessBuilder(words).directory(HOME.toFile()).redirectErrorStream(true).start();
-    String screen = new String(run.getInputStream().readAllBytes(), UTF_8);
-    GalleryIT.assumeLibraries(screen);
-    assertThat(run.waitFor()).as("%s: %s", page, screen).isEqualTo(1);
-    assertThat(screen).containsIgnoringWhitespaces(headline);
+    var run = HarnessProcess.toItsEnd(words);
+    assertThat(run.status()).as("%s: %s", page, run.screen()).isEqualTo(1);
+    assertThat(run.screen()).containsIgnoringWhitespaces(headline);
   }
 }
