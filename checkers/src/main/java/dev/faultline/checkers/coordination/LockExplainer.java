@@ -23,7 +23,7 @@ record LockExplainer(Witness witness, Vocabulary words) {
                 witness.process(second.told()),
                 isOffice() ? "was elected" : "got the lock",
                 witness.at(second.told()),
-                late < 0 ? hadIt(first) : wentOn(first, late));
+                late < 0 ? hadIt(first, second) : wentOn(first, late));
     return witness.violation(
         CoordinationAnomaly.TWO_HOLDERS,
         key,
@@ -46,10 +46,15 @@ record LockExplainer(Witness witness, Vocabulary words) {
             lease(first, ": its lease of %s was last renewed at %s"));
   }
 
-  private String hadIt(Hold first) {
+  private String hadIt(Hold first, Hold second) {
+    String holder = witness.process(first.told());
+    if (holder.equals(witness.process(second.told()))) {
+      return "though it had not given up what it got at %s%s: that was taken from it"
+          .formatted(witness.at(first.told()), lease(first, ", with a lease of %s renewed at %s"));
+    }
     return "though %s %s at %s%s"
         .formatted(
-            witness.process(first.told()),
+            holder,
             isOffice() ? "had been" : "had got it",
             witness.at(first.told()),
             lease(first, " and renewed its lease of %s at %s"));

@@ -35,6 +35,17 @@ class ElectionCheckerTest {
   }
 
   @Test
+  void aLeaderThatIsElectedAgainWithAnotherLeaseHasLostItsOfficeTooEarly() {
+    elected(3, 0, "41");
+    elected(3, 100, "52");
+
+    assertThat(result().summary())
+        .isEqualTo(
+            "election1: process 3 was elected at 0.103 s, though it had not given up what it got at"
+                + " 0.003 s, with a lease of 2.0 s renewed at 0.000 s: that was taken from it");
+  }
+
+  @Test
   void anObserverWhoHearsAnOldWordIsFound() {
     elected(3, 0, "41").did(3, "proclaim", "[41,1]").did(0, "observe", "null", "[41,0]");
 
