@@ -28,6 +28,9 @@ public final class FindingEvidence {
   /** More operations than this do not help on a screen; the results file has them all. */
   private static final int MAX_OPERATIONS = 9;
 
+  /** How many faults are named that came and went between the operations. */
+  private static final int MAX_BETWEEN = 3;
+
   /** How long a value may be before it is cut. */
   private static final int MAX_VALUE = 36;
 
@@ -86,6 +89,15 @@ public final class FindingEvidence {
       lines.addAll(ScreenText.wrap("  elsewhere then: ", describe(others), width));
     }
     LongSummaryStatistics times = times(finding);
+    List<FaultWindow> between =
+        faults.stream()
+            .filter(fault -> !told.contains(fault) && !others.contains(fault))
+            .filter(
+                fault -> times.getMin() < fault.startNanos() && fault.startNanos() < times.getMax())
+            .toList();
+    if (!between.isEmpty()) {
+      lines.addAll(ScreenText.wrap("  in between: ", describeFirst(between), width));
+    }
     List<PowerFailure> before =
         powerFailures.stream().filter(failure -> failure.timeNanos() <= times.getMax()).toList();
     if (!before.isEmpty()) {
@@ -125,6 +137,13 @@ public final class FindingEvidence {
         .map(FaultDescription::since)
         .map(ScreenText::unbroken)
         .collect(Collectors.joining("; "));
+  }
+
+  private static String describeFirst(List<FaultWindow> faults) {
+    int others = faults.size() - MAX_BETWEEN;
+    return others <= 0
+        ? describe(faults)
+        : describe(faults.subList(0, MAX_BETWEEN)) + "; and " + others + " more";
   }
 
   private List<FaultWindow> active(int invocation) {

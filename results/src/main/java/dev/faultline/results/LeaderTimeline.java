@@ -94,7 +94,7 @@ public record LeaderTimeline(List<Term> terms) {
             .map(term -> tell(term, fromNanos, toNanos))
             .collect(Collectors.joining("; "))
         + (left == 0 ? "" : "; … and " + left + " more")
-        + (nobodySince ? "; nobody was seen to lead since" : "");
+        + (nobodySince ? "; no new leader was seen since" : "");
   }
 
   private static String tell(Term term, long fromNanos, long toNanos) {

@@ -41,6 +41,31 @@ class FindingEvidenceTest {
   }
 
   @Test
+  void faultsThatCameAndWentBetweenTheOperationsAreTold() {
+    String kill =
+        """
+        {"time":%1$d000000000,"process":"nemesis","type":"info","f":"start","value":{"id":"f%1$d","fault":"kill","targets":["n%1$d"],"effect":"pending"}}
+        {"time":%1$d500000000,"process":"nemesis","type":"info","f":"stop","value":{"id":"f%1$d","fault":"kill","targets":["n%1$d"],"effect":"effective"}}
+        """;
+    String read =
+        """
+        {"time":%1$d000000000,"process":0,"type":"invoke","f":"read","key":"k","value":null,"node":"n2"}
+        {"time":%1$d100000000,"process":0,"type":"ok","f":"read","key":"k","value":1,"node":"n2"}
+        """;
+    StringBuilder events = new StringBuilder();
+    for (int second = 1; second <= 8; second++) {
+      events.append((second == 2 || second == 7 ? read : kill).formatted(second));
+    }
+    Finding reads =
+        new Finding(Finding.Severity.VIOLATION, "x", "k", List.of(2, 3, 12, 13), List.of());
+
+    assertThat(lines(Runs.history(scratch, events.toString()), reads))
+        .hasSize(3)
+        .endsWith(
+            "  in between: n3 killed from 3.0 s; n4 killed from 4.0 s; n5 killed from 5.0 s; and 1 more");
+  }
+
+  @Test
   void powerThatFailedBeforeIsToldOfWhereItStruckMostNodes() {
     String failed =
         """
@@ -105,7 +130,7 @@ class FindingEvidenceTest {
 
     assertThat(lines(told, recovery))
         .containsExactly(
-            "  leader then: n3, term 2, killed at 2.0 s; nobody was seen to lead since");
+            "  leader then: n3, term 2, killed at 2.0 s; no new leader was seen since");
   }
 
   @Test
