@@ -49,8 +49,9 @@ record LockExplainer(Witness witness, Vocabulary words) {
   private String hadIt(Hold first, Hold second) {
     String holder = witness.process(first.told());
     if (holder.equals(witness.process(second.told()))) {
-      return "though it had not given up what it got at %s%s: that was taken from it"
-          .formatted(witness.at(first.told()), lease(first, ", with a lease of %s renewed at %s"));
+      return "though it had not given up what it got at %s%s"
+          .formatted(
+              witness.at(first.told()), lease(first, ", and had renewed its lease of %s at %s"));
     }
     return "though %s %s at %s%s"
         .formatted(

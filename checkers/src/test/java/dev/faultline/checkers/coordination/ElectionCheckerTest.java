@@ -42,7 +42,7 @@ class ElectionCheckerTest {
     assertThat(result().summary())
         .isEqualTo(
             "election1: process 3 was elected at 0.103 s, though it had not given up what it got at"
-                + " 0.003 s, with a lease of 2.0 s renewed at 0.000 s: that was taken from it");
+                + " 0.003 s, and had renewed its lease of 2.0 s at 0.000 s");
   }
 
   @Test
