@@ -91,7 +91,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Asks it to end: SIGTERM. */
   void terminate() {
-    process.destroy();
+    process.toHandle().destroy(); // That of the process would close its output, too.
   }
 
   /** Interrupts it, as Ctrl-C in a terminal does: SIGINT. */
