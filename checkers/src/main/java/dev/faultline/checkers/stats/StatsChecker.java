@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Counts operations, and answers UNKNOWN if the run tested nothing; never INVALID. */
 public final class StatsChecker implements Checker {
@@ -186,16 +185,29 @@ public final class StatsChecker implements Checker {
           || window.effect() == FaultWindow.Effect.INEFFECTIVE;
     }
 
-    /** Returns, after a colon, why {@code windows} had no effect, as far as the nemesis said so. */
+    /** Returns, after a colon, what the nemesis said of most {@code windows}; empty if nothing. */
     private String because(List<FaultWindow> windows) {
-      String why =
-          windows.stream()
-              .filter(FaultWindow::isStopped)
-              .map(window -> Members.text(history.value(window.stopEvent()), "seen"))
-              .filter(seen -> !seen.isEmpty())
-              .distinct()
-              .collect(Collectors.joining(", or "));
-      return why.isEmpty() ? "" : ": " + why;
+      Map<String, Integer> times = new LinkedHashMap<>();
+      windows.stream()
+          .filter(FaultWindow::isStopped)
+          .map(this::seenSinceItBegan)
+          .filter(seen -> !seen.isEmpty())
+          .forEach(seen -> times.merge(seen, 1, Integer::sum));
+      return times.entrySet().stream()
+          .max(Map.Entry.comparingByValue())
+          .map(most ->
+              most.getValue() == windows.size()
+                  ? ": " + most.getKey()
+                  : ": %s (%s of %s times)"
+                      .formatted(most.getKey(), most.getValue(), windows.size()))
+          .orElse("");
+    }
+
+    /** Its end repeats what was seen when it began, such as who led; that explains nothing. */
+    private String seenSinceItBegan(FaultWindow window) {
+      String before = Members.text(history.value(window.startEvent()), "seen") + "; ";
+      String seen = Members.text(history.value(window.stopEvent()), "seen");
+      return seen.startsWith(before) ? seen.substring(before.length()) : seen;
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.JsonWriter;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatsCheckerTest {
@@ -166,6 +167,24 @@ class StatsCheckerTest {
             .nemesis("stop", skipped.formatted("f2"));
     assertThat(reason(script))
         .isEqualTo("the planned fault kill never took effect: no leader was found");
+  }
+
+  @Test
+  void ofManyReasonsTheCommonestIsToldOnceAndWhoLedIsNone() {
+    String kill = "{\"id\":\"f%s\",\"fault\":\"kill\",\"effect\":\"%s\",\"seen\":\"%s\"}";
+    Script script =
+        new Script()
+            .nemesis("phase", "{\"phase\":\"main\",\"faults\":[\"kill\"]}")
+            .did(0, "write", "1");
+    int term = 0;
+    for (String why : List.of("other faults hid it", "it was too short", "it was too short")) {
+      String leader = "leader n1 of term " + ++term;
+      script
+          .nemesis("start", kill.formatted(term, "pending", leader))
+          .nemesis("stop", kill.formatted(term, "skipped", leader + "; " + why));
+    }
+    assertThat(reason(script))
+        .isEqualTo("the planned fault kill never took effect: it was too short (2 of 3 times)");
   }
 
   private static Script run(String effect) {
