@@ -1,6 +1,7 @@
 package dev.faultline.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
@@ -14,6 +15,7 @@ import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
 import java.nio.file.Path;
@@ -35,6 +37,9 @@ class CoordinationRequestsIT {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "etcd"})
   void areAnsweredAlike(String system, @TempDir Path runs) throws Exception {
+    assumeTrue(
+        !system.equals("etcd") || EtcdSystem.PROGRAM.onPath().isPresent(),
+        "no etcd on the path (Debian: apt-get install etcd-server)");
     Scenario scenario =
         Scenario.resolve(
             GivenOptions.ofOptions(
