@@ -1,4 +1,4 @@
-# The harness itself: `docker run faultline/faultline run …`. docs/installing.md has the rest.
+# The harness itself: `docker run faultline/faultline run …`. docs/how-to/install.md has the rest.
 # The base is any JRE 25 with a shell, so that the jobs of CI systems run in it. docker/build-images lays out target/release.
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The manual shows the files of the example project, which {@link ExampleProjectIT} runs. */
 class DocumentedExamplesTest {
 
-  private static final Path PAGE = Path.of("../../docs/junit.md");
+  private static final Path PAGE = Path.of("../../docs/how-to/junit.md");
   private static final Path EXAMPLES = Path.of("../examples/junit/src/test/java");
   private static final Pattern FILE =
       Pattern.compile("(?m)^```java\\n(package ([\\w.]+);[\\s\\S]*?class (\\w+)[\\s\\S]*?)^```$");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/your-own-faults.md} to the letter: each fault there takes one file. */
+/** Follows {@code docs/how-to/custom-faults.md} to the letter: each fault there takes one file. */
 @Tag("nightly")
 class DocumentedFaultsIT {
 
@@ -19,7 +19,7 @@ class DocumentedFaultsIT {
   @Test
   void faultsInAFileAndInAPluginBreakRealProcesses() throws Exception {
     DocumentedProject page =
-        DocumentedProject.of("your-own-faults.md", "(?:breaks|crowd)", project);
+        DocumentedProject.of("how-to/custom-faults.md", "(?:breaks|crowd)", project);
     assertThat(page.files())
         .containsExactly("breaks/Store.java", "breaks/store.yaml", "crowd/Crowd.java");
     assertThat(page.scripts()).hasSize(3);

@@ -19,7 +19,7 @@ class DocumentedSystemIT {
 
   @Test
   void aServiceThatSpeaksHttpNeedsNoJava() throws Exception {
-    DocumentedProject page = DocumentedProject.of("http.md", "web", project);
+    DocumentedProject page = DocumentedProject.of("how-to/http.md", "web", project);
     assertThat(page.files())
         .containsExactly("web/Store.java", "web/store.yaml", "web/Bank.java", "web/bank.yaml");
     Ran sound = followed(page, page.scripts().get(0));
@@ -34,8 +34,8 @@ class DocumentedSystemIT {
 
   @Test
   void testCommandsTakeThePlaceOfClients() throws Exception {
-    var _ = DocumentedProject.of("http.md", "web", project);
-    DocumentedProject page = DocumentedProject.of("commands.md", "tests", project);
+    var _ = DocumentedProject.of("how-to/http.md", "web", project);
+    DocumentedProject page = DocumentedProject.of("how-to/test-commands.md", "tests", project);
     assertThat(page.files())
         .containsExactly(
             "tests/first_write", "tests/parallel_driver_write", "tests/eventually_is_there");
@@ -52,7 +52,7 @@ class DocumentedSystemIT {
 
   @Test
   void anAssertionInTheCodeIsAFinding() throws Exception {
-    DocumentedProject page = DocumentedProject.of("assertions.md", "web", project);
+    DocumentedProject page = DocumentedProject.of("how-to/assertions.md", "web", project);
     assertThat(page.files()).containsExactly("web/Counter.java", "web/counter.yaml");
     Ran broken = page.follow(page.scripts().get(0));
     assertThat(broken.status()).as(broken.said()).isEqualTo(1);
@@ -71,7 +71,7 @@ class DocumentedSystemIT {
 
   @Test
   void thePageLeadsToAVerdictAndToAFinding() throws Exception {
-    DocumentedProject page = DocumentedProject.of("your-own-system.md", "kv", project);
+    DocumentedProject page = DocumentedProject.of("how-to/java-driver.md", "kv", project);
     assertThat(page.files()).containsExactly("kv/KvServer.java", "kv/KvDriver.java", "kv/kv.yaml");
     List<String> scripts = page.scripts();
     assertThat(scripts).hasSize(3);

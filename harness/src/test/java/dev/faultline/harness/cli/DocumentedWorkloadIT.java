@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/your-own-workload.md} to the letter. */
+/** Follows {@code docs/how-to/custom-workload.md} to the letter. */
 @Tag("nightly")
 class DocumentedWorkloadIT {
 
@@ -17,7 +17,7 @@ class DocumentedWorkloadIT {
 
   @Test
   void thePageLeadsToAVerdictAndToAFinding() throws Exception {
-    DocumentedProject page = DocumentedProject.of("your-own-workload.md", "shop", project);
+    DocumentedProject page = DocumentedProject.of("how-to/custom-workload.md", "shop", project);
     assertThat(page.files()).containsExactly("shop/Tickets.java");
     List<String> scripts = page.scripts();
     assertThat(scripts).hasSize(3);

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code check} with the model that {@code docs/checking.md} shows, in a jar as a user has it. */
+/**
+ * {@code check} with the model that {@code docs/how-to/check-history.md} shows, in a jar as a user
+ * has it.
+ */
 class UserModelTest {
 
   private static final String IMPORTS =
@@ -38,7 +41,7 @@ class UserModelTest {
 
   @BeforeEach
   void packsTheModelOfTheGuide() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "checking.md"));
+    String guide = Files.readString(Path.of("..", "docs", "how-to/check-history.md"));
     String source = guide.substring(guide.indexOf("public record Account"));
     jar =
         new PluginFixture(directory)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The workload that {@code docs/your-own-workload.md} shows, and mistakes in it. */
+/** The workload that {@code docs/how-to/custom-workload.md} shows, and mistakes in it. */
 class WorkloadPluginTest {
 
   @TempDir Path directory;
@@ -20,7 +20,7 @@ class WorkloadPluginTest {
 
   @BeforeEach
   void takesTheWorkloadOfTheGuide() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "your-own-workload.md"));
+    String guide = Files.readString(Path.of("..", "docs", "how-to/custom-workload.md"));
     String from = guide.substring(guide.indexOf("package shop;"));
     source = from.substring(0, from.indexOf("```"));
   }

@@ -101,7 +101,8 @@ class ReadmeTest {
         }
       }
     }
-    for (String page : List.of("ARCHITECTURE.md", "docs/extending.md", "docs/java-api.md")) {
+    for (String page :
+        List.of("ARCHITECTURE.md", "docs/extending.md", "docs/reference/java-api.md")) {
       assertThat(QUOTED.matcher(Files.readString(ROOT.resolve(page))).results())
           .flatMap(
               quoted -> CLASS.matcher(quoted.group()).results().map(MatchResult::group).toList())

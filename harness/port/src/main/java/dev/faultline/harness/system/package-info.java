@@ -1,6 +1,6 @@
 /**
- * What a system under test, its driver, a node and a fault are. {@code docs/your-own-system.md} has
- * a complete example. Programs are written against these types, so they keep their names and
+ * What a system under test, its driver, a node and a fault are. {@code docs/how-to/java-driver.md}
+ * has a complete example. Programs are written against these types, so they keep their names and
  * places.
  *
  * <p>Who adds a system reads {@link dev.faultline.harness.system.SystemUnderTest}, and what its

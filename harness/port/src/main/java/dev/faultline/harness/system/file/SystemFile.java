@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads systems from YAML files: a system that speaks a known API needs no class, only a program or
- * an image. {@code docs/system-files.md} lists the keys.
+ * an image. {@code docs/reference/system-files.md} lists the keys.
  */
 public final class SystemFile {
 

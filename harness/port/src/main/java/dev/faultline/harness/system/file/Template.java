@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A text with variables in braces, checked when it is read and filled in for each node. {@code
- * docs/system-files.md} lists the variables.
+ * docs/reference/system-files.md} lists the variables.
  *
  * <pre>
  *   template = { character | "{{" | "}}" | variable }

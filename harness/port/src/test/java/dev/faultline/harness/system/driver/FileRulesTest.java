@@ -75,7 +75,7 @@ class FileRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"http.md", "sql.md"})
+  @ValueSource(strings = {"how-to/http.md", "how-to/sql.md"})
   void theExamplesOfTheManualAreUnderstood(String page) throws Exception {
     String text = Files.readString(Path.of("../../docs", page));
     String section = text.substring(text.indexOf("## Operations and rules of your own"));

@@ -94,7 +94,7 @@ class SystemFileTest {
 
   @Test
   void theFirstExampleOfTheManualIsUnderstood() throws Exception {
-    String page = Files.readString(Path.of("../../docs/your-own-system.md"));
+    String page = Files.readString(Path.of("../../docs/how-to/java-driver.md"));
     String example = page.split("```yaml\n|```", 3)[1];
     assertThat(example.lines()).hasSizeLessThanOrEqualTo(10);
     assertThat(read(example).name()).isEqualTo("store");
