@@ -5,6 +5,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.results.FindingEvidence;
+import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,6 @@ final class CheckText {
         .skip(1)
         .limit(MOST_FINDINGS - 1)
         .forEach(finding -> lines.addAll(ScreenText.wrap("  also     ", finding.claim())));
-    return String.join("\n", lines);
+    return ControlCharacters.escape(String.join("\n", lines));
   }
 }

@@ -4,6 +4,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
+import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenStyle;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +71,7 @@ public final class Report {
 
   /** Returns the last screen of the run, as the command line prints it. */
   public String text() {
-    return run().screen(ScreenStyle.STORED).stripTrailing();
+    return ControlCharacters.escape(run().screen(ScreenStyle.STORED)).stripTrailing();
   }
 
   /**

@@ -25,14 +25,26 @@ public final class MarkdownDocument {
     text.append("\n").append(tableOf(head, rows));
   }
 
+  /** Adds {@code lines} as a code block, with a fence that they cannot close. */
+  public void code(String lines) {
+    String shown = ControlCharacters.escape(lines);
+    String fence = shown.contains("```") ? "~~~~~~" : "```";
+    while (shown.contains(fence)) {
+      fence += "~";
+    }
+    text.append(
+        "\n" + fence + "text\n" + shown + (shown.endsWith("\n") ? "" : "\n") + fence + "\n");
+  }
+
   @Override
   public String toString() {
-    return text.toString();
+    return ControlCharacters.escape(text.toString());
   }
 
   /** Returns {@code text} so that it is text, not markup, and stays in its cell. */
   public static String cell(String text) {
-    return text.replaceAll("\\s+", " ").replaceAll("([\\\\`*_{}\\[\\]<>#|~])", "\\\\$1");
+    return ControlCharacters.escape(text.replaceAll("\\s+", " "))
+        .replaceAll("([\\\\`*_{}\\[\\]<>#|~])", "\\\\$1");
   }
 
   /** Returns a table, ending in a line end. */

@@ -1,0 +1,109 @@
+package dev.faultline.results.text;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Standard output or standard error of a command, with {@linkplain ControlCharacters control
+ * characters} escaped.
+ *
+ * <p>Only Faultline's own escape sequences pass: verdict words as {@link ScreenStyle#paint} colours
+ * them, and the sequence that erases live progress when {@link #print(String)} receives it alone.
+ */
+public final class TerminalWriter extends PrintWriter {
+
+  /** Moves the cursor up some rows and erases from there to the end of the screen. */
+  private static final Pattern ERASE_ROWS = Pattern.compile("\\e\\[\\d+A\\e\\[J");
+
+  private static final Pattern COLOURED_WORD = Pattern.compile("\\e\\[[0-9;]+m([A-Z ]+)\\e\\[0m");
+
+  private final ScreenStyle style;
+
+  /**
+   * Wraps {@code target}.
+   *
+   * @param colour whether coloured verdict words keep their colour
+   */
+  public TerminalWriter(PrintWriter target, boolean colour) {
+    super(target, true);
+    this.style = new ScreenStyle(ScreenText.WIDTH, colour);
+  }
+
+  /** Returns a filtering replacement for {@code System.out} or {@code System.err}. */
+  public static PrintStream filter(PrintStream target) {
+    OutputStream escaping =
+        new OutputStream() {
+          @Override
+          public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            String text = ControlCharacters.escape(new String(bytes, offset, length, UTF_8));
+            target.writeBytes(text.getBytes(UTF_8));
+          }
+
+          @Override
+          public void flush() {
+            target.flush();
+          }
+        };
+    return new PrintStream(escaping, true, UTF_8);
+  }
+
+  @Override
+  public void print(String text) {
+    if (ERASE_ROWS.matcher(String.valueOf(text)).matches()) {
+      pass(text);
+    } else {
+      super.print(text);
+    }
+  }
+
+  @Override
+  public void println(String line) {
+    write(line + System.lineSeparator());
+    flush();
+  }
+
+  @Override
+  public void println(Object line) {
+    println(String.valueOf(line));
+  }
+
+  @Override
+  public void write(int character) {
+    write(String.valueOf((char) character));
+  }
+
+  @Override
+  public void write(char[] characters, int offset, int length) {
+    write(new String(characters, offset, length));
+  }
+
+  @Override
+  public void write(String whole, int offset, int length) {
+    String text = whole.substring(offset, offset + length);
+    StringBuilder safe = new StringBuilder();
+    int done = 0;
+    Matcher word = COLOURED_WORD.matcher(text);
+    while (word.find()) {
+      if (word.group().equals(style.paint(word.group(1)))) {
+        safe.append(ControlCharacters.escape(text.substring(done, word.start())));
+        safe.append(word.group());
+        done = word.end();
+      }
+    }
+    pass(safe.append(ControlCharacters.escape(text.substring(done))).toString());
+  }
+
+  private void pass(String text) {
+    super.write(text, 0, text.length());
+  }
+}
