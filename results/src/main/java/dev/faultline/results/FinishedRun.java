@@ -126,7 +126,7 @@ public record FinishedRun(
         .forEach(fault -> missing.remove(fault.fault()));
     if (!missing.isEmpty()) {
       advice.add(
-          "No fault of these kinds was seen to work: %s. Let faults last longer (--for 10s) or the"
+          "No fault of these kinds was seen to work: %s. Let faults last longer (--fault-duration 10s) or the"
                   .formatted(String.join(", ", missing))
               + " run (--duration 2m).");
     }

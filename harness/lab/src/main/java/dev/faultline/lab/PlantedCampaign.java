@@ -84,7 +84,7 @@ final class PlantedCampaign extends LabCommand {
           record.findings().stream().filter(HuntFinding::broken).map(HuntFinding::kind).toList();
       found += kinds.isEmpty() ? 0 : 1;
       if (stories != null && !kinds.isEmpty()) {
-        start(own, classes, "shrink", "latest", "--for=" + stories).waitFor();
+        start(own, classes, "shrink", "latest", "--time-limit=" + stories).waitFor();
       }
       out()
           .print(

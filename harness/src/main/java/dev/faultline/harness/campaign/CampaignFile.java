@@ -248,7 +248,7 @@ public record CampaignFile(
         GivenOptions given = given(key, value);
         String word = given.text(key).map(text -> word(text.replace(",", "+"))).orElse("none");
         if (word.matches("\\d.*")) {
-          word = key.word() + "-" + word; // A bare 3 says nothing in a list.
+          word = key.storedWord() + "-" + word; // A bare 3 says nothing in a list.
         }
         choices.add(new Choice(key, word, given));
       }

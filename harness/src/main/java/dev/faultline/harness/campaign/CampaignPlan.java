@@ -122,7 +122,8 @@ public final class CampaignPlan {
       given = given.overlaidWith(choice.given());
       words.add(choice.word());
       if (!OF_THE_SYSTEM.contains(choice.key())) {
-        circumstances.append(choice.word()).append(' ');
+        // Seeds derive from this text, so an alias must not change it.
+        circumstances.append(choice.key().storedText(choice.word())).append(' ');
       }
     }
     String place = words.isEmpty() ? campaign : String.join(".", words);
@@ -176,7 +177,7 @@ public final class CampaignPlan {
     for (ScenarioKey<?> key : scenario.allKeys()) {
       String said = stronger.get(key);
       (said == null ? given.text(key) : Optional.of(said))
-          .ifPresent(text -> options.put(key.word(), text));
+          .ifPresent(text -> options.put(key.storedWord(), key.storedText(text)));
     }
     options.keySet().removeAll(List.of(Scenario.NAME.word(), Scenario.SEED.word()));
     if (SystemFile.isNamedBy(scenario.cluster().system())) {

@@ -247,7 +247,7 @@ public final class CampaignRunner {
       return List.of();
     }
     List<String> words = new ArrayList<>(List.of("run"));
-    options.forEach((key, text) -> words.addAll(List.of("--" + key, text)));
+    options.forEach((key, text) -> words.addAll(Scenario.named(key).arguments(text)));
     words.addAll(List.of("--" + Scenario.SEED.word(), cell.seed()));
     return List.of(ShellCommand.of(words));
   }

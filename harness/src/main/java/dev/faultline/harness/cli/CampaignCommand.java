@@ -66,7 +66,7 @@ final class CampaignCommand extends FaultlineCommand {
   @Nullable String named;
 
   @Option(
-      names = "--for",
+      names = "--time-limit",
       paramLabel = "TIME",
       description =
           "how long it may take, instead of what the campaign says; runs are made shorter to fit")
@@ -200,7 +200,7 @@ final class CampaignCommand extends FaultlineCommand {
     List<Cell> cells = plan.cells();
     Optional<Duration> budget = file.time();
     if (time != null) {
-      Duration most = read("--for", time, HumanDuration::parse);
+      Duration most = read("--time-limit", time, HumanDuration::parse);
       budget = Optional.of(most);
       cells = CampaignPlan.shortened(cells, most.multipliedBy((long) part.of() * atOnce));
     }

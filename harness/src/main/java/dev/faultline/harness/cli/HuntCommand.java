@@ -70,7 +70,7 @@ final class HuntCommand extends FaultlineCommand {
   @Nullable Path file;
 
   @Option(
-      names = "--for",
+      names = "--time-limit",
       paramLabel = "TIME",
       description =
           "how long to hunt (1m; with --until-found 10m; with --runs as long as it takes)")
@@ -100,7 +100,7 @@ final class HuntCommand extends FaultlineCommand {
   boolean resume;
 
   @Option(
-      names = "--beside",
+      names = "--baseline",
       paramLabel = "RELEASE",
       description =
           "what a released server is compared with, such as zookeeper:3.9.3: the seed of each"
@@ -136,7 +136,7 @@ final class HuntCommand extends FaultlineCommand {
       Scenario other = Scenario.resolve(given.with(ClusterSettings.SYSTEM, beside));
       refuseWhatCannotBeSimulated(other);
       if (!unmodified || !Preparation.ask(other, OtherJvm::isUnmodified)) {
-        throw mistake("--beside compares servers as they are released, such as zookeeper:3.9.3");
+        throw mistake("--baseline compares servers as they are released, such as zookeeper:3.9.3");
       }
     }
     long inThisJvm = unmodified ? Math.min(runs, lastInThisJvm(begun)) : runs;
@@ -182,7 +182,7 @@ final class HuntCommand extends FaultlineCommand {
         screen.line(
             "none of these runs is this part's: hunts are dealt out in blocks of "
                 + Leads.BLOCK
-                + ". With --for each part has runs of its own.");
+                + ". With --time-limit each part has runs of its own.");
       }
       if (totals.last() == inThisJvm && inThisJvm < runs && !(untilFound && totals.broken() > 0)) {
         return OtherJvm.GO_ON;
@@ -225,7 +225,7 @@ final class HuntCommand extends FaultlineCommand {
       words.add("--until-found");
     }
     if (beside != null) {
-      words.addAll(List.of("--beside", beside));
+      words.addAll(List.of("--baseline", beside));
     }
     return words;
   }
@@ -264,7 +264,8 @@ final class HuntCommand extends FaultlineCommand {
     int status = OtherJvm.run(spec, compilers);
     while (status == OtherJvm.GO_ON) {
       long left = Math.max(1, TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime()));
-      List<String> words = new ArrayList<>(List.of("hunt", "--resume", "--for=" + left + "s"));
+      List<String> words =
+          new ArrayList<>(List.of("hunt", "--resume", "--time-limit=" + left + "s"));
       words.add("--out=" + out);
       words.add("--runs=" + runs);
       words.add("--regressions=" + regressions);
@@ -273,7 +274,7 @@ final class HuntCommand extends FaultlineCommand {
         words.add("--until-found");
       }
       if (beside != null) {
-        words.add("--beside=" + beside);
+        words.add("--baseline=" + beside);
       }
       status = OtherJvm.run(words, compilers);
     }
@@ -291,6 +292,7 @@ final class HuntCommand extends FaultlineCommand {
 
   private HuntFile fresh() throws IOException {
     var options = ScenarioOptions.commandLine(spec);
+    options.replaceAll(ScenarioKey::storedText);
     GivenOptions given = ScenarioOptions.given(options, file);
     boolean seeded = given.text(Scenario.SEED).isPresent();
     Shard part = shard.read(this);
@@ -320,7 +322,7 @@ final class HuntCommand extends FaultlineCommand {
 
   private Duration duration() {
     return time != null
-        ? read("--for", time, HumanDuration::parse)
+        ? read("--time-limit", time, HumanDuration::parse)
         : runs < Long.MAX_VALUE ? Hunt.Limits.AS_LONG_AS_IT_TAKES : untilFound ? LONG : SHORT;
   }
 

@@ -92,7 +92,7 @@ record HuntReport(
     }
     resume.addAll(limits);
     if (hasNoRun()) {
-      to.println("no run has ended in this time; give the hunt more, such as --for 10m");
+      to.println("no run has ended in this time; give the hunt more, such as --time-limit 10m");
     }
     to.println("it goes on with " + ShellCommand.of(resume));
     HuntRecord.Totals totals = record.totals();

@@ -10,6 +10,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.WorkloadCatalog;
+import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.Gallery;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
@@ -35,24 +37,31 @@ import picocli.CommandLine.Parameters;
 final class ListCommand extends FaultlineCommand {
 
   enum What {
-    workloads("what clients do"),
-    faults("what can be broken"),
-    checkers("what judges a history"),
-    models("how an object behaves, for 'check --model'"),
-    systems("what can be tested without a file about it"),
-    deviations("known bugs that can be switched on in a system");
+    WORKLOADS("Operations that clients run (--workload)"),
+    FAULTS("Faults to inject (--faults)"),
+    SIMULATOR_FAULTS("Background faults of the simulator (--with, --without)"),
+    CHECKERS("Checks that are applied to a run"),
+    MODELS("Sequential specifications ('check --model')"),
+    SYSTEMS("Built-in systems (--system)"),
+    DEVIATIONS("Known bugs that can be injected into a system (--deviation)");
 
     private final String description;
 
     What(String description) {
       this.description = description;
     }
+
+    /** Returns the name on the command line; picocli parses this too. */
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   @Parameters(
       arity = "0..1",
-      paramLabel = "WHAT",
-      description = "workloads, faults, checkers, models, systems or deviations")
+      paramLabel = "TOPIC",
+      description = "One of: ${COMPLETION-CANDIDATES}. Without a topic, describe the topics.")
   @Nullable What what;
 
   @Option(
@@ -113,11 +122,11 @@ final class ListCommand extends FaultlineCommand {
 
   private void add(What what, ClassLoader loader, Map<String, String> rows) {
     switch (what) {
-      case workloads ->
+      case WORKLOADS ->
           WorkloadCatalog.in(loader)
               .all()
               .forEach(workload -> rows.put(workload.name(), workload.description()));
-      case faults -> {
+      case FAULTS -> {
         for (FaultProvider own : ownFaults(loader)) {
           rows.put(own.name(), own.description() + " (" + usable(own) + ")");
         }
@@ -126,16 +135,22 @@ final class ListCommand extends FaultlineCommand {
           kind.variantNames().forEach(name -> rows.put(name, ""));
         }
       }
-      case checkers -> rows.putAll(new Checkers().descriptions());
-      case models -> {
+      case SIMULATOR_FAULTS -> {
+        for (WorldFault fault : WorldFault.values()) {
+          String optIn = WorldFault.ASKED_FOR.contains(fault) ? " Requires --with." : "";
+          rows.put(fault.word(), fault.description() + optIn);
+        }
+      }
+      case CHECKERS -> rows.putAll(new Checkers().descriptions());
+      case MODELS -> {
         rows.putAll(Models.descriptions());
         rows.putAll(SpecialModels.descriptions());
       }
-      case systems -> {
+      case SYSTEMS -> {
         Systems.in(loader).all().forEach(system -> rows.put(system.name(), system.description()));
         rows.putAll(Gallery.descriptions());
       }
-      case deviations -> {
+      case DEVIATIONS -> {
         for (SystemUnderTest system : Systems.in(loader).all()) {
           for (SystemUnderTest.KnownBug known : system.deviations()) {
             // raft-server has those of raft.

@@ -131,6 +131,7 @@ public final class Main {
           if (leftOut != null) {
             ScenarioOptions.addTo(sub.getCommandSpec(), ofPlugins, leftOut);
           }
+          OptionAliases.addTo(sub.getCommandSpec());
           sub.getCommandSpec().mixinStandardHelpOptions(true);
         });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);

@@ -36,15 +36,11 @@ final class ScenarioOptions {
           "run",
           List.of(),
           "hunt",
-          List.of(
-              ClusterSettings.CLUSTER,
-              ClusterSettings.LINKS,
-              ClusterSettings.TLS,
-              FaultSettings.FOR),
+          List.of(ClusterSettings.CLUSTER, ClusterSettings.LINKS, ClusterSettings.TLS),
           "compare",
           List.of(ClusterSettings.SYSTEM, ClusterSettings.DEVIATION),
           "campaign",
-          List.of(FaultSettings.FOR, Scenario.NAME));
+          List.of(Scenario.NAME));
 
   /** The library refuses to write narrower lines. */
   private static final int LEAST_WIDTH = 55;
@@ -101,7 +97,8 @@ final class ScenarioOptions {
     SequencedMap<ScenarioKey<?>, String> given = new LinkedHashMap<>();
     for (OptionSpec option : parsed.commandSpec().options()) {
       if (option.userObject() instanceof ScenarioKey<?> key && parsed.hasMatchedOption(option)) {
-        if (option.stringValues().size() > 1) { // The library lets it pass in groups.
+        // picocli does not notice a repetition within a group, or by an alias.
+        if (option.stringValues().size() > 1 || given.containsKey(key)) {
           throw new ParameterException(
               command.commandLine(),
               "option '--%s' (%s) should be specified only once"
@@ -131,10 +128,7 @@ final class ScenarioOptions {
       words.add("-f");
       words.add(ShellCommand.portable(file));
     }
-    options.forEach((key, text) -> {
-      words.add("--" + key.word());
-      words.add(text);
-    });
+    options.forEach((key, text) -> words.addAll(key.arguments(text)));
     return List.of(ShellCommand.of(words));
   }
 

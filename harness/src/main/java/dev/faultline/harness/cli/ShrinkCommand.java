@@ -43,7 +43,7 @@ final class ShrinkCommand extends FaultlineCommand {
   Path run = Path.of(LATEST);
 
   @Option(
-      names = "--for",
+      names = "--time-limit",
       paramLabel = "TIME",
       description = "how long to search (1m; unmodified servers 5m; with real nodes 15m)")
   @Nullable String time;
@@ -90,7 +90,7 @@ final class ShrinkCommand extends FaultlineCommand {
       return OtherJvm.run(spec);
     }
     String usual = !simulated ? "15m" : OtherJvm.isHere() ? "5m" : "1m";
-    Duration most = read("--for", time == null ? usual : time, HumanDuration::parse);
+    Duration most = read("--time-limit", time == null ? usual : time, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
     output.line("making small: " + finding.report().summary().reason());
     output.line("  " + finding.size());
@@ -115,7 +115,7 @@ final class ShrinkCommand extends FaultlineCommand {
                     shrinker.runs(),
                     simulated
                         ? "only the release that made a simulated run repeats it exactly"
-                        : "give it more with --tries and --for"));
+                        : "give it more with --tries and --time-limit"));
         return ExitCode.UNKNOWN.status();
       }
       out().println();

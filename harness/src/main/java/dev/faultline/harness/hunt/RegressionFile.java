@@ -77,7 +77,7 @@ public record RegressionFile(Path path) {
       if (i + 1 == words.size()) {
         throw new UserError(where, word + " has no value");
       }
-      options.put(key, words.get(i + 1));
+      options.put(key, key.storedText(words.get(i + 1)));
     }
     if (!options.containsKey(Scenario.SEED)) {
       throw new UserError(where, "without --seed it is another run each time");
@@ -109,7 +109,7 @@ public record RegressionFile(Path path) {
       return;
     }
     List<String> words = new ArrayList<>(List.of("run"));
-    options.forEach((key, text) -> words.addAll(List.of("--" + key.word(), text)));
+    options.forEach((key, text) -> words.addAll(key.arguments(text)));
     String line =
         ShellCommand.ofCheckout(words)
             + "  # "

@@ -309,7 +309,7 @@ public record ScenarioDrawer(
         .filter(unused -> random.nextInt(oneIn) == 0)
         .filter(fault -> fault != WorldFault.OPERATORS || changesMembers)
         .filter(fault -> fault == WorldFault.SILENCE || !isLong)
-        .map(WorldFault::word)
+        .map(WorldFault::storedWord)
         .collect(Collectors.joining(","));
   }
 

@@ -56,7 +56,8 @@ public record FaultSettings(
           .unusedWhere(FaultSettings::withoutTimes);
 
   public static final ScenarioKey<Duration> FOR =
-      ScenarioKey.time("for", "3s", "how long it lasts").unusedWhere(FaultSettings::withoutTimes);
+      ScenarioKey.time("fault-duration", "3s", "How long each fault lasts.")
+          .unusedWhere(FaultSettings::withoutTimes);
 
   public static final ScenarioKey<Optional<Path>> PLAN =
       new ScenarioKey<>(

@@ -121,7 +121,7 @@ public record Scenario(
   }
 
   public static Optional<ScenarioKey<?>> key(String word) {
-    return NearestName.spelled(word, BY_WORD.keySet()).map(BY_WORD::get);
+    return NearestName.spelled(StoredNames.documentedKey(word), BY_WORD.keySet()).map(BY_WORD::get);
   }
 
   /**
@@ -206,7 +206,9 @@ public record Scenario(
 
   /** Returns the value of an option that workloads have, ours or those in plugins. */
   <T> T option(Option<T> option) {
-    return Workloads.have(option) ? value(option.name()) : ScenarioKey.of(option).read(ofPlugins);
+    return Workloads.have(option)
+        ? value(StoredNames.documentedKey(option.name()))
+        : ScenarioKey.of(option).read(ofPlugins);
   }
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Put there by this very key.
@@ -309,7 +311,7 @@ public record Scenario(
 
   /** Returns this scenario as a file that {@link GivenOptions#read} reads. */
   public String toYaml() {
-    return yaml(KEYS.stream());
+    return yaml(KEYS.stream().map(this::storedLine));
   }
 
   /** Returns the lines of this scenario's file, without the keys that change nothing in it. */
@@ -318,16 +320,21 @@ public record Scenario(
     Set<String> known = WorkloadCatalog.optionsOf(this);
     return yaml(KEYS.stream()
             .filter(key -> key.unused().apply(this).isEmpty())
-            .filter(key -> !ofWorkloads.contains(key) || known.contains(key.word())))
+            .filter(key -> !ofWorkloads.contains(key) || known.contains(key.word()))
+            .map(this::line))
         .lines();
   }
 
-  private String yaml(Stream<ScenarioKey<?>> keys) {
+  private String yaml(Stream<String> lines) {
     Stream<String> more =
         ofPlugins.options().entrySet().stream()
             .sorted(Comparator.comparing(said -> said.getKey().word()))
             .map(said -> said.getKey() + ": " + ScenarioKey.quoted(said.getValue().text()) + "\n");
-    return Stream.concat(keys.map(this::line), more).collect(Collectors.joining());
+    return Stream.concat(lines, more).collect(Collectors.joining());
+  }
+
+  private <T> String storedLine(ScenarioKey<T> key) {
+    return key.storedLine(get(key));
   }
 
   private <T> String line(ScenarioKey<T> key) {

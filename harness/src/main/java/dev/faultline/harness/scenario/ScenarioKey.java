@@ -1,6 +1,7 @@
 package dev.faultline.harness.scenario;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonKey;
 import dev.faultline.harness.UserError;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
@@ -68,7 +69,7 @@ public record ScenarioKey<T>(
 
   static <T> ScenarioKey<T> of(Option<T> option) {
     return new ScenarioKey<>(
-        option.name(),
+        StoredNames.documentedKey(option.name()),
         option.argument(),
         option.standard(),
         option.description(),
@@ -173,6 +174,29 @@ public record ScenarioKey<T>(
     return argument.equals(ON_OFF);
   }
 
+  /**
+   * Returns the name of this key in stored results. It differs from {@link #word} if the key was
+   * renamed, and is then accepted as an alias.
+   */
+  @JsonKey
+  public String storedWord() {
+    return StoredNames.storedKey(word);
+  }
+
+  /** Returns a value of this key as stored results spell it. */
+  public String storedText(String text) {
+    return listsSimulatorFaults() ? StoredNames.storedFaults(text) : text;
+  }
+
+  /** Returns the command-line arguments that set this key to {@code text}, without any alias. */
+  public List<String> arguments(String text) {
+    return List.of("--" + word, listsSimulatorFaults() ? StoredNames.documentedFaults(text) : text);
+  }
+
+  private boolean listsSimulatorFaults() {
+    return equals(WorldOptions.WITH) || equals(WorldOptions.WITHOUT);
+  }
+
   T read(GivenOptions all) {
     GivenOptions.Given given = all.given(this);
     try {
@@ -188,6 +212,12 @@ public record ScenarioKey<T>(
   String line(T value) {
     String text = writer.apply(value);
     return text.isEmpty() ? "" : word + ": " + text + "\n";
+  }
+
+  /** Like {@link #line}, with the names that stored results use. */
+  String storedLine(T value) {
+    String text = writer.apply(value);
+    return text.isEmpty() ? "" : storedWord() + ": " + storedText(text) + "\n";
   }
 
   /** A word means one thing. */

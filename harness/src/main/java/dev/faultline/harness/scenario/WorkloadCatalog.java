@@ -123,7 +123,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
 
   public static Set<String> optionsOf(Scenario scenario) {
     return ofPlugins(scenario.cluster().plugins()).named(scenario.workload()).options().stream()
-        .map(Option::name)
+        .map(option -> StoredNames.documentedKey(option.name()))
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 

@@ -19,7 +19,9 @@ public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List
           "what a simulated world has beside what its seed brings: " + words(WorldFault.ASKED_FOR),
           text ->
               ScenarioKey.choose(
-                  text, WorldFault.ASKED_FOR.toArray(WorldFault[]::new), WorldFault::word),
+                  StoredNames.documentedFaults(text),
+                  WorldFault.ASKED_FOR.toArray(WorldFault[]::new),
+                  WorldFault::word),
           WorldFault::word,
           "only a simulated world has faults of its own");
 
@@ -28,7 +30,9 @@ public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List
           "without",
           "FAULTS",
           "what a simulated world is spared: " + words(List.of(WorldFault.values())),
-          text -> ScenarioKey.choose(text, WorldFault.values(), WorldFault::word),
+          text ->
+              ScenarioKey.choose(
+                  StoredNames.documentedFaults(text), WorldFault.values(), WorldFault::word),
           WorldFault::word,
           "only a simulated world has faults of its own");
 

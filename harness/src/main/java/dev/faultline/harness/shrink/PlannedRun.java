@@ -53,7 +53,7 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
       boolean isStandard =
           text.isEmpty() || (text.get().equals(key.defaultText()) && ofSystem.text(key).isEmpty());
       if (!isStandard && !NOT_TOLD.contains(key) && scenario.unused(List.of(key)).isEmpty()) {
-        words.addAll(List.of("--" + key.word(), text.get()));
+        words.addAll(key.arguments(text.get()));
       }
     }
     words.addAll(

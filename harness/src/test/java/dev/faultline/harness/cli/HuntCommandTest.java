@@ -164,7 +164,7 @@ class HuntCommandTest {
   void aTimeThatIsNoneIsRefused() {
     Ran hunt = hunt("--for", "soon");
     assertThat(hunt.status()).isEqualTo(254);
-    assertThat(hunt.err()).contains("--for: ", "soon");
+    assertThat(hunt.err()).contains("--time-limit: ", "soon");
   }
 
   private Ran hunt(String... options) {

@@ -15,7 +15,7 @@ class UnusedOptionsTest {
       value = {
         "faults     | kill    | plan     | plan.json | the plan",
         "every      | 3s      | plan     | plan.json | the plan",
-        "for        | 3s      | faults   | none      | there are no faults",
+        "fault-duration        | 3s      | faults   | none      | there are no faults",
         "txn-length | 3       | workload | register  | no transactions",
         "values     | small   | workload | append    | unique",
         "image      | my/raft | cluster  | process   | --cluster docker",

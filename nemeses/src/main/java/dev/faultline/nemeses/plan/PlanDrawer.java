@@ -93,7 +93,7 @@ public final class PlanDrawer {
    */
   public static Drawn draw(RandomGenerator random, Settings settings) {
     requirePositive("--every", settings.every());
-    requirePositive("--for", settings.duration());
+    requirePositive("--fault-duration", settings.duration());
     requirePositive("--duration", settings.total());
     settings.kinds().forEach(settings.supported()::require);
     return new PlanDrawer(random, settings).draw();

@@ -3,88 +3,122 @@ package dev.faultline.harness.simulation;
 import java.util.List;
 import java.util.Locale;
 
-/** Something that goes wrong by itself in a simulated world, unless the world is spared it. */
+/**
+ * A simulator fault: one that the simulator injects in the background, outside the fault plan.
+ *
+ * <p>The comment on each constant says what its rate is a probability of. The order of the
+ * constants determines the run that a seed produces, and their names appear in stored results, so
+ * neither may change.
+ */
 public enum WorldFault {
-  /** Messages that never arrive. */
-  LOSS(0.02),
-  /** Messages that arrive twice. */
-  REPETITION(0.02),
-  /** Messages that arrive late, overtaken by younger ones. */
-  DELAY(0.02),
-  /** Power that fails for a moment: as often as a message is sent, or a promise is made. */
-  FLICKER(0.0005),
-  /** Clocks that go too fast or too slow: by how much at most. */
-  DRIFT(0.01),
-  /** Clocks that leap ahead, as after a sleep of the machine: as often as a message is sent. */
-  LEAP(0.0002),
-  /** Disks that take their time for once: as often as something is synced. */
-  STALL(0.002),
-  /** Disks that are full or fail, until they are mended: as often as something is synced. */
-  OUTAGE(0.0005),
-  /** Disks that have changed a bit when the power comes back: as often as it fails. */
-  DECAY(0.3),
-  /**
-   * Nodes that draw the same timeouts, and so stand for election at once: as often as they draw.
-   */
-  TIE(1),
-  /**
-   * Faults that meet at one node: as often as one reaches a moment for the first time, and ever
-   * less often then.
-   */
-  AMBUSH(1),
-  /**
-   * Threads of unmodified servers that lose their turn between two accesses to what they share: as
-   * often as there is one.
-   */
-  RACE(0.01),
-  /**
-   * Threads of unmodified Java servers that stay away for as long as a request takes, or several,
-   * between two accesses to what they share.
-   */
-  ABSENCE(1),
-  /**
-   * The same, and also between two accesses to plain static fields: ones that programs share by
-   * mistake, or rely on some lock for.
-   */
-  STATICS(1),
-  /**
-   * Power that fails right after a file was written, renamed or removed, on one machine or on
-   * several: as often as that happens for the first time, and less often then.
-   */
-  BLACKOUT(0.01),
-  /**
-   * Clients who ask for nothing for ten election timeouts, once all is healed and before the last
-   * reads.
-   */
-  SILENCE(1),
-  /**
-   * Several people who change the members of a cluster at once, each by way of another node, and
-   * know nothing of each other.
-   */
-  OPERATORS(1),
-  /** Leaders that are cut off one after the other, most of them as soon as they are elected. */
-  COUPS(1);
+  /** Rate: per message. */
+  LOSS(0.02, "loss", "Drop messages. On a TCP connection, the data arrives late instead."),
+  /** Rate: per message. */
+  REPETITION(
+      0.02, "duplication", "Deliver messages twice, the second time possibly seconds later."),
+  /** Rate: per message. */
+  DELAY(0.02, "delay", "Delay messages by up to 3 s, so that later ones overtake them."),
+  /** Rate: per message sent or sync. */
+  FLICKER(
+      0.0005,
+      "power-loss",
+      "Cut a node's power briefly. The node loses unsynced writes and restarts."),
+  /** The rate is the largest relative error of a clock. */
+  DRIFT(0.01, "drift", "Run each node's clock up to 1% fast or slow."),
+  /** Rate: per message sent. */
+  LEAP(0.0002, "clock-jump", "Advance a node's monotonic clock by up to 3 s, as after a suspend."),
+  /** Rate: per sync. */
+  STALL(0.002, "stall", "Make an fsync take up to 2 s longer."),
+  /** Rate: per sync. */
+  OUTAGE(
+      0.0005,
+      "disk-errors",
+      "Fill a disk or fail an fsync. The node must stop, and restarts once the disk is repaired."),
+  /** Rate: per power failure. */
+  DECAY(
+      0.3,
+      "bit-rot",
+      "Flip a bit on disk during a power failure. The node must detect it and refuse to start until the bit is restored."),
+  /** Rate: per election timeout that a node picks. */
+  TIE(
+      1,
+      "split-votes",
+      "Give nodes the same random election timeout, so that they campaign at the same time."),
+  /** Rate: per coverage point that a node reaches for the first time; lower afterwards. */
+  AMBUSH(
+      1,
+      "targeted-faults",
+      "Pause, isolate or power off a node right after it reaches a rare state, such as a lost election."),
+  /** Rate: per access to shared memory. */
+  RACE(
+      0.01,
+      "race",
+      "Preempt threads of an unmodified Java server between two accesses to shared memory."),
+  /** Enabled or disabled; it has no rate. */
+  ABSENCE(
+      1,
+      "thread-stalls",
+      "Suspend threads of an unmodified Java server for up to 0.5 s between two accesses to shared memory."),
+  /** Enabled or disabled; it has no rate. */
+  STATICS(
+      1,
+      "static-field-races",
+      "Like thread-stalls, but also between accesses to static fields that are not volatile."),
+  /** Rate: per change of a file; lower once that kind of change has occurred often. */
+  BLACKOUT(
+      0.01,
+      "crash-after-write",
+      "Cut the power of one, several or all nodes right after a file is written, renamed or removed."),
+  /** Enabled or disabled; it has no rate. */
+  SILENCE(
+      1,
+      "idle-clients",
+      "Send no requests for ten election timeouts between healing and the final reads. This exposes nodes that make progress only when a request arrives."),
+  /** Enabled or disabled; it has no rate. */
+  OPERATORS(
+      1,
+      "concurrent-reconfiguration",
+      "Run up to three uncoordinated membership changes at once, through any nodes."),
+  /** Enabled or disabled; it has no rate. */
+  COUPS(
+      1,
+      "leader-churn",
+      "Isolate two to five leaders in a row, most of them as soon as they are elected.");
 
-  /** Those that hit single messages. */
+  /** The faults that affect individual messages. */
   static final List<WorldFault> OF_MESSAGES = List.of(LOSS, REPETITION, DELAY);
 
-  /** Those that no seed brings: a world has them if somebody asks for them. */
+  /** The opt-in faults. A seed never enables them; {@code --with} does. */
   public static final List<WorldFault> ASKED_FOR =
       List.of(ABSENCE, STATICS, BLACKOUT, SILENCE, OPERATORS, COUPS);
 
   private final double most;
+  private final String word;
+  private final String description;
 
-  WorldFault(double most) {
+  WorldFault(double most, String word, String description) {
     this.most = most;
+    this.word = word;
+    this.description = description;
   }
 
-  /** Returns how often it happens in the worst of worlds, as a share. */
+  /** Returns the highest rate that a run can have for this fault. */
   double most() {
     return most;
   }
 
-  /** Returns the word that a user writes for it. */
+  /** Returns the name that {@code --with} and {@code --without} use. */
   public String word() {
+    return word;
+  }
+
+  /** Returns the name in stored results, which is also accepted as an alias of {@link #word}. */
+  public String storedWord() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns what the fault does, in one or two sentences for users. */
+  public String description() {
+    return description;
   }
 }

@@ -1,0 +1,40 @@
+package dev.faultline.harness.cli;
+
+import dev.faultline.harness.scenario.ScenarioKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The former names of renamed options. They still work, but help does not show them. */
+final class OptionAliases {
+
+  /** Options that are not scenario keys, with their aliases. */
+  private static final Map<String, String> ALIASES =
+      Map.of("--time-limit", "--for", "--baseline", "--beside");
+
+  private OptionAliases() {}
+
+  /** Adds a hidden option for each alias, bound to the same value as the option itself. */
+  static void addTo(CommandSpec command) {
+    for (OptionSpec option : List.copyOf(command.options())) {
+      of(command, option)
+          .ifPresent(
+              alias -> command.addOption(option.toBuilder().names(alias).hidden(true).build()));
+    }
+  }
+
+  /** Returns the alias of {@code option}, if it has one in this command. */
+  static Optional<String> of(CommandSpec command, OptionSpec option) {
+    if (!(option.userObject() instanceof ScenarioKey<?> key)) {
+      return Optional.ofNullable(ALIASES.get(option.longestName()));
+    }
+    // Where a command has both --time-limit and --fault-duration, --for means the time limit.
+    return Optional.of("--" + key.storedWord())
+        .filter(alias -> !alias.equals(option.longestName()))
+        .filter(alias ->
+            command.options().stream()
+                .noneMatch(other -> alias.equals(ALIASES.get(other.longestName()))));
+  }
+}

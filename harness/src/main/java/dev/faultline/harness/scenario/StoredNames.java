@@ -1,0 +1,61 @@
+package dev.faultline.harness.scenario;
+
+import com.google.common.collect.ImmutableBiMap;
+import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.nemeses.NearestName;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Translates between the documented names of keys and simulator faults, and the names that stored
+ * results use for them.
+ *
+ * <p>Some were renamed after the formats of {@code hunt.json}, {@code campaign.json} and a run's
+ * {@code scenario.yaml} were fixed. Those files keep the original names, and all input accepts
+ * both.
+ */
+final class StoredNames {
+
+  /** From the stored name to the documented one. */
+  private static final ImmutableBiMap<String, String> KEYS =
+      ImmutableBiMap.of(
+          "for", "fault-duration",
+          "bookmarks", "progress-requests",
+          "sleepers", "stalled-holders");
+
+  private static final ImmutableBiMap<String, String> SIMULATOR_FAULTS =
+      Arrays.stream(WorldFault.values())
+          .collect(ImmutableBiMap.toImmutableBiMap(WorldFault::storedWord, WorldFault::word));
+
+  private static final Pattern NAME = Pattern.compile("[\\w-]+");
+
+  private StoredNames() {}
+
+  static String documentedKey(String name) {
+    return translate(name, KEYS);
+  }
+
+  static String storedKey(String name) {
+    return KEYS.inverse().getOrDefault(name, name);
+  }
+
+  /** Translates each simulator fault in a list, and keeps the punctuation. */
+  static String documentedFaults(String list) {
+    return translateEach(list, SIMULATOR_FAULTS);
+  }
+
+  static String storedFaults(String list) {
+    return translateEach(list, SIMULATOR_FAULTS.inverse());
+  }
+
+  private static String translateEach(String list, Map<String, String> names) {
+    return NAME.matcher(list)
+        .replaceAll(name -> Matcher.quoteReplacement(translate(name.group(), names)));
+  }
+
+  private static String translate(String name, Map<String, String> names) {
+    return NearestName.spelled(name, names.keySet()).map(names::get).orElse(name);
+  }
+}
