@@ -18,10 +18,10 @@ public final class FaultDescription {
           case "slow" -> "slow link";
           case "lossy" -> "lossy link";
           case "reset" -> "link reset";
-          case "bandwidth" -> "narrow link";
-          case "slice" -> "slicing link";
+          case "bandwidth" -> "bandwidth limit";
+          case "slice" -> "fragmented link";
           case "clock" -> "clock fault";
-          case "member" -> "member change";
+          case "member" -> "membership change";
           case "disk" -> "disk fault";
           // One of a user's own may be named by its class, with the package.
           default -> kind.substring(kind.lastIndexOf('.') + 1);
@@ -43,13 +43,13 @@ public final class FaultDescription {
     return switch (fault.fault()) {
       case "kill" -> nodes + " killed";
       case "pause" -> nodes + " paused";
-      case "disconnect" -> nodes + " unplugged";
-      case "member" -> nodes + " removed from the members";
+      case "disconnect" -> nodes + " disconnected from the network";
+      case "member" -> nodes + " removed from the cluster";
       case "slow" -> "slow links of " + nodes;
       case "lossy" -> "lossy links of " + nodes;
-      case "reset" -> "links of " + nodes + " reset again and again";
-      case "bandwidth" -> "narrow links of " + nodes;
-      case "slice" -> "links of " + nodes + " slicing";
+      case "reset" -> "connections of " + nodes + " reset repeatedly";
+      case "bandwidth" -> "limited bandwidth on the links of " + nodes;
+      case "slice" -> "traffic of " + nodes + " split into small pieces";
       case "clock" -> "clocks of " + nodes + " " + fault.detail().replaceFirst("^.*: ", "");
       case "disk" -> disk(fault, nodes);
       case "partition" -> partition(fault, nodes);
@@ -58,6 +58,19 @@ public final class FaultDescription {
           fault.detail().equals(shape(fault) + " " + String.join(", ", fault.targets()))
               ? fault.fault() + " at " + nodes
               : inItsOwnWords(fault);
+    };
+  }
+
+  /** Describes the end of a fault: {@code n1 restarted}, {@code n1 resumed}. */
+  public static String end(FaultWindow fault) {
+    String nodes = ScreenText.listed(fault.targets());
+    return switch (fault.targets().isEmpty() ? "" : fault.fault()) {
+      case "kill" -> nodes + " restarted";
+      case "pause" -> nodes + " resumed";
+      case "disconnect" -> nodes + " reconnected";
+      case "member" -> nodes + " added to the cluster again";
+      case "partition" -> "partition healed (" + what(fault) + ")";
+      default -> "fault ended (" + what(fault) + ")";
     };
   }
 
@@ -77,8 +90,8 @@ public final class FaultDescription {
       case "deaf", "deaf-leader" -> "messages to " + nodes + " lost";
       case "drop-out" -> "packets from " + nodes + " dropped";
       case "drop-in" -> "packets to " + nodes + " dropped";
-      case "bridge" -> "two halves that only " + fault.targets().getFirst() + " joins";
-      case "majorities-ring" -> "a ring in which each node hears another majority";
+      case "bridge" -> "two halves connected only through " + fault.targets().getFirst();
+      case "majorities-ring" -> "a ring partition in which each node sees a different majority";
       default -> inItsOwnWords(fault);
     };
   }
@@ -88,8 +101,8 @@ public final class FaultDescription {
       case "slow" -> "slow disk at " + nodes;
       case "full" -> "full disk at " + nodes;
       case "error" -> "failing disk at " + nodes;
-      case "stall-leader" -> "standstill of the disk at " + nodes;
-      case "lost-writes" -> "power cut at " + nodes;
+      case "stall-leader" -> "stalled disk at " + nodes;
+      case "lost-writes" -> "power loss at " + nodes;
       default -> inItsOwnWords(fault);
     };
   }

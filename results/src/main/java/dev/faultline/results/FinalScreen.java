@@ -3,13 +3,14 @@ package dev.faultline.results;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,87 +18,75 @@ import java.util.OptionalLong;
 import java.util.StringJoiner;
 
 /**
- * Writes the last screen of a run: what was promised, what was seen, what proves it, and how to see
- * it again. Text that means the same without colour. Used once.
+ * Renders the text that ends a run: the verdict, its evidence, statistics, and the command that
+ * reproduces the run. No information depends on colour. An instance renders once.
  */
 final class FinalScreen {
 
-  private static final int MAX_WARNINGS = 3;
+  private static final int MAX_LISTED = 3;
   private static final int MAX_FURTHER_LINES = 4;
 
-  /** The checker whose promise can be told in a sentence with the run's own figures. */
   private static final String LINEARIZABLE = "linearizable";
 
   private final ScreenStyle style;
   private final RunSummary run;
-  private final History history;
   private final List<CheckResult> results;
   private final FinishedRun finished;
-  private final List<String> lines = new ArrayList<>();
+  private final ResultScreen screen;
 
   FinalScreen(FinishedRun finished, ScreenStyle style) {
     this.finished = finished;
     this.style = style;
     this.run = finished.summary();
-    this.history = finished.history();
     this.results = finished.results();
+    this.screen = new ResultScreen(style, run.verdict(), headline());
   }
 
   String render() {
-    String verdict = run.verdict();
-    lines.addAll(style.wrap(String.format("%-9s", verdict), headline()));
-    lines.set(0, style.paint(verdict) + lines.getFirst().substring(verdict.length()));
     switch (run.verdict()) {
       case "VALID" -> {}
-      case "INVALID" -> violation();
+      case "INVALID" -> violations();
       default -> unknown();
     }
     warnings();
-    figures();
-    RequestRate.of(history)
-        .filter(RequestRate::isShort)
-        .ifPresent(rate ->
-            fold(
-                "  pace     %s operations a second of %s planned: clients waited for answers"
-                    .formatted(
-                        NumberText.count(rate.reached()), NumberText.count(rate.planned()))));
-    machine();
+    statistics();
+    overload();
     if (!run.describeSystem().equals(run.system())) {
-      lines.add("  system   " + run.describeSystem());
+      screen.text("system", run.describeSystem());
     }
     if (run.deviation() != null) {
-      lines.addAll(
-          style.wrap(
-              "  broken   ", "on purpose: the system ran with deviation " + run.deviation()));
+      screen.text("deviation", run.deviation() + " (a bug injected on purpose)");
     }
-    run.again().forEach(command -> lines.add("  again    " + command));
-    lines.add("  recheck  " + run.recheck());
-    lines.add("  run      " + ShellCommand.portable(finished.directory()));
     data();
+    run.again().forEach(command -> screen.verbatim("reproduce", command));
+    screen.verbatim("recheck", run.recheck());
+    RunDirectory directory = new RunDirectory(finished.directory());
     if (CyclePictures.isAnyIn(results)) {
-      lines.add(
-          "  pictures " + ShellCommand.portable(new RunDirectory(finished.directory()).cycles()));
+      screen.verbatim("diagrams", ShellCommand.portable(directory.cycles()));
     }
-    return String.join("\n", lines) + "\n";
+    // Stored screens are written before the report. On a terminal, it is missing only if it could
+    // not be written.
+    return style.equals(ScreenStyle.STORED) || Files.exists(directory.reportHtml())
+        ? screen.endWith("report", ShellCommand.portable(directory.reportHtml()))
+        : screen.endWith("directory", ShellCommand.portable(directory.path()));
   }
 
   /**
-   * Returns the sentence that says what the run showed, without the verdict's word: a screen begins
-   * with it, and a CI server lists it. Spaces at which no line may end are marked as {@link
-   * ScreenText#unbroken} does.
+   * Returns the sentence that explains the verdict, without the verdict word. It may contain the
+   * non-breaking spaces of {@link ScreenText#unbroken}.
    */
   String headline() {
     return ScreenText.withoutLongLists(
         switch (run.verdict()) {
-          case "VALID" -> promise() + ", under " + struck();
-          case "INVALID" -> brokenPromise();
+          case "VALID" -> whatWasChecked() + ", under " + effectiveFaults();
+          case "INVALID" -> firstViolation();
           default -> whyUnknown();
         });
   }
 
-  private String promise() {
+  private String whatWasChecked() {
     if (results.stream().anyMatch(result -> result.checker().equals(LINEARIZABLE))) {
-      return "every one of %s on %s is linearizable"
+      return "the history of %s on %s is linearizable"
           .formatted(
               NumberText.count(run.operations().total(), "operation"),
               NumberText.count(run.keys(), "key"));
@@ -105,7 +94,7 @@ final class FinalScreen {
     return results.stream().map(CheckResult::summary).findFirst().orElse("nothing was checked");
   }
 
-  private String struck() {
+  private String effectiveFaults() {
     StringJoiner faults = new StringJoiner(", ").setEmptyValue("no faults");
     for (FaultAvailability fault : run.availability()) {
       if (fault.effective() > 0) {
@@ -115,15 +104,12 @@ final class FinalScreen {
     return faults.toString();
   }
 
-  private String brokenPromise() {
+  private String firstViolation() {
     return results.stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
         .findFirst()
         .map(result ->
-            result.violations().stream().map(Finding::claim).findFirst().orElse(result.summary())
-                + " ("
-                + result.checker()
-                + ")")
+            result.violations().stream().map(Finding::claim).findFirst().orElse(result.summary()))
         .orElseGet(() -> Objects.requireNonNullElse(run.reason(), "the run failed"));
   }
 
@@ -137,151 +123,158 @@ final class FinalScreen {
                 .map(FinalScreen::reason)
                 .findFirst()
                 .orElse("no reason was given");
-    String late = NumberText.duration(run.harness().loopLatenessMaxNanos()) + " late";
     return run.harness().starved() && !FullDisk.isIn(reason)
-        ? reason
-            + "; the machine was too busy to judge, the harness was "
-            + ScreenText.unbroken(late)
+        ? reason + "; the machine was overloaded (" + schedulingLag() + ")"
         : reason;
   }
 
-  /** Returns why {@code result} is UNKNOWN, and who says so. */
+  private String schedulingLag() {
+    return "scheduling lag of up to "
+        + ScreenText.unbroken(NumberText.duration(run.harness().loopLatenessMaxNanos()));
+  }
+
+  /** Returns why {@code result} is UNKNOWN, with the name of its checker. */
   private static String reason(CheckResult result) {
     return result.verdict() instanceof Verdict.Unknown(String reason)
-        ? reason + " (" + result.checker() + ")"
+        ? reason + " (" + result.checker() + " checker)"
         : "";
   }
 
-  private void violation() {
-    List<CheckResult> broken =
+  private void violations() {
+    List<CheckResult> invalid =
         results.stream().filter(result -> result.verdict() instanceof Verdict.Invalid).toList();
-    if (broken.isEmpty()) {
+    if (invalid.isEmpty()) {
       return;
     }
-    CheckResult first = broken.getFirst();
-    List<Finding> violations = first.violations();
-    violations.stream().findFirst().ifPresent(finding -> prove(finding));
-    List<String> further = new ArrayList<>();
-    violations.stream().skip(1).forEach(finding -> further.add(finding.claim()));
-    broken.stream()
-        .skip(1)
-        .forEach(result -> further.add(result.summary() + " (" + result.checker() + ")"));
-    list("  also     ", further);
+    List<Finding> violations = invalid.getFirst().violations();
+    violations.stream().findFirst().ifPresent(this::evidence);
+    List<String> others = new ArrayList<>();
+    violations.stream().skip(1).forEach(finding -> others.add(finding.claim()));
+    invalid.stream().skip(1).forEach(result -> others.add(result.summary()));
+    list("also", others);
   }
 
-  private void prove(Finding finding) {
-    FindingEvidence evidence = new FindingEvidence(history);
-    lines.addAll(evidence.lines(finding, "in results.json", style.width()));
+  private void evidence(Finding finding) {
+    FindingEvidence evidence = new FindingEvidence(finished.history());
     int shown = evidence.operations(finding);
-    further(finding, shown == 0).forEach(line -> lines.addAll(style.wrap("  ", line)));
     if (shown > 0) {
-      String all = NumberText.count(run.operations().total(), "operation");
-      lines.add(
-          shown == 1
-              ? "  This one of %s proves it.".formatted(all)
-              : "  These %s of %s prove it.".formatted(NumberText.count(shown), all));
+      screen.text(
+          "evidence",
+          NumberText.count(shown)
+              + " of "
+              + NumberText.count(run.operations().total(), "operation")
+              + ":");
     }
+    screen.lines(evidence.lines(finding, "in results.json", style.width()));
+    further(finding, shown == 0).forEach(line -> screen.lines(style.wrap("  ", line)));
     WallReading clock = run.clock();
     OptionalLong begin = evidence.beginNanos(finding);
     if (clock != null && begin.isPresent() && finished.hasNodeLogs()) {
-      lines.add(
-          "  %s s is %s UTC in the nodes' logs."
+      screen.text(
+          "log time",
+          "%s s is %s UTC in the node logs"
               .formatted(
                   NumberText.seconds(begin.getAsLong()), clock.logTimeAt(begin.getAsLong())));
     }
   }
 
-  /** Of a log it is the end that tells why a node is gone; an argument begins at its beginning. */
+  /** Returns the last lines of a log, which explain a crash, or the first of other evidence. */
   private static List<String> further(Finding finding, boolean isLog) {
     List<String> lines = finding.lines();
-    int most = Math.min(MAX_FURTHER_LINES, lines.size());
-    return isLog ? lines.subList(lines.size() - most, lines.size()) : lines.subList(0, most);
+    int count = Math.min(MAX_FURTHER_LINES, lines.size());
+    return isLog ? lines.subList(lines.size() - count, lines.size()) : lines.subList(0, count);
   }
 
   private void unknown() {
-    String told = headline();
+    String headline = headline();
     list(
-        "  also     ",
+        "also",
         results.stream()
             .filter(result ->
                 result.verdict() instanceof Verdict.Unknown(String reason)
-                    && !told.contains(reason))
+                    && !headline.contains(reason))
             .map(FinalScreen::reason)
             .toList());
-    String advice = String.join(" ", finished.advice());
-    lines.addAll(style.wrap("  next     ", "this run has neither passed nor failed. " + advice));
+    screen.text("next", "The run is inconclusive. " + String.join(" ", finished.advice()));
   }
 
   private void warnings() {
-    List<String> claims =
+    list(
+        "warning",
         results.stream()
             .flatMap(result -> result.findings().stream())
             .filter(finding -> finding.severity() == Finding.Severity.WARNING)
             .map(Finding::claim)
-            .toList();
-    list("  warning  ", claims);
+            .toList());
   }
 
-  private void list(String lead, List<String> entries) {
-    entries.stream().limit(MAX_WARNINGS).forEach(entry -> lines.addAll(style.wrap(lead, entry)));
-    if (entries.size() > MAX_WARNINGS) {
-      String left = NumberText.count(entries.size() - MAX_WARNINGS);
-      lines.add(lead + "… and " + left + " more, in results.json");
+  private void list(String label, List<String> entries) {
+    entries.stream().limit(MAX_LISTED).forEach(entry -> screen.text(label, entry));
+    if (entries.size() > MAX_LISTED) {
+      String left = NumberText.count(entries.size() - MAX_LISTED);
+      screen.text(label, "… and " + left + " more, in results.json");
     }
   }
 
-  private void figures() {
-    Long recovery = run.recoveryNanos();
+  private void statistics() {
     Integer changes = run.leaderChanges();
-    fold(
-        "  %s, leader changes %s, operations %s"
-            .formatted(
-                recovery == null ? "no recovery" : "recovery " + NumberText.duration(recovery),
-                changes == null ? "unknown" : NumberText.count(changes),
-                run.operations().words()));
-    StringJoiner availability = new StringJoiner("; ");
+    screen.lines(
+        style.fold(
+            ResultScreen.label("operations")
+                + run.operations().words()
+                + (changes == null ? "" : "; " + NumberText.count(changes, "leader change"))));
+    RequestRate.of(finished.history())
+        .filter(RequestRate::isShort)
+        .ifPresent(rate ->
+            screen.text(
+                "rate",
+                "%s operations per second instead of %s: clients were waiting for responses"
+                    .formatted(
+                        NumberText.count(rate.reached()), NumberText.count(rate.planned()))));
+    Long recovery = run.recoveryNanos();
+    screen.text(
+        "recovery",
+        recovery == null
+            ? "not observed"
+            : NumberText.duration(recovery) + " after all faults were healed");
+    StringJoiner firstSuccess = new StringJoiner("; ", "first success ", "").setEmptyValue("");
     run.availability().stream()
         .filter(fault -> fault.effective() > 0)
-        .forEach(fault -> availability.add(ScreenText.unbroken(availability(fault))));
-    if (availability.length() > 0) {
-      lines.addAll(style.wrap("  first ok ", availability.toString()));
+        .forEach(fault -> firstSuccess.add(ScreenText.unbroken(firstSuccess(fault))));
+    screen.text("", firstSuccess.toString());
+  }
+
+  private static String firstSuccess(FaultAvailability fault) {
+    Long median = fault.firstSuccessMedianNanos();
+    Long max = fault.firstSuccessMaxNanos();
+    String after = "after " + fault.fault() + ": ";
+    if (median == null || max == null) {
+      return after + "never";
     }
+    return after
+        + NumberText.duration(median)
+        + (median.equals(max) ? "" : " median, " + NumberText.duration(max) + " max");
   }
 
-  private void fold(String line) {
-    lines.addAll(style.fold(line));
-  }
-
-  /** Of an UNKNOWN run the first line says so. */
-  private void machine() {
+  /** The headline of an UNKNOWN run already mentions an overloaded machine. */
+  private void overload() {
     if (run.harness().starved() && !run.verdict().equals("UNKNOWN")) {
-      lines.addAll(
-          style.wrap(
-              "  machine  ",
-              "too busy at times: the harness was up to "
-                  + NumberText.duration(run.harness().loopLatenessMaxNanos())
-                  + " late. Slow answers and a slow recovery may be the machine's doing, wrong"
-                  + " answers are not."));
+      screen.text(
+          "machine",
+          "overloaded at times ("
+              + schedulingLag()
+              + "). This can cause slow responses and slow recovery, but not wrong results.");
     }
   }
 
   private void data() {
     RunSummary.KeptData data = run.data();
     if (data != null && data.leftOutBytes() > 0) {
-      fold(
-          "  data     %s of the nodes' data kept, %s left out; --keep-data keeps all"
+      screen.text(
+          "node data",
+          "%s kept, %s deleted; use --keep-data to keep all of it"
               .formatted(
                   NumberText.bytes(data.keptBytes()), NumberText.bytes(data.leftOutBytes())));
     }
-  }
-
-  private static String availability(FaultAvailability fault) {
-    Long median = fault.firstSuccessMedianNanos();
-    Long max = fault.firstSuccessMaxNanos();
-    if (median == null || max == null) {
-      return "never after " + FaultDescription.counted(fault.effective(), fault.fault());
-    }
-    String after = "after " + fault.fault() + " " + NumberText.duration(median);
-    return median.equals(max) ? after : after + " median, " + NumberText.duration(max) + " max";
   }
 }

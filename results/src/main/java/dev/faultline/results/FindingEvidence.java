@@ -83,10 +83,10 @@ public final class FindingEvidence {
     others.removeAll(told);
     int left = operations(finding) - shown.size();
     if (left > 0) {
-      lines.add("  … and " + NumberText.count(left, "operation") + " more, " + elsewhere);
+      lines.add("  … and " + NumberText.count(left, "more operation") + ", " + elsewhere);
     }
     if (!others.isEmpty()) {
-      lines.addAll(ScreenText.wrap("  elsewhere then: ", describe(others), width));
+      lines.addAll(ScreenText.wrap("  faults on other nodes: ", describe(others), width));
     }
     LongSummaryStatistics times = times(finding);
     List<FaultWindow> between =
@@ -96,18 +96,18 @@ public final class FindingEvidence {
                 fault -> times.getMin() < fault.startNanos() && fault.startNanos() < times.getMax())
             .toList();
     if (!between.isEmpty()) {
-      lines.addAll(ScreenText.wrap("  in between: ", describeFirst(between), width));
+      lines.addAll(ScreenText.wrap("  faults in between: ", describeFirst(between), width));
     }
     List<PowerFailure> before =
         powerFailures.stream().filter(failure -> failure.timeNanos() <= times.getMax()).toList();
     if (!before.isEmpty()) {
       lines.addAll(
-          ScreenText.wrap("  power failed before: ", PowerFailure.describe(before), width));
+          ScreenText.wrap("  earlier power failures: ", PowerFailure.describe(before), width));
     }
     String leaders =
         times.getCount() == 0 ? "" : leadership.between(times.getMin(), times.getMax());
     if (!leaders.isEmpty()) {
-      lines.addAll(ScreenText.wrap("  leader then: ", leaders, width));
+      lines.addAll(ScreenText.wrap("  leader: ", leaders, width));
     }
     return lines;
   }
@@ -196,7 +196,7 @@ public final class FindingEvidence {
         node == null ? "" : node,
         history.f(invocation),
         text.value(invocation),
-        type.word() + remark(completion));
+        OperationText.word(type) + remark(completion));
   }
 
   private String end(int completion) {
@@ -207,6 +207,6 @@ public final class FindingEvidence {
 
   private String remark(int completion) {
     OperationError error = completion < 0 ? null : history.error(completion);
-    return completion < 0 ? " (no answer)" : error == null ? "" : " (" + error.code() + ")";
+    return completion < 0 ? " (no response)" : error == null ? "" : " (" + error.code() + ")";
   }
 }

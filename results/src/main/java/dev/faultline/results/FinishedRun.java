@@ -75,7 +75,9 @@ public record FinishedRun(
     Path story = new RunDirectory(directory).story();
     try {
       return Files.exists(story)
-          ? "\n### What led to it\n\n~~~~~~text\n" + Files.readString(story) + "~~~~~~\n"
+          ? "\n### Steps that led to the violation\n\n~~~~~~text\n"
+              + Files.readString(story)
+              + "~~~~~~\n"
           : "";
     } catch (IOException unused) {
       return ""; // The finding is told all the same.
@@ -104,18 +106,18 @@ public record FinishedRun(
       return List.of(FullDisk.REMEDY);
     }
     if (summary.operations().ok() == 0) {
-      return List.of("No operation succeeded: look at the errors first.");
+      return List.of("No operation succeeded. Check the errors in the report.");
     }
     OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, history.size());
     if (writes.total() > 0 && writes.ok() == 0) {
-      return List.of("No write succeeded: look at the errors first.");
+      return List.of("No write succeeded. Check the errors in the report.");
     }
     List<String> advice = new ArrayList<>();
     RequestRate.of(history)
         .filter(RequestRate::isTooLow)
         .ifPresent(rate ->
             advice.add(
-                "If the system is no quicker, plan for it and give it time: --rate %d --duration 10m."
+                "If the system cannot go faster, lower the rate and run longer: --rate %d --duration 10m."
                     .formatted(Math.max(1, rate.reached()))));
     if (summary.harness().starved()) {
       advice.add("Run it again on an idle machine, or with a lower --rate and fewer --nodes.");
@@ -126,24 +128,24 @@ public record FinishedRun(
         .forEach(fault -> missing.remove(fault.fault()));
     if (!missing.isEmpty()) {
       advice.add(
-          "No fault of these kinds was seen to work: %s. Let faults last longer (--fault-duration 10s) or the"
-                  .formatted(String.join(", ", missing))
-              + " run (--duration 2m).");
+          "These faults had no observable effect: %s.".formatted(String.join(", ", missing))
+              + " Try longer faults (--fault-duration 10s) or a longer run (--duration 2m).");
     }
     if (FaultWindows.of(history).phase(Phase.UNRECOVERED).isPresent()) {
       advice.add(
-          "The cluster did not recover in time: see the nodes' logs in the run's directory, or give"
-              + " it longer (--recovery 2m).");
+          "The cluster did not recover in time. Check the node logs in the report, or allow more"
+              + " time (--recovery 2m).");
     }
     if (onlyTheCheckFellShort()) {
       advice.add(
-          "The recording is whole: raise check-time in the run's scenario.yaml, and recheck. Fewer"
-              + " operations on each key (--ops-per-key 50) make it easier.");
+          "The history is complete, but checking it did not finish. Raise check-time in the run's"
+              + " scenario.yaml and use the recheck command, or run again with fewer operations"
+              + " per key (--ops-per-key 50).");
     }
     if (advice.isEmpty()) {
       advice.add(
           summary.isSimulated()
-              ? "Run it with another --seed; this one does the same."
+              ? "Try another --seed; the same seed gives the same result."
               : "Run it again.");
     }
     return advice;

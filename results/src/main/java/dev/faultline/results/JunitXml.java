@@ -63,7 +63,7 @@ public final class JunitXml {
       case PASSED -> {}
       case FAILED -> leaf("failure", text, "type", each.type(), "message", each.message());
       case UNDECIDED -> {
-        String message = "neither passed nor failed: " + each.message();
+        String message = "inconclusive: " + each.message();
         leaf("error", text, "type", each.type(), "message", message);
       }
       case SKIPPED -> leaf("skipped", "", "message", each.message());

@@ -28,6 +28,15 @@ public record OperationText(History history, int longest) {
     return completion < 0 ? EventType.INFO : history.type(completion);
   }
 
+  /** Returns the word for an outcome on screens. Histories keep Jepsen's {@code info}. */
+  public static String word(EventType outcome) {
+    return switch (outcome) {
+      case OK, INVOKE -> outcome.word();
+      case FAIL -> "failed";
+      case INFO -> "unknown";
+    };
+  }
+
   /** Returns what was learnt, or else what was asked for: {@code 713}, {@code 1 → 2}. */
   public String value(int invocation) {
     EventType type = outcome(invocation);

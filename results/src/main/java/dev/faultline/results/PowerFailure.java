@@ -47,6 +47,6 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
                         + NumberText.roundedSeconds(failure.timeNanos)))
             .collect(Collectors.joining("; "));
     int others = all.size() - MOST_TOLD;
-    return others > 0 ? told + "; and " + NumberText.count(others, "time") + " more" : told;
+    return others > 0 ? told + "; and " + NumberText.count(others) + " more" : told;
   }
 }

@@ -9,6 +9,8 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.results.RunSummary.KeptData;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
@@ -73,7 +75,7 @@ class FinalScreenTest {
     RunSummary run = Runs.summary("UNKNOWN", "out of time", 2);
 
     assertThat(render(run, Runs.result("linearizable", Verdict.unknown("out of time"), "x")))
-        .contains("The recording is whole: raise check-time");
+        .contains("The history is complete");
     assertThat(
             render(
                 Runs.summary("UNKNOWN", "no client reached the cluster", 2),
@@ -97,7 +99,7 @@ class FinalScreenTest {
             null);
 
     assertThat(render(run, Runs.result("linearizable", Verdict.invalid(), "x", Runs.staleRead())))
-        .contains("\n  12.371 s is 02:14:21.871 UTC in the nodes' logs.\n");
+        .contains("  12.371 s is 02:14:21.871 UTC in the node logs\n");
   }
 
   /** Simulated nodes leave no logs, and a seed does the same again. */
@@ -111,7 +113,7 @@ class FinalScreenTest {
                 Runs.result("linearizable", Verdict.invalid(), "x", Runs.staleRead())))
         .doesNotContain("logs");
     assertThat(render(Runs.simulated(Runs.summary("UNKNOWN", "nothing was read", 2))))
-        .contains("Run it with another --seed");
+        .contains("Try another --seed");
   }
 
   @Test
@@ -121,10 +123,10 @@ class FinalScreenTest {
 
     assertThat(render(unknown))
         .startsWith(
-            "UNKNOWN  no pause was ever effective; the machine was too busy to judge, the harness"
-                + " was 3.5 s late\n")
+            "UNKNOWN  no pause was ever effective; the machine was overloaded (scheduling lag of"
+                + " up to 3.5 s)\n")
         .contains("Run it again on an idle machine");
-    assertThat(render(valid)).contains("  machine  too busy at times: the harness was up to 3.5 s");
+    assertThat(render(valid)).contains("overloaded at times (scheduling lag of up to 3.5 s)");
   }
 
   @Test
@@ -132,9 +134,8 @@ class FinalScreenTest {
     RunSummary run = Runs.summary("UNKNOWN", "no time", 2);
 
     assertThat(render(Runs.with(run, null, new KeptData(12_400_000, 233_000_000))).lines())
-        .contains(
-            "  data     12 MB of the nodes' data kept, 233 MB left out; --keep-data keeps all");
-    assertThat(render(Runs.with(run, null, new KeptData(900, 0)))).doesNotContain("  data ");
+        .contains("  node data  12 MB kept, 233 MB deleted; use --keep-data to keep all of it");
+    assertThat(render(Runs.with(run, null, new KeptData(900, 0)))).doesNotContain("node data");
   }
 
   @Test
@@ -143,7 +144,7 @@ class FinalScreenTest {
 
     assertThat(render(run)).doesNotContain("  system ");
     assertThat(render(Runs.inDocker(run, "3.5.16")).lines())
-        .contains("  system   raft 3.5.16, docker, packets");
+        .contains("  system     raft 3.5.16, docker, packets");
   }
 
   @Test
@@ -165,17 +166,16 @@ class FinalScreenTest {
             Runs.result("logs", Verdict.invalid(), "a node exited", exit, warning),
             Runs.result("recovery", Verdict.invalid(), "no recovery within 30 s"));
 
-    assertThat(screen.lines().limit(8))
+    assertThat(screen.lines().limit(7))
         .as("the end of the log, which tells why")
         .containsExactly(
-            "INVALID  node n3 exited unasked at 31.2 s with status 134 (logs)",
+            "INVALID  node n3 exited unasked at 31.2 s with status 134",
             "  two",
             "  three",
             "  four",
             "  panic: index out of range [7] with length 7",
-            "  also     no recovery within 30 s (recovery)",
-            "  warning  n1 logged a stack trace",
-            "  recovery 1.9 s, leader changes 5, operations ok 23,804  fail 96  info 218");
+            "  also       no recovery within 30 s",
+            "  warning    n1 logged a stack trace");
   }
 
   @Test
@@ -193,7 +193,8 @@ class FinalScreenTest {
         new FinishedRun(run, history, List.of(result), DIRECTORY).screen(ScreenStyle.STORED);
     String painted =
         new FinishedRun(run, history, List.of(result), DIRECTORY)
-            .screen(new ScreenStyle(ScreenText.WIDTH, true));
+            .screen(new ScreenStyle(ScreenText.WIDTH, true))
+            .replace("directory  " + DIRECTORY, "report     " + DIRECTORY.resolve("report.html"));
 
     assertThat(plain).doesNotContain("\u001b");
     assertThat(painted).startsWith("\u001b[1;31mINVALID\u001b[0m  register");
@@ -232,8 +233,31 @@ class FinalScreenTest {
             .screen(ScreenStyle.STORED);
 
     assertThat(screen.lines()).allMatch(line -> line.length() <= ScreenText.WIDTH);
-    assertThat(screen.lines().count()).isLessThanOrEqualTo(26);
-    assertThat(screen).contains("… and 31 operations more").contains("… and 17 more");
+    assertThat(screen.lines().count()).isLessThanOrEqualTo(28);
+    assertThat(screen).contains("… and 31 more operations").contains("… and 17 more");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4, 8, 40, 2_000})
+  void theVerdictAndTheReportStayVisibleHoweverLongTheEvidenceIs(int length) throws IOException {
+    Files.writeString(new RunDirectory(scratch).reportHtml(), "");
+    Finding finding =
+        new Finding(
+            Finding.Severity.VIOLATION,
+            "Stale read: " + "a long claim ".repeat(length),
+            "k3",
+            Runs.staleRead().events(),
+            Collections.nCopies(4, "x".repeat(10 * length)));
+
+    String screen =
+        new FinishedRun(
+                Runs.summary("INVALID", null, 1),
+                history,
+                List.of(Runs.result("linearizable", Verdict.invalid(), "broken", finding)),
+                scratch)
+            .screen(new ScreenStyle(80, false));
+
+    assertThat(Terminals.visible(screen)).contains("INVALID  Stale read:").endsWith("report.html");
   }
 
   @Test
@@ -243,7 +267,7 @@ class FinalScreenTest {
     assertThat(render(Runs.starved(Runs.summary("UNKNOWN", reason, 2))))
         .startsWith("UNKNOWN  " + reason + "\n")
         .contains("Free space, or keep runs elsewhere with --out.")
-        .doesNotContain("idle", "too busy");
+        .doesNotContain("idle", "overloaded");
   }
 
   @ParameterizedTest

@@ -36,8 +36,8 @@ class FindingEvidenceTest {
     assertThat(lines)
         .containsExactly(
             "  #4  2.200 – 3.400 s  process 0  n2  read  1  ok   n2 paused from 2.0 s",
-            "  elsewhere then: n3 and n4 cut off from the others from 2.1 s",
-            "  leader then: n2, term 3; n5, term 4, seen from 3.5 s");
+            "  faults on other nodes: n3 and n4 cut off from the others from 2.1 s",
+            "  leader: n2, term 3; n5, term 4, seen from 3.5 s");
   }
 
   @Test
@@ -62,7 +62,7 @@ class FindingEvidenceTest {
     assertThat(lines(Runs.history(scratch, events.toString()), reads))
         .hasSize(3)
         .endsWith(
-            "  in between: n3 killed from 3.0 s; n4 killed from 4.0 s; n5 killed from 5.0 s; and 1 more");
+            "  faults in between: n3 killed from 3.0 s; n4 killed from 4.0 s; n5 killed from 5.0 s; and 1 more");
   }
 
   @Test
@@ -88,7 +88,7 @@ class FindingEvidenceTest {
             lines(
                 told, new Finding(Finding.Severity.VIOLATION, "x", "k", List.of(4, 5), List.of())))
         .endsWith(
-            "  power failed before: n1 and n2 at 1.0 s; n1 at 3.0 s; n2 at 4.0 s; and 1 time more");
+            "  earlier power failures: n1 and n2 at 1.0 s; n1 at 3.0 s; n2 at 4.0 s; and 1 more");
   }
 
   /** A node is told to stand still some time before it does. */
@@ -129,8 +129,7 @@ class FindingEvidenceTest {
         new Finding(Finding.Severity.VIOLATION, "no recovery", null, List.of(2, 3), List.of());
 
     assertThat(lines(told, recovery))
-        .containsExactly(
-            "  leader then: n3, term 2, killed at 2.0 s; no new leader was seen since");
+        .containsExactly("  leader: n3, term 2, killed at 2.0 s; no new leader was seen since");
   }
 
   @Test

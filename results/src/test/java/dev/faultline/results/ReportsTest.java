@@ -50,10 +50,11 @@ class ReportsTest {
             Runs.history(directory, Runs.STALE_READ),
             List.of(),
             directory);
-    assertThat(run.markdown()).doesNotContain("What led to it");
+    assertThat(run.markdown()).doesNotContain("Steps that led to the violation");
     Files.writeString(new RunDirectory(directory).story(), "1.0 s  n1 is paused\n");
     assertThat(run.markdown())
-        .endsWith("### What led to it\n\n~~~~~~text\n1.0 s  n1 is paused\n~~~~~~\n");
+        .endsWith(
+            "### Steps that led to the violation\n\n~~~~~~text\n1.0 s  n1 is paused\n~~~~~~\n");
   }
 
   @Test
@@ -70,8 +71,7 @@ class ReportsTest {
     assertThat(text(xml, "//testcase[1]/@time")).isEqualTo("63.500");
     assertThat(text(xml, "count(//testcase[1]/failure | //testcase[1]/error)")).isEqualTo("0");
     assertThat(text(xml, "//testcase[2]/failure/@type")).isEqualTo("INVALID");
-    assertThat(text(xml, "//testcase[3]/error/@message"))
-        .isEqualTo("neither passed nor failed: no time");
+    assertThat(text(xml, "//testcase[3]/error/@message")).isEqualTo("inconclusive: no time");
     assertThat(text(xml, "count(//testcase[4]/failure)")).isEqualTo("1");
   }
 
@@ -105,7 +105,7 @@ class ReportsTest {
   void theMarkdownOfARunIsItsScreen() {
     assertThat(VALID.markdown())
         .startsWith("## Faultline: VALID register under partition, kill, pause\n")
-        .contains("```text\nVALID    every one of ")
+        .contains("```text\nVALID    the history of ")
         .endsWith("\n```\n");
     assertThat(INVALID.markdown()).contains("~~~~~~text\nINVALID");
   }

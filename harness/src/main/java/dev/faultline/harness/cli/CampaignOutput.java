@@ -21,32 +21,32 @@ final class CampaignOutput {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "where campaigns are kept (results/campaigns)")
+      description = "Directory for campaign results. Default: results/campaigns")
   Path out = CampaignCommand.STANDARD;
 
   @Option(
       names = "--against",
       paramLabel = "DIR",
-      description = "where the earlier campaigns lie that it is compared with (--out)")
+      description = "Directory of the earlier campaigns to compare with. Default: same as --out")
   @Nullable Path against;
 
   @Option(
       names = "--keep",
       paramLabel = "N",
       description =
-          "afterwards, delete the runs of all but the last N campaigns of this name in --out;"
-              + " those that show a finding stay")
+          "Afterwards, delete the run directories of all but the last N campaigns with this name"
+              + " in --out. Runs that show a finding are kept.")
   @Nullable Integer keep;
 
   @Option(
       names = "--keep-size",
       paramLabel = "SIZE",
       description =
-          "the same until all campaigns of this name take no more than SIZE, such as 5GB; the"
-              + " runs of the last one stay")
+          "Afterwards, delete old run directories until the campaigns with this name use at most"
+              + " SIZE, such as 5GB. The runs of the latest campaign are kept.")
   @Nullable String keepSize;
 
-  @Option(names = "--json", description = "print campaign.json instead of the last screen")
+  @Option(names = "--json", description = "Print campaign.json instead of the summary.")
   boolean json;
 
   /** Returns what {@code campaign} is compared with, the oldest first. */
@@ -63,7 +63,7 @@ final class CampaignOutput {
   /** Refuses what cannot be kept before anything is run. */
   void check(FaultlineCommand command) {
     if (keep != null && keep < 1) {
-      throw command.mistake("--keep takes how many campaigns keep all of their runs, at least 1");
+      throw command.mistake("--keep must be at least 1, not " + keep);
     }
     long unused = most();
   }
@@ -85,10 +85,18 @@ final class CampaignOutput {
     }
     if (deleted.leftBytes() > most) {
       screen.note(
-          ("the campaigns still take %s, more than --keep-size %s: the last one's runs, those"
-                  + " that findings need, and the pages of all")
+          ("the campaigns still use %s, more than --keep-size %s, because the latest campaign's"
+                  + " runs, runs that show a finding, and all campaign reports are kept")
               .formatted(NumberText.bytes(deleted.leftBytes()), keepSize));
     }
+  }
+
+  /** Returns the final output, which names {@code acceptedFile} as the place to accept findings. */
+  String screen(RunOutput output, CampaignComparison comparison, Path acceptedFile)
+      throws IOException {
+    return json
+        ? Files.readString(comparison.now().directory().json())
+        : CampaignReports.screen(comparison, output.style(), acceptedFile);
   }
 
   String screen(RunOutput output, CampaignComparison comparison) throws IOException {

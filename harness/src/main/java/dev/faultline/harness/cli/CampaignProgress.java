@@ -48,17 +48,17 @@ final class CampaignProgress implements CampaignRunner.Listener {
   void begins(Campaign campaign) {
     int runs = campaign.ownCells().size();
     screen.progress(
-        "%s: %s%s%s%s; seed %s; in %s"
+        "%s: %s%s%s%s; seed %s; results in %s"
             .formatted(
                 campaign.name(),
                 NumberText.count(runs, "run"),
-                campaign.shard().whole() ? "" : ", part " + campaign.shard(),
+                campaign.shard().whole() ? "" : ", shard " + campaign.shard(),
                 campaign.outcomes().isEmpty()
                     ? ""
-                    : ", of which " + campaign.outcomes().size() + " were made before",
+                    : ", " + campaign.outcomes().size() + " already done",
                 campaign.budgetNanos() == null
                     ? ""
-                    : ", within " + NumberText.duration(campaign.budgetNanos()),
+                    : ", time limit " + NumberText.duration(campaign.budgetNanos()),
                 campaign.seed(),
                 directory.path()));
   }

@@ -17,14 +17,14 @@ import java.util.Locale;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
-/** The output of a command that makes a run: before, during and after it. */
+/** Prints the settings and progress of a run, and chooses the style of its final screen. */
 record RunOutput(PrintWriter err, ProgressMode asked) {
 
   RunOutput(PrintWriter err) {
     this(err, ProgressMode.auto);
   }
 
-  /** Tells whether a person follows what is printed; a CI server's terminal has none. */
+  /** Returns whether output goes to a terminal outside CI, where someone is watching it. */
   private static boolean isWatched() {
     return isTerminal() && System.getenv("CI") == null;
   }
@@ -57,7 +57,7 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     return System.console() != null && !"dumb".equals(System.getenv("TERM"));
   }
 
-  /** Prints the scenario, its seed included: a run that is killed can be repeated too. */
+  /** Prints the scenario with its seed, so that even a run that gets killed can be reproduced. */
   void opening(Scenario scenario, List<String> remarks) {
     scenario.cluster().options().deviation().ifPresent(this::banner);
     // A key stays beside its value wherever a line ends.
@@ -75,14 +75,14 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
   }
 
   private void banner(String deviation) {
-    String text = "  BROKEN ON PURPOSE: the known bug '" + deviation + "' is on  ";
+    String text = "  BUG INJECTED ON PURPOSE: " + deviation + "  ";
     String bar = "#".repeat(text.length());
     err.println(bar);
     err.println(text);
     err.println(bar);
   }
 
-  /** Never {@code auto}: what was left open suits a terminal, or a file. */
+  /** Returns the progress mode, with {@code auto} resolved to {@code live} or {@code plain}. */
   ProgressMode mode() {
     return asked != ProgressMode.auto
         ? asked
@@ -97,7 +97,7 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     };
   }
 
-  /** Prints how it goes, unless that is not wanted. */
+  /** Prints a progress line, unless progress is turned off. */
   void progress(String text) {
     if (mode() != ProgressMode.none) {
       line(text);
@@ -174,7 +174,7 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
               now.planned().toSeconds(),
               now.operations().words(),
               now.leader(),
-              now.activeFaults().isEmpty() ? "" : "   broken: " + now.activeFaults());
+              now.activeFaults().isEmpty() ? "" : "   faults: " + now.activeFaults());
       draw();
     }
 

@@ -50,7 +50,7 @@ final class FaultReporter implements FaultLog {
     }
     active.put(fault.id(), words(fault));
     record("start", fault);
-    people.accept(words(fault) + " begins");
+    people.accept("fault injected: " + words(fault));
   }
 
   @Override
@@ -62,7 +62,7 @@ final class FaultReporter implements FaultLog {
   public void stopped(FaultRecord fault) {
     active.remove(fault.id());
     record("stop", fault);
-    people.accept(words(fault) + " ends: " + fault.effect().word() + reason(fault));
+    people.accept(outcome(fault));
   }
 
   @Override
@@ -103,11 +103,14 @@ final class FaultReporter implements FaultLog {
         + (degree.isEmpty() ? "" : " (" + degree + ")");
   }
 
+  private static String outcome(FaultRecord fault) {
+    return fault.effect() == Effect.EFFECTIVE
+        ? "fault healed: " + words(fault)
+        : "fault ended: " + words(fault) + ", " + fault.effect().word() + reason(fault);
+  }
+
   private static String reason(FaultRecord fault) {
-    // What worked as it should needs no reason.
-    return fault.detail().isEmpty() || fault.effect() == Effect.EFFECTIVE
-        ? ""
-        : " (" + fault.detail() + ")";
+    return fault.detail().isEmpty() ? "" : " (" + fault.detail() + ")";
   }
 
   private static String detail(FaultRecord fault) {

@@ -186,7 +186,7 @@ final class RunLife {
 
   private void noteExit(NodeExit exit) {
     if (!over && exited.add(exit.node())) {
-      tell("node " + exit.node() + " ended unasked, exit code " + exit.exitCode());
+      tell("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
       recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
     }
   }
@@ -194,7 +194,7 @@ final class RunLife {
   private CompletionStage<?> mainPhase() {
     mainStartNanos = scheduler.nowNanos();
     inMainPhase = true;
-    listener.phase("clients at work");
+    listener.phase("running the workload");
     recorder.record(
         NemesisEvents.main(
             mainStartNanos,
@@ -241,7 +241,7 @@ final class RunLife {
 
   private CompletionStage<?> heal() {
     inMainPhase = false;
-    listener.phase("healing");
+    listener.phase("healing all faults");
     recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "heal"));
     environment.heals();
     return TimedCall.within(scheduler, HEAL_WITHIN, "healing", nemesis::healAll)
@@ -324,7 +324,7 @@ final class RunLife {
   private void newLeader(NodeStatus leader) {
     long now = scheduler.nowNanos();
     recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
-    tell(leader.node() + " leads term " + leader.term());
+    tell(leader.node() + " is leader in term " + leader.term());
   }
 
   private void tell(String what) {
@@ -346,8 +346,8 @@ final class RunLife {
             faults.active(),
             watch
                 .leader()
-                .map(leader -> leader.node() + " leads term " + leader.term())
-                .orElse("no leader seen")));
+                .map(leader -> leader.node() + " is leader in term " + leader.term())
+                .orElse("no known leader")));
     scheduler.after(PROGRESS_EVERY.toNanos(), this::showProgress);
   }
 }

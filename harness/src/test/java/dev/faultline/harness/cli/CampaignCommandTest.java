@@ -246,7 +246,7 @@ class CampaignCommandTest {
             assertThat(Files.exists(history(first, cell))).isEqualTo(outcome(cell).broken()));
     assertThat(history(nights.get(1), nights.get(1).campaign().cells().getFirst())).doesNotExist();
     assertThat(history(nights.get(2), nights.get(2).campaign().cells().getFirst())).exists();
-    assertThat(start("nights", "--keep", "0").err()).contains("--keep takes how many");
+    assertThat(start("nights", "--keep", "0").err()).contains("--keep must be at least 1");
   }
 
   @Test
@@ -268,7 +268,7 @@ class CampaignCommandTest {
         .isDirectoryNotContaining("glob:**none-1")
         .isDirectoryContaining("glob:**kill-pause-1");
     assertThat(start("nights", "--keep-size", "1k").err())
-        .contains("deleted 5 runs", "still take", "more than --keep-size 1k");
+        .contains("deleted 5 runs", "still use", "more than --keep-size 1k");
     assertThat(start("nights", "--keep-size", "5").err()).contains("--keep-size: '5' is 5 bytes");
   }
 

@@ -50,7 +50,7 @@ class CompareIT {
             directory.toString());
     // UNKNOWN proves nothing either way: a fault may go unseen on a busy machine.
     assertThat(ran.status()).as(ran.out() + ran.err()).isIn(0, 2);
-    assertThat(ran.out()).contains("raft", "etcd", "ok a second", "not like for like");
+    assertThat(ran.out()).contains("raft", "etcd", "ok per second", "settings that differ");
 
     Path kept = directory.resolve("latest");
     SystemComparison comparison = SystemComparison.read(kept.resolve("compare.json"));

@@ -188,8 +188,8 @@ class MainTest {
           --systems raft,raft                | two systems are called 'raft'; give them names of your choice, such as old=raft,new=raft
           --systems a=raft,a=etcd            | two systems are called 'a'
           --systems raft,b=etcd@/none/such   | there is no program /none/such for b
-          --fail-if-slower 50%               | '50%' is no limit
-          --fail-if-slower wrte=2            | 'wrte' has no speed in this workload; there is: read, write, cas, throughput
+          --fail-if-slower 50%               | '50%' is not a valid limit
+          --fail-if-slower wrte=2            | 'wrte' is not an operation of this workload; choose from: read, write, cas, throughput
           --fail-if-slower read=2 --workload append | there is: txn, throughput
           --fail-if-slower 1.5 --runs 1      | needs --runs 2 or more
           """)

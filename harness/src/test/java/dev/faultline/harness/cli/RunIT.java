@@ -75,9 +75,8 @@ class RunIT {
     assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(1);
     assertThat(ran.out())
         .startsWith("INVALID")
-        .contains(
-            "(linearizable)", "isolate-leader", "  #", "  again    ./faultline run", "  recheck  ");
-    assertThat(ran.err()).contains("BROKEN ON PURPOSE");
+        .contains("isolate-leader", "  #", "  reproduce  ./faultline run", "  recheck  ");
+    assertThat(ran.err()).contains("BUG INJECTED ON PURPOSE");
   }
 
   @Tag("nightly")

@@ -39,9 +39,8 @@ class StoredRunsTest {
         .allSatisfy(run ->
             assertThat(run.statistics().functions()).containsOnlyKeys("read", "write", "cas"));
     assertThat(SystemComparison.of(List.of(good, bad), SlowdownLimits.NONE).conclusion())
-        .contains(
-            "good kept its promises in its only round; bad BROKE ITS PROMISES in its only round.")
-        .anySatisfy(said -> assertThat(said).startsWith("Only great differences can be seen"));
+        .contains("good passed its only round; bad had violations in its only round.")
+        .anySatisfy(said -> assertThat(said).startsWith("Only large differences in speed"));
   }
 
   /** They were told apart by their sentences. */

@@ -67,9 +67,9 @@ class FaultReporterTest {
 
     assertThat(screen)
         .containsExactly(
-            "partition:isolate-leader n3 begins",
-            "partition:isolate-leader n3 ends: effective",
-            "partition:isolate-leader n3 ends: skipped (no leader was found)",
+            "fault injected: partition:isolate-leader n3",
+            "fault healed: partition:isolate-leader n3",
+            "fault ended: partition:isolate-leader n3, skipped (no leader was found)",
             "fault f1: n3: kill failed");
   }
 }

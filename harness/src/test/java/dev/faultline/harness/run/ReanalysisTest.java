@@ -51,7 +51,7 @@ class ReanalysisTest {
     assertThat(report.exitCode()).isEqualTo(ExitCode.INVALID);
     assertThat(report.screen(ScreenStyle.STORED))
         .contains("n2 cut off from the others from 55.5 s")
-        .contains("leader then: n2, term 20")
+        .contains("leader: n2, term 20")
         .doesNotContain("in the nodes' logs");
   }
 

@@ -93,6 +93,8 @@ public final class CampaignComparison {
             identity.earlier().stream()
                 .filter(before -> !before.equals(identity))
                 .forEach(before -> renamed.putIfAbsent(before, identity)));
+    // A finding is accepted by the identifier that its run has, so current ones are not renamed.
+    now.campaign().cells().forEach(cell -> Identity.allIn(cell).forEach(renamed::remove));
     Map<Identity, List<Seen>> seen = new LinkedHashMap<>();
     for (Kept kept : all) {
       for (Cell cell : kept.campaign().cells()) {
@@ -107,16 +109,8 @@ public final class CampaignComparison {
         .flatMap(found -> finding(found.getKey(), found.getValue()).stream())
         .sorted(
             Comparator.comparing(CampaignFinding::status)
+                .thenComparing(finding -> finding.foundWith().isPresent())
                 .thenComparing(Comparator.comparingInt(CampaignFinding::runs).reversed()))
-        .toList();
-  }
-
-  /** Returns what the shown campaign found and does not accept, the first of each run first. */
-  List<Identity> notAccepted() {
-    return now.campaign().cells().stream()
-        .flatMap(cell -> Identity.allIn(cell).stream())
-        .filter(identity -> !now.campaign().accepts(identity))
-        .distinct()
         .toList();
   }
 
@@ -144,9 +138,9 @@ public final class CampaignComparison {
   private record Seen(Kept kept, Cell cell) {}
 
   /**
-   * Returns the run that shows a finding best. One bug is often seen in several ways; only what is
-   * first in some run is told, or first of what is not accepted. An accepted one that is gone is
-   * told in any case: its users wait for that.
+   * Returns the run that shows a finding best, preferring one in which it is the main finding.
+   * Every finding of the current campaign has such a run, because each must be fixed or accepted. A
+   * finding that is gone is reported only if it was a main finding or is accepted.
    */
   private Optional<Cell> example(Identity identity, List<Cell> present, boolean gone) {
     Predicate<Cell> first = cell -> Identity.allIn(cell).getFirst().equals(identity);
@@ -156,7 +150,7 @@ public final class CampaignComparison {
                 .filter(other -> !now.campaign().accepts(other))
                 .findFirst()
                 .equals(Optional.of(identity));
-    Predicate<Cell> any = unused -> gone && now.campaign().accepts(identity);
+    Predicate<Cell> any = unused -> !gone || now.campaign().accepts(identity);
     return Stream.of(first, firstOfOthers, any)
         .flatMap(wanted -> present.stream().filter(wanted))
         .findFirst();

@@ -71,6 +71,13 @@ public record CampaignFinding(
             .filter(Files::isDirectory);
   }
 
+  /** Returns the main finding of the example run, or empty if this is its main finding. */
+  Optional<Identity> foundWith() {
+    return Identity.allIn(example).stream()
+        .findFirst()
+        .filter(main -> !main.equals(identity) && !identity.earlier().contains(main));
+  }
+
   /** What a finding is, apart from seeds, times and versions. */
   public record Identity(String system, String workload, FindingKind kind) {
 

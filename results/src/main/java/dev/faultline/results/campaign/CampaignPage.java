@@ -30,9 +30,9 @@ final class CampaignPage {
   /** The mark of a run: a sign and a word, so that nothing hangs on its colour. */
   private enum Mark {
     PASSED("✓", "passed"),
-    BROKEN("✕", "broke a promise"),
-    ACCEPTED("~", "showed accepted findings alone"),
-    UNDECIDED("?", "could not be judged"),
+    BROKEN("✕", "failed"),
+    ACCEPTED("~", "only accepted findings"),
+    UNDECIDED("?", "inconclusive"),
     ABSENT("·", "not run");
 
     private final String sign;
@@ -87,7 +87,7 @@ final class CampaignPage {
     systems();
     places();
     if (comparison.campaigns().size() > 1) {
-      section("Night after night");
+      section("Trend across campaigns");
       new TrendPicture(comparison.nights(), page).draw();
       page.close();
     }
@@ -114,7 +114,7 @@ final class CampaignPage {
     int earlier = comparison.campaigns().size() - 1;
     fact(
         earlier == 0
-            ? "nothing to compare with yet"
+            ? "no earlier campaign to compare with"
             : "compared with " + NumberText.count(earlier, "earlier campaign"),
         "");
     fact(campaign.seed() == null ? "" : "seed " + campaign.seed(), "");
@@ -131,15 +131,14 @@ final class CampaignPage {
     String status = finding.status().name().toLowerCase(Locale.ROOT);
     page.open("article", "class", status, "id", finding.identity().shortName());
     page.leaf("p", finding.status().word(), "class", "status").open("div");
-    page.leaf("h3", CampaignWords.claim(finding));
+    page.open("h3").leaf("code", finding.identity().shortName());
+    page.text(" " + CampaignWords.claim(finding)).close();
     page.leaf("p", CampaignWords.where(finding));
     page.leaf("p", CampaignWords.since(finding));
-    page.open("p");
-    report(finding.shownIn(), finding.example())
-        .ifPresent(link -> page.link("Open the run's report", link).text(" "));
-    page.leaf("span", finding.identity().shortName(), "class", "soft").close();
+    report(comparison, finding.shownIn(), finding.example())
+        .ifPresent(link -> page.open("p").link("Open the run's report", link).close());
     String again = CampaignWords.outcome(finding).again();
-    if (again != null && finding.status().open()) {
+    if (again != null && finding.status().open() && finding.foundWith().isEmpty()) {
       page.leaf("pre", again, "class", "command");
     }
     page.close().close();
@@ -149,7 +148,10 @@ final class CampaignPage {
     List<String> lines = CampaignWords.toAccept(comparison);
     if (!lines.isEmpty()) {
       page.open("details").leaf("summary", "Accept findings");
-      page.leaf("p", "Copy the lines of what you live with to accepted.yaml, and say why in each.");
+      page.leaf(
+          "p",
+          "An accepted finding does not fail the campaign. To accept one, copy its line to"
+              + " accepted.yaml and write the reason after the colon.");
       page.leaf("pre", String.join("\n", lines), "class", "command").close();
     }
   }
@@ -159,8 +161,8 @@ final class CampaignPage {
     CampaignWords.undecided(campaign)
         .forEach((why, runs) -> rows.add(List.of(NumberText.count(runs), why)));
     if (!rows.isEmpty()) {
-      section("Could not be judged");
-      page.table(List.of("runs", "why"), rows);
+      section("Inconclusive runs");
+      page.table(List.of("runs", "reason"), rows);
       page.close();
     }
   }
@@ -189,21 +191,24 @@ final class CampaignPage {
     });
     section("Systems");
     page.table(
-        List.of("system", "runs", "passed", "broke a promise", "not judged", "median recovery"),
-        rows);
+        List.of("system", "runs", "passed", "failed", "inconclusive", "median recovery"), rows);
     page.close();
   }
 
   private void places() {
-    section("Places");
+    section("Configurations");
     page.open("p", "class", "legend");
     for (Mark mark : Mark.values()) {
       page.open("span").leaf("i", mark.sign, "class", mark.kind()).text(" " + mark.meaning).close();
     }
     page.close().open("div", "class", "wide").open("table", "class", "places").open("tr");
-    Stream.of("place", "runs, each opens its report", "recovery", "passed before")
+    Stream.of(
+            "configuration",
+            "runs (click for the report)",
+            "median recovery",
+            "earlier runs passed")
         .forEach(head -> page.leaf("th", head));
-    page.leaf("th", "last good before");
+    page.leaf("th", "last passed");
     page.close();
     List<PlaceTrend> places = comparison.places();
     List<PlaceTrend> seen =
@@ -211,8 +216,8 @@ final class CampaignPage {
     seen.forEach(this::place);
     page.close().close();
     if (seen.size() < places.size()) {
-      String left = NumberText.count(places.size() - seen.size(), "place");
-      page.remark(left + " without a run left out.");
+      String left = NumberText.count(places.size() - seen.size(), "configuration");
+      page.remark("Not shown: " + left + " without a finished run.");
     }
     page.close();
   }
@@ -251,7 +256,7 @@ final class CampaignPage {
     RunOutcome outcome = cell.outcome();
     String showed = outcome == null ? mark.meaning : outcome.sentence();
     String title = cell.name() + ", seed " + cell.seed() + ": " + showed;
-    Optional<String> link = report(comparison.now(), cell);
+    Optional<String> link = report(comparison, comparison.now(), cell);
     page.open(link.isPresent() ? "a" : "i", "class", mark.kind(), "title", title);
     link.ifPresent(address -> page.attributes("href", address, "aria-label", title));
     page.text(mark.sign).close();
@@ -259,9 +264,9 @@ final class CampaignPage {
 
   private void runs() {
     List<Cell> cells = campaign.ownCells();
-    page.open("section").open("details").leaf("summary", "Every run and its seed");
+    page.open("section").open("details").leaf("summary", "All runs and their seeds");
     page.table(
-        List.of("run", "seed", "verdict", "what it showed"),
+        List.of("run", "seed", "verdict", "summary"),
         cells.stream()
             .limit(MOST_RUNS)
             .map(cell -> {
@@ -274,7 +279,7 @@ final class CampaignPage {
             })
             .toList());
     if (cells.size() > MOST_RUNS) {
-      page.remark("The others are in campaign.json.");
+      page.remark("The remaining runs are listed in campaign.json.");
     }
     page.close().close();
   }
@@ -283,8 +288,8 @@ final class CampaignPage {
     page.open("section").leaf("h2", title);
   }
 
-  /** Returns the link to the report of a run; empty if there is none, or it was deleted. */
-  private Optional<String> report(Kept kept, Cell cell) {
+  /** Returns the URL of a run's report relative to the current campaign, if the report exists. */
+  static Optional<String> report(CampaignComparison comparison, Kept kept, Cell cell) {
     RunOutcome outcome = cell.outcome();
     if (outcome == null || outcome.directory() == null) {
       return Optional.empty();

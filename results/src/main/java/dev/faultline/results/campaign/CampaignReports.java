@@ -6,23 +6,27 @@ import dev.faultline.results.TestCase.Result;
 import dev.faultline.results.campaign.PlaceTrend.Tally;
 import dev.faultline.results.text.MarkdownDocument;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
-/** What people and CI servers read of a campaign: its last screen, and the files beside it. */
+/** Renders a campaign as terminal text, JUnit XML, Markdown and HTML. */
 public final class CampaignReports {
 
-  private static final int MOST_ON_SCREEN = 10;
+  private static final int MAX_ON_SCREEN = 10;
 
   /** GitHub drops a summary above 1 MiB whole, and longer tables are of no use. */
-  private static final int MOST_ROWS = 200;
+  private static final int MAX_ROWS = 200;
 
   private CampaignReports() {}
 
@@ -40,68 +44,69 @@ public final class CampaignReports {
         directory.html(), new CampaignPage(comparison).render(), StandardCharsets.UTF_8);
   }
 
+  /** Returns the text that ends a campaign. It refers to accepted.yaml by that name only. */
   public static String screen(CampaignComparison comparison, ScreenStyle style) {
+    return screen(comparison, style, Path.of("accepted.yaml"));
+  }
+
+  /** Returns the text that ends a campaign whose accepted findings are in {@code acceptedFile}. */
+  public static String screen(CampaignComparison comparison, ScreenStyle style, Path acceptedFile) {
     Campaign campaign = comparison.now().campaign();
     List<CampaignFinding> findings = comparison.findings();
-    List<String> lines =
-        new ArrayList<>(
-            style.wrap(
-                String.format("%-8s ", CampaignWords.verdict(campaign)),
-                CampaignWords.sentence(campaign, findings)));
-    String cause = CommonCause.of(campaign);
-    if (!cause.isEmpty()) {
-      lines.addAll(
-          style.wrap(CommonCause.isOfOneRun(campaign) ? "  cause    " : "  common   ", cause));
-    }
-    findings.stream().limit(MOST_ON_SCREEN).forEach(finding -> finding(lines, finding, style));
-    if (findings.size() > MOST_ON_SCREEN) {
-      lines.add("  …        and " + (findings.size() - MOST_ON_SCREEN) + " more, in campaign.html");
+    ResultScreen screen =
+        new ResultScreen(style, CampaignWords.verdict(campaign), CampaignWords.line(comparison));
+    screen.text("cause", CommonCause.of(campaign));
+    findings.stream().limit(MAX_ON_SCREEN).forEach(finding -> finding(screen, finding));
+    if (findings.size() > MAX_ON_SCREEN) {
+      screen.text("…", "and " + (findings.size() - MAX_ON_SCREEN) + " more, in campaign.html");
     }
     comparison
         .acceptedUnseen()
         .forEach((name, why) ->
-            lines.addAll(
-                style.wrap(
-                    "  not seen ",
-                    name + ", accepted: " + why + "; no campaign here has shown it")));
+            screen.text(
+                "not seen", name + " is accepted (" + why + "), but no stored campaign has it"));
     CampaignWords.undecided(campaign)
-        .forEach((why, cells) ->
-            lines.addAll(style.wrap("  unknown  ", NumberText.count(cells, "run") + ": " + why)));
-    lines.addAll(style.wrap("  runs     ", CampaignWords.runs(campaign)));
-    String missing = CampaignWords.missing(campaign);
-    if (!missing.isEmpty()) {
-      lines.addAll(style.wrap("  left out ", missing));
-    }
-    String untested = CampaignWords.neverReached(campaign);
-    if (!untested.isEmpty()) {
-      lines.addAll(style.wrap("  untested ", untested));
-    }
+        .forEach((why, runs) -> screen.text("unknown", NumberText.count(runs, "run") + ": " + why));
+    screen.text("skipped", CampaignWords.missing(campaign));
+    screen.text("assertions", CampaignWords.neverReached(campaign));
+    screen.text("label", Objects.requireNonNullElse(campaign.label(), ""));
     int earlier = comparison.campaigns().size() - 1;
-    lines.add(
+    screen.text(
+        "baseline",
         earlier == 0
-            ? "  against  nothing: no earlier campaign of this name was found"
-            : "  against  " + NumberText.count(earlier, "earlier campaign"));
-    lines.add("  page     " + ShellCommand.portable(comparison.now().directory().html()));
-    return style.paint(String.join("\n", lines) + "\n");
+            ? "none: no earlier campaign with this name was found"
+            : NumberText.count(earlier, "earlier campaign"));
+    List<String> toAccept = CampaignWords.toAccept(comparison);
+    if (!toAccept.isEmpty()) {
+      screen.text(
+          "accept",
+          "To accept a finding, copy its line to %s and write the reason after the colon:"
+              .formatted(acceptedFile));
+      screen.lines(toAccept);
+    }
+    return screen.endWith("report", ShellCommand.portable(comparison.now().directory().html()));
   }
 
-  private static void finding(List<String> lines, CampaignFinding finding, ScreenStyle style) {
-    String margin = " ".repeat(11);
-    lines.addAll(
-        style.wrap(
-            String.format("  %-8s ", finding.status().word()), CampaignWords.claim(finding)));
-    lines.addAll(style.wrap(margin, CampaignWords.where(finding)));
-    lines.addAll(style.wrap(margin, CampaignWords.since(finding)));
-    String again = CampaignWords.outcome(finding).again();
-    if (again != null && finding.status().open()) {
-      lines.add(margin + again);
-    }
-    if (finding.status().open()) {
+  private static void finding(ResultScreen screen, CampaignFinding finding) {
+    screen.text(
+        finding.status().word(),
+        finding.identity().shortName() + " " + CampaignWords.claim(finding));
+    screen.text("", CampaignWords.where(finding));
+    screen.text("", CampaignWords.since(finding));
+    commands(finding).forEach(command -> screen.verbatim("", command));
+  }
+
+  /** Returns the commands that reproduce and minimize an open finding. */
+  private static List<String> commands(CampaignFinding finding) {
+    List<String> commands = new ArrayList<>();
+    if (finding.status().open() && finding.foundWith().isEmpty()) {
+      Optional.ofNullable(CampaignWords.outcome(finding).again()).ifPresent(commands::add);
       finding
           .directory()
-          .ifPresent(run ->
-              lines.add(margin + ShellCommand.of(List.of("shrink", ShellCommand.portable(run)))));
+          .map(run -> ShellCommand.of(List.of("shrink", ShellCommand.portable(run))))
+          .ifPresent(commands::add);
     }
+    return commands;
   }
 
   private static String markdown(CampaignComparison comparison) {
@@ -114,43 +119,55 @@ public final class CampaignReports {
                     CampaignWords.verdict(campaign),
                     campaign.name(),
                     CampaignWords.sentence(campaign, findings)));
-    document.paragraph(CampaignWords.runs(campaign) + ". " + CampaignWords.missing(campaign));
+    String tested = CampaignWords.tested(campaign);
+    if (!tested.isEmpty()) {
+      document.paragraph("Tested: " + tested);
+    }
+    String missing = CampaignWords.missing(campaign);
+    document.paragraph(
+        "Runs: " + CampaignWords.runs(campaign) + (missing.isEmpty() ? "." : "; " + missing + "."));
     String untested = CampaignWords.neverReached(campaign);
     if (!untested.isEmpty()) {
       document.paragraph("Assertions " + untested);
     }
-    if (!findings.isEmpty()) {
-      document.heading("Findings");
-      String cause = CommonCause.sentence(campaign);
-      if (!cause.isEmpty()) {
-        document.paragraph(cause);
-      }
-      document.table(
-          List.of("", "what happened", "where", "since", "again"),
-          findings.stream().limit(MOST_ROWS).map(CampaignReports::row).toList());
+    document.link("Campaign report", "campaign.html");
+    String cause = CommonCause.sentence(campaign);
+    if (!cause.isEmpty()) {
+      document.paragraph(cause);
+    }
+    findings.stream().limit(MAX_ROWS).forEach(finding -> finding(document, comparison, finding));
+    List<String> toAccept = CampaignWords.toAccept(comparison);
+    if (!toAccept.isEmpty()) {
+      document.heading("Accepting findings");
+      document.paragraph(
+          "To accept a finding, copy its line to accepted.yaml and write the reason after the colon.");
+      document.code(String.join("\n", toAccept.stream().limit(MAX_ROWS).toList()));
     }
     List<List<String>> unknown = new ArrayList<>();
     CampaignWords.undecided(campaign)
         .forEach((why, runs) -> unknown.add(List.of(why, NumberText.count(runs))));
     if (!unknown.isEmpty()) {
-      document.heading("Could not be judged");
-      document.table(List.of("why", "runs"), unknown.stream().limit(MOST_ROWS).toList());
+      document.heading("Inconclusive runs");
+      document.table(List.of("reason", "runs"), unknown.stream().limit(MAX_ROWS).toList());
     }
-    document.heading("Places");
+    document.heading("Configurations");
     document.table(
-        List.of("place", "passed", "median recovery", "last good before"),
-        comparison.places().stream().limit(MOST_ROWS).map(CampaignReports::row).toList());
+        List.of("configuration", "passed", "median recovery", "last passed"),
+        comparison.places().stream().limit(MAX_ROWS).map(CampaignReports::row).toList());
     return document.toString();
   }
 
-  private static List<String> row(CampaignFinding finding) {
-    String again = CampaignWords.outcome(finding).again();
-    return List.of(
-        finding.status().word(),
-        CampaignWords.claim(finding),
-        CampaignWords.where(finding),
-        CampaignWords.since(finding),
-        again == null ? "" : again);
+  private static void finding(
+      MarkdownDocument document, CampaignComparison comparison, CampaignFinding finding) {
+    document.heading(finding.identity().shortName() + " (" + finding.status().word() + ")");
+    document.paragraph(CampaignWords.claim(finding));
+    document.paragraph(CampaignWords.where(finding) + "; " + CampaignWords.since(finding));
+    CampaignPage.report(comparison, finding.shownIn(), finding.example())
+        .ifPresent(link -> document.link("Run report", link));
+    List<String> commands = commands(finding);
+    if (!commands.isEmpty()) {
+      document.code(String.join("\n", commands));
+    }
   }
 
   private static List<String> row(PlaceTrend place) {
@@ -170,13 +187,13 @@ public final class CampaignReports {
     StringBuilder text = new StringBuilder("seed ").append(cell.seed()).append('\n');
     if (outcome != null && outcome.again() != null) {
       properties.put("again", outcome.again());
-      text.append("again ").append(outcome.again()).append('\n');
+      text.append("reproduce ").append(outcome.again()).append('\n');
     }
     if (outcome != null && outcome.directory() != null) {
       String directory =
           ShellCommand.portable(kept.directory().path().resolve(outcome.directory()));
       properties.put("directory", directory);
-      text.append("run ").append(directory).append('\n');
+      text.append("directory ").append(directory).append('\n');
     }
     if (outcome != null) {
       text.append('\n').append(outcome.screen() == null ? outcome.sentence() : outcome.screen());

@@ -31,7 +31,7 @@ public final class CampaignWords {
   private static final DateTimeFormatter MINUTE =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private static final int MOST_PLACES = 3;
+  private static final int MAX_CONFIGURATIONS = 3;
 
   private CampaignWords() {}
 
@@ -75,7 +75,7 @@ public final class CampaignWords {
     return sentence.startsWith(runs) ? sentence : sentence + "; " + runs;
   }
 
-  /** Returns how the runs ended: {@code 27 of 30 runs passed, 3 could not be judged}. */
+  /** Returns how the runs ended: {@code 27 of 30 runs passed, 3 were inconclusive}. */
   public static String runs(Campaign campaign) {
     Tally tally = Tally.of(campaign.cells());
     List<String> parts = new ArrayList<>();
@@ -85,13 +85,13 @@ public final class CampaignWords {
             : tally.passed() + " of " + NumberText.count(tally.runs(), "run") + " passed");
     int accepted = accepted(campaign);
     if (tally.broken() > accepted) {
-      parts.add(tally.broken() - accepted + " broke a promise");
+      parts.add(tally.broken() - accepted + " failed");
     }
     if (accepted > 0) {
-      parts.add(accepted + " showed accepted findings alone");
+      parts.add(accepted + " had only accepted findings");
     }
     if (tally.undecided() > 0) {
-      parts.add(tally.undecided() + " could not be judged");
+      parts.add(tally.undecided() + (tally.undecided() == 1 ? " was" : " were") + " inconclusive");
     }
     return ScreenText.listed(parts);
   }
@@ -103,7 +103,7 @@ public final class CampaignWords {
     if (left == 0) {
       return "";
     }
-    return "%s of %s not made: %s"
+    return "%s of %s did not start: %s"
         .formatted(NumberText.count(left), NumberText.count(cells.size(), "run"), whyNot(campaign));
   }
 
@@ -130,8 +130,8 @@ public final class CampaignWords {
 
   static String whyNot(Campaign campaign) {
     return campaign.ended() == null
-        ? "the campaign goes on, was interrupted, or lacks a part"
-        : "the time was up";
+        ? "the campaign is still running, was interrupted, or is missing a shard"
+        : "the time limit was reached";
   }
 
   /**
@@ -152,11 +152,12 @@ public final class CampaignWords {
     return reasons;
   }
 
-  /** Returns what happened: the example's own sentence, unless that tells of something else. */
+  /** Returns the headline of the example run, or the kind if that run's headline is another. */
   static String claim(CampaignFinding finding) {
-    RunOutcome outcome = outcome(finding);
-    FindingKind kind = finding.identity().kind();
-    return outcome.kinds().getFirst().equals(kind) ? outcome.sentence() : kind.toString();
+    return finding
+        .foundWith()
+        .map(main -> finding.identity().kind() + ", in the same run as " + main.shortName())
+        .orElseGet(() -> outcome(finding).sentence());
   }
 
   /** Says of an accepted run why it is, and what it showed. */
@@ -170,12 +171,13 @@ public final class CampaignWords {
   }
 
   /**
-   * Returns the lines with which the campaign's findings are accepted, as soon as each has a
-   * reason: {@code F-3f2a91c0: # register: process # read #}. There is one for each way in which a
-   * run showed a bug, for only a run that is accepted as a whole counts as passed.
+   * Returns one line of {@code accepted.yaml} for each new or known finding, without its reason:
+   * {@code F-3f2a91c0: # register: stale-read}.
    */
   public static List<String> toAccept(CampaignComparison comparison) {
-    return comparison.notAccepted().stream()
+    return comparison.findings().stream()
+        .filter(finding -> finding.status().open())
+        .map(CampaignFinding::identity)
         .map(finding ->
             "%s: # %s: %s"
                 .formatted(finding.shortName(), finding.workload(), finding.kind().violation()))
@@ -187,30 +189,31 @@ public final class CampaignWords {
     return Objects.requireNonNull(finding.example().outcome());
   }
 
-  /** Returns where it shows: {@code raft, register: in 2 of 6 runs of partition, kill}. */
+  /** Returns where it shows: {@code raft, register workload: 2 of 6 runs in configuration kill}. */
   static String where(CampaignFinding finding) {
-    return "%s, %s: in %s of %s of %s"
+    return "%s, %s workload: %s of %s in %s"
         .formatted(
             finding.identity().system(),
             finding.identity().workload(),
             finding.runs(),
             NumberText.count(finding.tried(), "run"),
-            places(finding.places()));
+            configurations(finding.places()));
   }
 
-  private static String places(List<String> all) {
-    int more = all.size() - MOST_PLACES;
-    return more <= 1
-        ? String.join(", ", all)
-        : String.join(", ", all.subList(0, MOST_PLACES)) + " and " + more + " other places";
+  private static String configurations(List<String> all) {
+    int more = all.size() - MAX_CONFIGURATIONS;
+    return (all.size() == 1 ? "configuration " : "configurations ")
+        + (more <= 1
+            ? String.join(", ", all)
+            : String.join(", ", all.subList(0, MAX_CONFIGURATIONS)) + " and " + more + " others");
   }
 
   /** Returns since when it shows, and what the last version without it was. */
   static String since(CampaignFinding finding) {
     String first =
         switch (finding.status()) {
-          case NEW -> "first seen now";
-          case KNOWN -> "since " + campaign(finding.firstSeen());
+          case NEW -> "first seen in this campaign";
+          case KNOWN -> "first seen " + campaign(finding.firstSeen());
           case UNSEEN ->
               "last seen %s; too few runs since then to call it fixed"
                       .formatted(campaign(finding.shownIn()))
@@ -219,10 +222,10 @@ public final class CampaignWords {
           case FIXED ->
               "last seen "
                   + campaign(finding.shownIn())
-                  + (finding.accepted() == null ? "" : "; it need not be accepted any more");
+                  + (finding.accepted() == null ? "" : "; you can remove it from accepted.yaml");
         };
     Kept good = finding.lastGood();
-    return good == null ? first : first + "; last good " + campaign(good);
+    return good == null ? first : first + "; last passed " + campaign(good);
   }
 
   /** Returns a campaign as people tell it from others: by its day, and by what was tested. */

@@ -27,7 +27,7 @@ final class CommonCause {
     }
     return isOfOneRun(campaign)
         ? cause.substring(0, 1).toUpperCase(Locale.ROOT) + cause.substring(1) + "."
-        : "In common: " + cause + ".";
+        : "Common factor: " + cause + ".";
   }
 
   /** Tells whether a single run broke a promise, which has nothing in common with others. */
@@ -46,13 +46,13 @@ final class CommonCause {
     Set<String> bugs = new LinkedHashSet<>();
     broken.forEach(cell -> bugs.add(cell.deviation() == null ? "" : cell.deviation()));
     if (bugs.size() == 1 && !bugs.contains("")) {
-      return "the known bug '%s' is switched on".formatted(bugs.iterator().next())
-          + (broken.size() == 1 ? "" : " in all of these runs");
+      return "the bug '%s' was injected on purpose".formatted(bugs.iterator().next())
+          + (broken.size() == 1 ? "" : " in all failed runs");
     }
     if (broken.size() < 2) {
       return "";
     }
-    String all = "all " + NumberText.count(broken.size()) + " runs that broke a promise";
+    String all = "all " + NumberText.count(broken.size()) + " failed runs";
     Set<String> said = shared(broken, CommonCause::wordsOfNodes);
     if (!said.isEmpty()) {
       return "in " + all + " a node " + said.iterator().next();
@@ -62,7 +62,7 @@ final class CommonCause {
     passed.forEach(cell -> traits.removeAll(traits(cell)));
     return passed.isEmpty() || traits.isEmpty()
         ? ""
-        : "%s have %s, and none of the %s that passed"
+        : "%s have %s, unlike the %s that passed"
             .formatted(
                 all, ScreenText.listed(List.copyOf(traits)), NumberText.count(passed.size()));
   }

@@ -33,7 +33,7 @@ final class TrendPicture {
     double height = 2 * BARS + 2 * GAP + 20;
     page.open("div", "class", "wide");
     page.open("svg", "viewBox", "0 0 " + (int) WIDTH + " " + (int) height, "role", "img");
-    page.leaf("title", "Passed runs and recovery of each campaign");
+    page.leaf("title", "Passed runs and median recovery time per campaign");
     text(0, GAP + BARS / 2, "runs", "name");
     text(0, 2 * GAP + 1.5 * BARS, "recovery", "name");
     long slowest =
@@ -73,7 +73,7 @@ final class TrendPicture {
   }
 
   private static String words(Tally tally) {
-    return "%s of %s runs passed, %s broke a promise"
+    return "%s of %s runs passed, %s failed"
         .formatted(tally.passed(), tally.runs(), tally.broken());
   }
 

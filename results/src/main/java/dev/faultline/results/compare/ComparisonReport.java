@@ -5,7 +5,9 @@ import static java.util.stream.Collectors.joining;
 import dev.faultline.results.compare.SystemComparison.Setting;
 import dev.faultline.results.compare.SystemStatistics.Counterexample;
 import dev.faultline.results.text.MarkdownDocument;
+import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.ShellCommand;
 import dev.faultline.results.text.SideBySide;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,9 @@ public final class ComparisonReport {
 
   public static final String FAULTS = "faults";
 
+  /** The reason for the verdict, followed by the counterexample or the difference in speed. */
+  private static final int HEADLINE_SENTENCES = 2;
+
   private final SystemComparison comparison;
   private final List<SystemStatistics> systems;
   private final List<String> sentences = new ArrayList<>();
@@ -38,8 +43,8 @@ public final class ComparisonReport {
     int first = Math.min(1, conclusion.size());
     sentences.addAll(conclusion.subList(0, first));
     systems.forEach(this::counterexample);
-    test();
     sentences.addAll(conclusion.subList(first, conclusion.size()));
+    test();
   }
 
   public String verdict() {
@@ -56,11 +61,12 @@ public final class ComparisonReport {
 
   /** Returns the last screen, ending in a line end. */
   public String screen(ScreenStyle style, Path directory) {
-    List<String> lines = new ArrayList<>(List.of(verdict()));
-    sentences.forEach(sentence -> lines.addAll(style.wrap("", sentence)));
-    lines.addAll(table.lines(style.width()));
-    lines.add("  all of it  " + directory.resolve("compare.html"));
-    return style.paint(String.join("\n", lines) + "\n");
+    int headline = Math.min(HEADLINE_SENTENCES, sentences.size());
+    ResultScreen screen =
+        new ResultScreen(style, verdict(), String.join(" ", sentences.subList(0, headline)));
+    sentences.stream().skip(headline).forEach(sentence -> screen.lines(style.wrap("  ", sentence)));
+    screen.lines(table.lines(style.width()).stream().map(style::paint).toList());
+    return screen.endWith("report", ShellCommand.portable(directory.resolve("compare.html")));
   }
 
   public String markdown() {
@@ -83,16 +89,17 @@ public final class ComparisonReport {
     }
     if (same.containsKey(WORKLOAD) && same.containsKey(FAULTS)) {
       sentences.add(
-          "All were given the workload %s and %s.".formatted(same.get(WORKLOAD), same.get(FAULTS)));
+          "All systems ran the %s workload with %s."
+              .formatted(same.get(WORKLOAD), same.get(FAULTS)));
     }
   }
 
   private void counterexample(SystemStatistics system) {
     Counterexample found = system.counterexample();
     if (found != null) {
-      String claim = ComparisonTable.cut(found.claim()) + " (" + found.checker() + ")";
+      String claim = ComparisonTable.cut(found.claim());
       sentences.add(
-          "%s, round %s: %s, kept in %s"
+          "%s, round %s: %s; see %s"
               .formatted(system.system(), found.round(), claim, found.directory()));
     }
   }

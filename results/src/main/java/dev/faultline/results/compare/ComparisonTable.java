@@ -10,6 +10,7 @@ import dev.faultline.results.compare.RunStatistics.ErrorCount;
 import dev.faultline.results.compare.SystemComparison.Setting;
 import dev.faultline.results.compare.SystemStatistics.CheckRow;
 import dev.faultline.results.compare.SystemStatistics.ConditionRow;
+import dev.faultline.results.compare.SystemStatistics.RecoveryRow;
 import dev.faultline.results.compare.SystemStatistics.RunRow;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
@@ -19,7 +20,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ComparisonTable {
 
   private static final String NOTHING = "–";
+  private static final String NOT_REPORTED = "not reported";
   private static final int MOST_ERRORS = 3;
   private static final int LONGEST_TEXT = 240;
   private static final List<String> WORST_FIRST =
@@ -49,7 +50,7 @@ final class ComparisonTable {
 
   static SideBySide<SystemStatistics> of(SystemComparison comparison) {
     ComparisonTable rows = new ComparisonTable(comparison);
-    rows.promises();
+    rows.verdicts();
     rows.operations();
     rows.latencies();
     rows.slowdowns();
@@ -68,11 +69,11 @@ final class ComparisonTable {
     return text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + "…" : text;
   }
 
-  private void promises() {
-    table.section("promises");
-    table.row("all", system -> verdicts(system::runsWith));
+  private void verdicts() {
+    table.section("rounds by verdict");
+    table.row("overall", system -> verdicts(system::runsWith));
     if (systems.stream().anyMatch(system -> !firstReason(system).isEmpty())) {
-      table.row("because", ComparisonTable::firstReason);
+      table.row("reason", ComparisonTable::firstReason);
     }
     for (String checker : all(system -> system.checks().stream().map(CheckRow::checker).toList())) {
       table.row(
@@ -107,11 +108,11 @@ final class ComparisonTable {
 
   private void operations() {
     table.section("operations");
-    figure("all", system -> system.allOperations().words());
-    figure("ok a second", system -> throughput(system, MAIN_PHASE));
-    figure("outside faults", system -> throughput(system, OUTSIDE_FAULTS));
-    figure("definite errors", system -> errors(system.errors(), true));
-    figure("others", system -> errors(system.errors(), false));
+    figure("outcomes", system -> system.allOperations().words());
+    figure("ok per second", system -> throughput(system, MAIN_PHASE));
+    figure("  without faults", system -> throughput(system, OUTSIDE_FAULTS));
+    figure("failed with", system -> errors(system.errors(), true));
+    figure("unknown after", system -> errors(system.errors(), false));
   }
 
   private static String throughput(SystemStatistics system, String condition) {
@@ -132,16 +133,22 @@ final class ComparisonTable {
   }
 
   private void latencies() {
-    table.section(
-        "latency of successes in ms: median / p99 / longest (corrected for coordinated omission)");
-    functions().forEach(f -> figure(f, system -> latency(system.function(f, MAIN_PHASE))));
+    table.section("latency of successful operations in ms: p50 / p99 / max");
+    functions().forEach(f -> latency(f, f, MAIN_PHASE, ConditionRow::raw));
+    table.section("latency in ms, corrected for coordinated omission: p50 / p99 / max", false);
+    functions().forEach(f -> latency(f, f, MAIN_PHASE, ConditionRow::corrected));
   }
 
-  private static String latency(Optional<ConditionRow> found) {
-    return found
-        .filter(row -> row.raw().count() > 0)
-        .map(row -> millis(row.raw()) + " (" + millis(row.corrected()) + ")")
-        .orElse("no success");
+  private void latency(
+      String label, String f, String condition, Function<ConditionRow, Quantiles> quantiles) {
+    figure(
+        label,
+        system ->
+            system
+                .function(f, condition)
+                .filter(row -> row.raw().count() > 0)
+                .map(row -> millis(quantiles.apply(row)))
+                .orElse("none succeeded"));
   }
 
   private static String millis(Quantiles quantiles) {
@@ -153,18 +160,21 @@ final class ComparisonTable {
 
   private void slowdowns() {
     if (comparison.slowdowns().stream().anyMatch(one -> one.rounds() > 0)) {
-      factors("times slower than ", comparison.slowdowns(), of -> of);
+      factors(
+          "slowdown relative to ",
+          comparison.slowdowns(),
+          of -> of.equals(Slowdown.THROUGHPUT) ? of : of + " latency");
     }
   }
 
   private void figures() {
     if (!comparison.figures().isEmpty()) {
-      factors("times as much as ", comparison.figures(), of -> RunFigure.of(of).label());
+      factors("ratio to ", comparison.figures(), of -> RunFigure.of(of).label());
     }
   }
 
   private void factors(String what, List<Slowdown> factors, UnaryOperator<String> label) {
-    table.section(what + systems.getFirst().system() + " (what chance leaves open)");
+    table.section(what + systems.getFirst().system() + " (confidence interval)");
     factors.stream()
         .map(Slowdown::of)
         .distinct()
@@ -180,21 +190,16 @@ final class ComparisonTable {
   }
 
   private void faults() {
-    table.section("faults: answered meanwhile; first success after the end; longest outage");
+    table.section("availability during faults (operations that got a response)");
+    kinds().forEach(kind -> figure(kind, system -> answered(system, kind)));
+    recovery("first success after a fault: median (min–max)", row -> row.afterEnd().toString());
+    recovery("longest outage", row -> longest(row.outage()));
+  }
+
+  private void recovery(String title, Function<RecoveryRow, String> cell) {
+    table.section(title);
     for (String kind : kinds()) {
-      figure(
-          kind,
-          system ->
-              system
-                  .recoveryFrom(kind)
-                  .map(row ->
-                      Stream.of(
-                              answered(system, kind),
-                              row.afterEnd().toString(),
-                              longest(row.outage()))
-                          .map(ScreenText::unbroken)
-                          .collect(joining("; ")))
-                  .orElse("never struck"));
+      figure(kind, system -> system.recoveryFrom(kind).map(cell).orElse("no such fault"));
     }
   }
 
@@ -205,16 +210,16 @@ final class ComparisonTable {
         .filter(row -> row.total() > 0)
         .map(row ->
             String.format(
-                Locale.ROOT, "%.1f %%", Math.floor(1000.0 * row.answered() / row.total()) / 10))
+                Locale.ROOT, "%.1f%%", Math.floor(1000.0 * row.answered() / row.total()) / 10))
         .orElse(NOTHING);
   }
 
   private void servers() {
-    table.section("servers, in each run");
+    table.section("servers, per run");
     figure("leader changes", system -> words(system.leaderChanges()));
-    metric("most memory", system -> system.metrics().memoryBytes(), NumberText::bytes);
-    metric("processor time", mean(ServerMetrics::processorNanos), NumberText::duration);
-    metric("written to logs", mean(ServerMetrics::writtenBytes), NumberText::bytes);
+    metric("peak memory", system -> system.metrics().memoryBytes(), NumberText::bytes);
+    metric("CPU time", mean(ServerMetrics::processorNanos), NumberText::duration);
+    metric("log bytes written", mean(ServerMetrics::writtenBytes), NumberText::bytes);
     metric("fsyncs", mean(ServerMetrics::fsyncs), NumberText::count);
     metric("fsync p99", system -> system.metrics().walFsyncP99(), Object::toString);
   }
@@ -236,31 +241,39 @@ final class ComparisonTable {
           label,
           system -> {
             F value = figure.apply(system);
-            return value == null ? "not offered" : words.apply(value);
+            return value == null ? NOT_REPORTED : words.apply(value);
           });
     }
   }
 
   private void settings(boolean same) {
-    table.section(same ? "the same for all" : "not like for like", !same);
+    table.section(same ? "common settings" : "settings that differ", !same);
     for (Setting setting : comparison.settings()) {
-      if (setting.same() == same) {
+      if (setting.differs() != same) {
         table.row(
             setting.name(),
-            system -> setting.values().getOrDefault(system.system(), SystemComparison.NOT_TOLD));
+            system ->
+                setting
+                    .values()
+                    .getOrDefault(system.system(), NOT_REPORTED)
+                    .replace(SystemComparison.NOT_TOLD, NOT_REPORTED));
       }
     }
   }
 
   private void during() {
-    table.section("successes a second, by what went on", false);
+    table.section("successful operations per second, by phase or fault", false);
     all(system -> system.conditions().stream().map(ConditionRow::condition).toList())
         .forEach(condition -> figure(condition, system -> throughput(system, condition)));
-    table.section("latency in ms during faults, as above", false);
+    table.section("latency in ms during faults: p50 / p99 / max", false);
+    latenciesDuringFaults(ConditionRow::raw);
+    table.section("latency in ms during faults, corrected for coordinated omission", false);
+    latenciesDuringFaults(ConditionRow::corrected);
+  }
+
+  private void latenciesDuringFaults(Function<ConditionRow, Quantiles> quantiles) {
     for (String f : functions()) {
-      for (String kind : kinds()) {
-        figure(f + ", " + kind, system -> latency(system.function(f, kind)));
-      }
+      kinds().forEach(kind -> latency(f + ", " + kind, f, kind, quantiles));
     }
   }
 

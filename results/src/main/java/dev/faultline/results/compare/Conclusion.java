@@ -4,6 +4,7 @@ import static dev.faultline.results.compare.SystemStatistics.MAIN_PHASE;
 import static dev.faultline.results.compare.SystemStatistics.NOT_STARTED;
 import static java.util.stream.Collectors.joining;
 
+import dev.faultline.results.ExitCode;
 import dev.faultline.results.compare.SlowdownLimits.LimitOutcome;
 import dev.faultline.results.compare.SystemComparison.Setting;
 import dev.faultline.results.compare.SystemStatistics.RecoveryRow;
@@ -19,8 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Says in sentences how fast each system was beside the first, who kept its promises, and what
- * became of limits. A broken promise comes first: speed counts for nothing then.
+ * Summarizes a comparison in sentences: which systems passed, how fast each was relative to the
+ * first, and whether the slowdown limits were met. The first sentence explains the verdict.
  */
 record Conclusion(
     List<SystemStatistics> systems,
@@ -37,7 +38,8 @@ record Conclusion(
   /** It is no use to advise more rounds than that. */
   private static final int MOST_ROUNDS = 50;
 
-  List<String> sentences(List<SlowdownLimits.Row> limits, List<Setting> settings) {
+  List<String> sentences(
+      ExitCode verdict, List<SlowdownLimits.Row> limits, List<Setting> settings) {
     List<String> sentences = new ArrayList<>();
     for (SystemStatistics system : systems.subList(1, systems.size())) {
       List<Slowdown> own =
@@ -52,32 +54,29 @@ record Conclusion(
       }
     }
     figures.stream().filter(Slowdown::wasSlower).map(Conclusion::more).forEach(sentences::add);
-    boolean promisesFirst =
-        slowdowns.stream().allMatch(one -> one.rounds() == 0)
-            || systems.stream().anyMatch(system -> system.runsWith("INVALID") > 0);
-    sentences.addAll(limits(limits));
-    sentences.add(
-        promisesFirst ? 0 : sentences.size(),
+    sentences.addFirst(
         systems.stream()
-            .map(system -> system.system() + " " + promises(system))
+            .map(system -> system.system() + " " + outcomes(system))
             .collect(joining("; ", "", ".")));
+    boolean limitsDecide =
+        verdict == ExitCode.LIMIT_MISSED
+            || (verdict == ExitCode.UNKNOWN
+                && systems.stream().allMatch(system -> system.runsWith("UNKNOWN") == 0));
+    sentences.addAll(limitsDecide ? 0 : sentences.size(), limits(limits));
     punctual.sentence().ifPresent(sentences::add);
     sentences.addAll(hidden());
     String different =
-        settings.stream()
-            .filter(setting -> !setting.same())
-            .map(Setting::name)
-            .collect(joining(", "));
+        settings.stream().filter(Setting::differs).map(Setting::name).collect(joining(", "));
     if (systems.size() > 1 && !different.isEmpty()) {
-      sentences.add("Not like for like: " + different + ".");
+      sentences.add("These settings differ between the systems: " + different + ".");
     }
     return sentences;
   }
 
-  /** {@code In new an acknowledged write took 1.5 times as many syncs as in old.} */
+  /** {@code In new, an acknowledged write took 1.5 times as many syncs as in old.} */
   private static String more(Slowdown one) {
     RunFigure figure = RunFigure.of(one.of());
-    return "In %s %s took %s times %s as in %s."
+    return "In %s, %s took %s times %s as in %s."
         .formatted(
             one.system(),
             figure.subject(),
@@ -86,14 +85,15 @@ record Conclusion(
             one.baseline());
   }
 
-  private static String promises(SystemStatistics system) {
-    return Stream.of(
-            clause(system, "INVALID", "BROKE ITS PROMISES"),
-            clause(system, "UNKNOWN", "proved nothing"),
-            clause(system, NOT_STARTED, "failed to start"),
-            clause(system, "VALID", "kept its promises"))
-        .filter(clause -> !clause.isEmpty())
-        .collect(joining(", "));
+  private static String outcomes(SystemStatistics system) {
+    return ScreenText.listed(
+        Stream.of(
+                clause(system, "INVALID", "had violations in"),
+                clause(system, "UNKNOWN", "was inconclusive in"),
+                clause(system, NOT_STARTED, "failed to start in"),
+                clause(system, "VALID", "passed"))
+            .filter(clause -> !clause.isEmpty())
+            .toList());
   }
 
   private static String clause(SystemStatistics system, String verdict, String did) {
@@ -103,12 +103,12 @@ record Conclusion(
       return "";
     }
     return runs < all
-        ? did + " in " + runs + " of " + all
+        ? did + " " + runs + " of " + all + " rounds"
         : did
             + switch (all) {
-              case 1 -> " in its only round";
-              case 2 -> " in both rounds";
-              default -> " in all " + all + " rounds";
+              case 1 -> " its only round";
+              case 2 -> " both rounds";
+              default -> " all " + all + " rounds";
             };
   }
 
@@ -116,7 +116,7 @@ record Conclusion(
   private String named(String name) {
     return systems.stream()
             .anyMatch(system -> system.system().equals(name) && system.runsWith("INVALID") > 0)
-        ? name + ", which broke its promises,"
+        ? name + ", which had violations,"
         : name;
   }
 
@@ -125,15 +125,15 @@ record Conclusion(
     String baseline = own.getFirst().baseline();
     int rounds = own.stream().mapToInt(Slowdown::rounds).max().orElse(0);
     if (rounds == 1) {
-      return "One round cannot tell a difference from chance";
+      return "One round is too few to compare speed";
     }
     String slower = times(own.stream().filter(Slowdown::wasSlower).toList(), "slower");
     String faster = times(own.stream().filter(Slowdown::wasFaster).toList(), "faster");
     if (slower.isEmpty() && faster.isEmpty()) {
       return own.stream().anyMatch(one -> one.resolution() > HIDDEN)
-          ? "These %s rounds differ too much to tell whether %s or %s is faster"
+          ? "The %s rounds vary too much to tell whether %s or %s is faster"
               .formatted(rounds, system, baseline)
-          : "No difference in speed is shown between " + baseline + " and " + system;
+          : "No significant difference in speed between " + baseline + " and " + system;
     }
     String than = " than " + named(baseline);
     return named(system)
@@ -199,12 +199,14 @@ record Conclusion(
       }
     }
     if (slower.isEmpty() && faster.isEmpty()) {
-      return told ? "; no difference in recovery" : "; too few faults to compare recovery";
+      return told
+          ? "; no significant difference in recovery"
+          : "; too few faults to compare recovery";
     }
     return "; "
         + (faster.isEmpty() ? system.system() : named(system.system()))
         + " recovers "
-        + (slower.isEmpty() ? "" : "slower from " + ScreenText.listed(List.copyOf(slower)))
+        + (slower.isEmpty() ? "" : "more slowly from " + ScreenText.listed(List.copyOf(slower)))
         + (slower.isEmpty() || faster.isEmpty() ? "" : " and ")
         + (faster.isEmpty() ? "" : "faster from " + ScreenText.listed(List.copyOf(faster)));
   }
@@ -237,7 +239,7 @@ record Conclusion(
       sizes.add(size + at(one.of()) + (several ? " of " + one.system() : ""));
     }
     return List.of(
-        "%s rounds as different as these can hide a difference of %s; more --runs show more."
+        "With this much variation, %s rounds cannot detect a difference of up to %s. Use more --runs for a narrower confidence interval."
             .formatted(
                 alike.stream().mapToInt(Slowdown::rounds).max().orElse(0),
                 ScreenText.listed(sizes)));
@@ -247,15 +249,15 @@ record Conclusion(
     List<String> sentences = new ArrayList<>();
     List<SlowdownLimits.Row> missed = with(LimitOutcome.MISSED, limits);
     if (!missed.isEmpty()) {
-      sentences.add("LIMIT MISSED: " + told(missed) + ".");
+      sentences.add("Slower than the limit allows: " + told(missed) + ".");
     }
     List<SlowdownLimits.Row> undecided = with(LimitOutcome.UNDECIDED, limits);
     if (!undecided.isEmpty()) {
       sentences.add(
-          "Undecided whether within the limit: " + told(undecided) + ". " + remedy(undecided));
+          "Cannot tell whether the limit was met: " + told(undecided) + ". " + remedy(undecided));
     }
     if (sentences.isEmpty() && !limits.isEmpty()) {
-      sentences.add("On average every limit was kept.");
+      sentences.add("The average slowdown is within every limit.");
     }
     return sentences;
   }
@@ -264,10 +266,10 @@ record Conclusion(
   private String remedy(List<SlowdownLimits.Row> undecided) {
     int rounds = SlowdownLimits.roundsToSettle(undecided, slowdowns).orElse(0);
     return rounds == 0
-        ? "More --runs, or an idle machine, can tell."
+        ? "Use more --runs or an idle machine."
         : rounds > MOST_ROUNDS
-            ? "Rounds differ too much: only an idle machine can tell."
-            : "About --runs " + rounds + " would settle it.";
+            ? "The rounds vary too much; use an idle machine."
+            : "About " + rounds + " rounds are needed (--runs " + rounds + ").";
   }
 
   private static List<SlowdownLimits.Row> with(
@@ -282,7 +284,7 @@ record Conclusion(
           String what = limit.system() + " " + at(limit.of());
           return factor == null
               ? what + ", not measured"
-              : "%s %s times slower (at most %s)"
+              : "%s, %s times slower (limit: %s)"
                   .formatted(what, NumberText.rounded(factor), NumberText.rounded(limit.most()));
         })
         .collect(joining("; "));

@@ -57,13 +57,13 @@ final class PunctualRounds {
     }
     long latest = late.values().stream().mapToLong(Long::longValue).max().orElse(0);
     String busy =
-        "the machine was too busy, and the harness itself up to %s late."
+        "the machine was overloaded (scheduling lag of up to %s)."
             .formatted(NumberText.duration(latest));
     if (onlyGreatDifferencesShow()) {
-      return Optional.of("Only great differences can be seen: " + busy);
+      return Optional.of("Only large differences in speed can be detected: " + busy);
     }
     String numbers = ScreenText.listed(late.keySet().stream().map(String::valueOf).toList());
     String which = late.size() == 1 ? "Round " + numbers + " is" : "Rounds " + numbers + " are";
-    return Optional.of(which + " no evidence of speed: " + busy);
+    return Optional.of(which + " excluded from the speed comparison: " + busy);
   }
 }

@@ -59,7 +59,7 @@ public record SlowdownLimits(Map<String, Double> most) {
       double factor = factor(limit.substring(equals + 1).strip());
       if (equals < 0) {
         if (general != null) {
-          throw new IllegalArgumentException("there are two limits for everything; keep one");
+          throw new IllegalArgumentException("more than one general limit was given; keep one");
         }
         general = factor;
         continue;
@@ -67,7 +67,7 @@ public record SlowdownLimits(Map<String, Double> most) {
       String of = limit.substring(0, equals).strip();
       if (!functions.contains(of) && !of.equals(Slowdown.THROUGHPUT)) {
         throw new IllegalArgumentException(
-            "'%s' has no speed in this workload; there is: %s, %s"
+            "'%s' is not an operation of this workload; choose from: %s, %s"
                 .formatted(of, String.join(", ", functions), Slowdown.THROUGHPUT));
       }
       if (named.put(of, factor) != null) {
@@ -93,7 +93,7 @@ public record SlowdownLimits(Map<String, Double> most) {
     }
     if (!(factor >= Slowdown.WORTH_TELLING) || Double.isInfinite(factor)) {
       throw new IllegalArgumentException(
-          ("'%s' is no limit; write how many times slower a system may be, %s or more, such as 1.5"
+          ("'%s' is not a valid limit; give a slowdown factor of at least %s, such as 1.5"
                   + " or write=1.5")
               .formatted(text, Slowdown.WORTH_TELLING));
     }

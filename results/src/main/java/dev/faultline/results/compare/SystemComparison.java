@@ -23,8 +23,7 @@ import java.util.Set;
  * compare.json}. Immutable. In the file every member is present; what is not known is null, and
  * members whose name ends in {@code Nanos} are nanoseconds.
  *
- * @param conclusion what follows, in sentences: how fast the systems were, after broken promises if
- *     there are any
+ * @param conclusion the results in sentences; the first one explains the verdict
  * @param systems in the order in which they first ran
  * @param slowdowns how much slower each system was than the first; empty in files of older releases
  * @param limits what became of the limits; empty in files of older releases
@@ -57,7 +56,13 @@ public record SystemComparison(
    *
    * @param values what each system ran with; where its runs differ, all of it
    */
-  public record Setting(String name, Map<String, String> values, boolean same) {}
+  public record Setting(String name, Map<String, String> values, boolean same) {
+
+    /** Returns whether the systems have different values. Values that none reports are equal. */
+    boolean differs() {
+      return values.values().stream().distinct().count() > 1;
+    }
+  }
 
   /**
    * Compares the systems of {@code runs} by the one that comes first. Rounds need not be complete:
@@ -97,7 +102,8 @@ public record SystemComparison(
             slowdowns,
             punctual.onlyGreatDifferencesShow());
     List<String> conclusion =
-        new Conclusion(systems, slowdowns, figures, punctual).sentences(judged, settings);
+        new Conclusion(systems, slowdowns, figures, punctual)
+            .sentences(verdict(systems, judged), judged, settings);
     return new SystemComparison(VERSION, conclusion, systems, settings, slowdowns, judged, figures);
   }
 
@@ -111,6 +117,10 @@ public record SystemComparison(
    * have in common: the worst of all runs, and what became of the limits where each was valid.
    */
   public ExitCode verdict() {
+    return verdict(systems, limits);
+  }
+
+  private static ExitCode verdict(List<SystemStatistics> systems, List<SlowdownLimits.Row> limits) {
     List<ExitCode> codes = new ArrayList<>();
     for (SystemStatistics system : systems) {
       for (SystemStatistics.RunRow run : system.runs()) {
@@ -123,7 +133,7 @@ public record SystemComparison(
             });
       }
     }
-    codes.add(SlowdownLimits.exitCode(limits()));
+    codes.add(SlowdownLimits.exitCode(limits));
     return ExitCode.worst(codes);
   }
 

@@ -35,17 +35,17 @@ public record TimeSpread(
     return count + never;
   }
 
-  /** Returns median, least, greatest and number: {@code 410 ms (12–912, 6×)}. */
+  /** Returns median, least, greatest and number: {@code 410 ms (12–912, n=6)}. */
   @Override
   public String toString() {
     if (minNanos == null || medianNanos == null || maxNanos == null) {
-      return never == 0 ? "–" : "never (of " + never + ")";
+      return never == 0 ? "–" : "never (n=" + never + ")";
     }
     String middle = NumberText.duration(medianNanos);
     String most = never > 0 ? "never" : inUnitOf(middle, NumberText.duration(maxNanos));
     return occasions() == 1
-        ? middle + " (once)"
-        : "%s (%s–%s, %s×)"
+        ? middle + " (n=1)"
+        : "%s (%s–%s, n=%s)"
             .formatted(middle, inUnitOf(middle, NumberText.duration(minNanos)), most, occasions());
   }
 

@@ -20,6 +20,12 @@ public final class MarkdownDocument {
     text.append("\n").append(cell(words)).append("\n");
   }
 
+  /** Adds a paragraph that shows {@code path}, a relative URL, as a link after {@code label}. */
+  public void link(String label, String path) {
+    String target = path.replace("(", "%28").replace(")", "%29");
+    text.append("\n" + cell(label) + ": [" + cell(path) + "](" + target + ")\n");
+  }
+
   /** Adds a table with these heads of columns. */
   public void table(List<String> head, List<List<String>> rows) {
     text.append("\n").append(tableOf(head, rows));

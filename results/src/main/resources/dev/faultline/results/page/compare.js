@@ -26,7 +26,7 @@ const rows = sections => table(["", ...story.heads], sections.flatMap(({ title, 
 
 function sideBySide() {
   return section("systems", "Side by side", null, rows(story.sections.filter(each => each.brief)),
-    $("details", {}, $("summary", {}, "More figures, settings and every run"), rows(story.sections.filter(each => !each.brief))));
+    $("details", {}, $("summary", {}, "More statistics, common settings and all runs"), rows(story.sections.filter(each => !each.brief))));
 }
 
 /** Draws something again whenever one of some choices is made. */
@@ -39,13 +39,13 @@ function chosen(choices, draw) {
 
 function courses() {
   if (!story.courses.length) return null;
-  return section("faults", "The same faults", "In a round all systems have the same plan of faults and the same clients.",
+  return section("faults", "Faults, throughput and latency over time", "Within a round, every system runs the same fault plan and the same workload.",
     chosen([{ label: "round", options: [...new Set(story.courses.map(course => course.round))].sort((a, b) => a - b) }], drawCourses));
 }
 
 function drawCourses(host, round) {
   const width = Math.max(300, host.clientWidth), left = 104, right = width - 8, runs = story.systems.map((system, i) => ({ i, course: story.courses.find(course => course.round === round && course.system === system) })).filter(run => run.course);
-  const end = Math.max(...runs.map(({ course }) => course.step * course.ok.length)), x = time => left + Math.min(1, Math.max(0, time / end)) * (right - left), svg = $("svg", { role: "img", "aria-label": `Round ${round}: faults, successes a second and median latency` });
+  const end = Math.max(...runs.map(({ course }) => course.step * course.ok.length)), x = time => left + Math.min(1, Math.max(0, time / end)) * (right - left), svg = $("svg", { role: "img", "aria-label": `Round ${round}: faults, successful operations per second and median latency` });
   let y = 4;
   for (const { course } of runs) {
     const rows = [];
@@ -69,9 +69,9 @@ function drawCourses(host, round) {
     for (const { i, course } of runs) svg.append($("path", { d: path(course.ok.map((ok, slice) => { const at = value(course, slice); return at === null ? null : [x((slice + .5) * course.step), y + level(at) * high]; })), ...stroke(i) }));
     y += high + 30;
   };
-  panel("successes/s", 110, [[0, "0"], [most, count(most)]], rate => 1 - rate / most, (course, slice) => course.ok[slice] / course.step * 1e6);
+  panel("ok ops/s", 110, [[0, "0"], [most, count(most)]], rate => 1 - rate / most, (course, slice) => course.ok[slice] / course.step * 1e6);
   const scale = logarithmic(runs.flatMap(({ course }) => course.medians.filter(time => time >= 0)));
-  panel("median", 130, scale.marks, scale.level, (course, slice) => course.medians[slice] < 0 ? null : course.medians[slice]);
+  panel("p50 latency", 130, scale.marks, scale.level, (course, slice) => course.medians[slice] < 0 ? null : course.medians[slice]);
   y -= 18;
   const step = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].find(step => end / 1e6 / step <= (right - left) / 70) ?? 7200;
   for (let time = 0; time <= end; time += step * 1e6) svg.append($("text", { x: x(time), y: y + 8, class: "time", "text-anchor": time ? "middle" : "start" }, `${time / 1e6} s`));
@@ -95,17 +95,17 @@ function logarithmic(times) {
 function latencies() {
   const functions = [...new Set(story.curves.map(curve => curve.function))], conditions = [...new Set(story.curves.map(curve => curve.condition))];
   if (!functions.length) return null;
-  return section("latency", "Latency", "How slow the slower ones are: to the right, what ever fewer operations exceed.",
-    chosen([{ label: "operation", options: functions, all: "all" }, { label: "when", options: conditions }], drawLatencies));
+  return section("latency", "Latency percentiles", "Latency of successful operations, from the median on the left to the tail on the right. Both axes are logarithmic.",
+    chosen([{ label: "operation", options: functions, all: "all" }, { label: "phase or fault", options: conditions }], drawLatencies));
 }
 
 function drawLatencies(host, f, condition) {
   const width = Math.max(300, host.clientWidth), left = 64, right = width - 30, high = 220, curves = story.systems.map((system, i) => ({ i, curve: story.curves.find(curve => curve.system === system && curve.function === f && curve.condition === condition) })).filter(({ curve }) => curve);
   const svg = $("svg", { role: "img", "aria-label": `Latencies of ${f || "all operations"}, ${condition}` });
-  if (!curves.length) return host.replaceChildren($("p", { class: "note" }, "No success under this condition."));
+  if (!curves.length) return host.replaceChildren($("p", { class: "note" }, "No operation succeeded in this phase."));
   const scale = logarithmic(curves.flatMap(({ curve }) => curve.latencies)), last = Math.max(20, ...curves.map(({ curve }) => curve.latencies.length - 1)), x = tenth => left + tenth / last * (right - left);
   for (const [time, words] of scale.marks) svg.append($("line", { x1: left, x2: right, y1: 6 + scale.level(time) * high, y2: 6 + scale.level(time) * high, stroke: "var(--line)" }), $("text", { x: left - 8, y: 10 + scale.level(time) * high, class: "time faint", "text-anchor": "end" }, words));
-  for (const [tenth, words] of [[3.01, "half"], [10, "1 in 10"], [20, "1 in 100"], [30, "1 in 1,000"], [40, "1 in 10,000"], [50, "1 in 100,000"]])
+  for (const [tenth, words] of [[3.01, "p50"], [10, "p90"], [20, "p99"], [30, "p99.9"], [40, "p99.99"], [50, "p99.999"]])
     if (tenth <= last) svg.append($("line", { x1: x(tenth), x2: x(tenth), y1: 6, y2: high + 10, stroke: "var(--line)" }), $("text", { x: x(tenth), y: high + 26, class: "time", "text-anchor": "middle" }, words));
   for (const { i, curve } of curves) svg.append($("path", { d: path(curve.latencies.map((time, tenth) => [x(tenth), 6 + scale.level(time) * high])), ...stroke(i) }, $("title", {}, curve.system)));
   show(svg, host, width, high + 34);
@@ -115,4 +115,4 @@ function drawLatencies(host, f, condition) {
   story = JSON.parse(new TextDecoder().decode(await unpack("story")));
   document.getElementById("page").replaceChildren(...[head(), courses(), latencies(), sideBySide()].filter(Boolean));
   noteWhenDrawn();
-})().catch(error => { document.getElementById("page").textContent = `This page could not be drawn: ${error}`; throw error; });
+})().catch(error => { document.getElementById("page").textContent = `This page could not be rendered: ${error}`; throw error; });

@@ -33,7 +33,7 @@ class CampaignComparisonTest {
     Kept broke = night(1, passed(), broken(STALE, LOST));
     Kept still = night(2, broken(LOST), passed());
 
-    CampaignFinding fresh = only(good, broke);
+    CampaignFinding fresh = new CampaignComparison(broke, List.of(good)).findings().getFirst();
     assertThat(fresh.status()).isEqualTo(Status.NEW);
     assertThat(fresh.identity().kind()).isEqualTo(STALE);
     assertThat(fresh.lastGood()).isEqualTo(good);
@@ -133,8 +133,12 @@ class CampaignComparisonTest {
     assertThat(comparison.findings())
         .extracting(finding -> finding.identity().kind(), CampaignFinding::status)
         .containsExactly(tuple(LOST, Status.NEW), tuple(STALE, Status.ACCEPTED));
-    assertThat(CampaignWords.claim(comparison.findings().getFirst())).isEqualTo(LOST.toString());
-    assertThat(comparison.notAccepted()).extracting(Identity::kind).containsExactly(LOST);
+    assertThat(CampaignWords.claim(comparison.findings().getFirst()))
+        .endsWith("in the same run as " + new Identity("raft", "register", STALE).shortName());
+    assertThat(CampaignWords.toAccept(comparison))
+        .singleElement()
+        .asString()
+        .startsWith(new Identity("raft", "register", LOST).shortName());
   }
 
   @Test
@@ -274,7 +278,8 @@ class CampaignComparisonTest {
                 .findFirst()
                 .orElseThrow();
 
-    assertThat(CampaignWords.where(stale)).isEqualTo("raft, register: in 2 of 2 runs of b, c");
+    assertThat(CampaignWords.where(stale))
+        .isEqualTo("raft, register workload: 2 of 2 runs in configurations b, c");
   }
 
   @Test

@@ -11,6 +11,7 @@ import static dev.faultline.results.campaign.Campaigns.passed;
 import static dev.faultline.results.campaign.Campaigns.undecided;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.results.Terminals;
 import dev.faultline.results.Wording;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
 import dev.faultline.results.text.ScreenStyle;
@@ -26,8 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What people and CI servers read of a campaign. */
 class CampaignReportsTest {
 
-  private static final String BUSY =
-      "the machine was too busy to judge, the harness was 3.5 s late";
+  private static final String BUSY = "the machine was overloaded (scheduling lag of up to 3.5 s)";
 
   @TempDir Path directory;
   private CampaignDirectory kept;
@@ -45,11 +45,11 @@ class CampaignReportsTest {
   @Test
   void thePageLeadsToTheRunAndWhatASystemSaidStaysText() throws IOException {
     assertThat(Files.readString(kept.html()))
-        .contains("1 new finding", "last good 2026-11-20 02:00 (commit-0)")
+        .contains("1 new finding", "last passed 2026-11-20 02:00 (commit-0)")
         .contains("href=\"runs/one/report.html\"")
         .contains("&lt;b&gt;process 3&lt;/b&gt;")
         .contains(BUSY)
-        .contains("1 of 4 runs not made: the time was up")
+        .contains("1 of 4 runs did not start: the time limit was reached")
         .doesNotContain("<b>process", "<script", "src=", "http:", "https:");
   }
 
@@ -59,7 +59,7 @@ class CampaignReportsTest {
     String untested = "never reached in 2 runs: b";
     assertThat(CampaignWords.neverReached(night.campaign())).isEqualTo(untested);
     assertThat(CampaignReports.screen(new CampaignComparison(night, List.of()), ScreenStyle.STORED))
-        .contains("  untested " + untested);
+        .contains("  assertions " + untested);
     assertThat(CampaignWords.neverReached(night(0, passed()).campaign())).isEmpty();
   }
 
@@ -78,11 +78,12 @@ class CampaignReportsTest {
         .contains("<testcase name=\"partition run 2\" classname=\"faultline.nightly.raft\"")
         .contains(
             "<failure type=\"INVALID\" message=\"k1: &lt;b&gt;process 3&lt;/b&gt; read 5 late\"")
-        .contains("<error type=\"UNKNOWN\" message=\"neither passed nor failed: " + BUSY)
-        .contains("<skipped message=\"the time was up\"");
+        .contains("<error type=\"UNKNOWN\" message=\"inconclusive: " + BUSY)
+        .contains("<skipped message=\"the time limit was reached\"");
     assertThat(Files.readString(kept.summaryMarkdown()))
         .startsWith("## INVALID nightly: 1 new finding\n")
-        .contains("| new | k1: \\<b\\>process 3\\</b\\> read 5 late |", BUSY);
+        .contains("k1: \\<b\\>process 3\\</b\\> read 5 late", BUSY, "Tested: commit-1")
+        .contains("(runs/one/report.html)", "```text\n./faultline run --seed 0x07\n");
   }
 
   @Test
@@ -97,7 +98,7 @@ class CampaignReportsTest {
         .contains("tests=\"2\" failures=\"0\" errors=\"0\" skipped=\"1\"")
         .contains("<skipped message=\"accepted (until 4.2 is out): k1: ");
     assertThat(Files.readString(kept.html()))
-        .contains("class=\"accepted\"", "1 accepted finding", "accepted: until 4.2 is out")
+        .contains("class=\"accepted\"", "2 accepted findings", "accepted: until 4.2 is out")
         .doesNotContain("class=\"broken\" title", "Accept findings");
     assertThat(CampaignWords.toAccept(comparison)).isEmpty();
     Wording.check(
@@ -116,6 +117,26 @@ class CampaignReportsTest {
   }
 
   @Test
+  void theFindingsThatAreCountedAreThoseToAccept() throws IOException {
+    Campaign campaign = night(0, broken(STALE, LOST, CRASH), broken(STALE)).campaign();
+    CampaignComparison comparison = new CampaignComparison(new Kept(kept, campaign), List.of());
+    CampaignReports.write(comparison);
+    String screen = CampaignReports.screen(comparison, new ScreenStyle(80, false));
+
+    assertThat(Terminals.visible(screen))
+        .contains("INVALID  3 new findings")
+        .endsWith("campaign.html");
+    assertThat(CampaignWords.toAccept(comparison))
+        .hasSize(3)
+        .allSatisfy(line -> {
+          String id = line.substring(0, line.indexOf(':'));
+          assertThat(screen).contains("  new        " + id + " ", line);
+          assertThat(kept.summaryMarkdown()).content().contains("### " + id + " (new)");
+          assertThat(kept.html()).content().contains("<code>" + id + "</code>");
+        });
+  }
+
+  @Test
   void theScreenBeginsWithWhatIsNew() throws IOException {
     Wording.check(
         "campaign: the last screen",
@@ -124,6 +145,9 @@ class CampaignReportsTest {
                 night(1, passed(), broken(STALE), undecided(BUSY), null),
                 List.of(night(0, passed(), passed()))),
             ScreenStyle.STORED));
-    Wording.check("campaign: the Markdown", Files.readString(kept.summaryMarkdown()));
+    Wording.check(
+        "campaign: the Markdown",
+        Files.readString(kept.summaryMarkdown())
+            .replace(directory.toString(), "campaigns/night-1"));
   }
 }

@@ -57,9 +57,9 @@ class ComparedSpeedTest {
     SystemComparison comparison = SystemComparison.of(runs, SlowdownLimits.NONE);
 
     assertThat(comparison.conclusion())
-        .contains("In new an acknowledged write took 2.0 times as many syncs as in old.")
+        .contains("In new, an acknowledged write took 2.0 times as many syncs as in old.")
         .noneMatch(sentence -> sentence.contains("messages"));
-    assertThat(new ComparisonReport(comparison).markdown()).contains("times as much as old");
+    assertThat(new ComparisonReport(comparison).markdown()).contains("ratio to old");
   }
 
   private static ComparedRun taking(String system, int round, double syncs, double messages) {
@@ -131,7 +131,8 @@ class ComparedSpeedTest {
     SystemComparison comparison = SystemComparison.of(runs, SlowdownLimits.NONE);
 
     assertThat(comparison.conclusion())
-        .anySatisfy(said -> assertThat(said).startsWith("Round 4 is no evidence of speed"));
+        .anySatisfy(
+            said -> assertThat(said).startsWith("Round 4 is excluded from the speed comparison"));
     assertThat(comparison.systems())
         .allSatisfy(system ->
             assertThat(system.function("write", SystemStatistics.MAIN_PHASE))
@@ -148,7 +149,7 @@ class ComparedSpeedTest {
         SystemComparison.of(runs, SlowdownLimits.parse("2", List.of("write")));
 
     assertThat(comparison.conclusion())
-        .anySatisfy(said -> assertThat(said).startsWith("Only great differences can be seen"));
+        .anySatisfy(said -> assertThat(said).startsWith("Only large differences in speed"));
     assertThat(comparison.limits())
         .isNotEmpty()
         .allSatisfy(limit -> assertThat(limit.outcome()).isEqualTo(LimitOutcome.UNDECIDED));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.results.Runs;
+import dev.faultline.results.Terminals;
 import dev.faultline.results.Wording;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
@@ -35,7 +36,7 @@ class ComparisonReportTest {
     String screen = render(Comparisons.twoSystems());
 
     assertThat(screen.lines()).allMatch(line -> line.length() <= ScreenText.WIDTH);
-    assertThat(screen.lines().count()).isLessThanOrEqualTo(45);
+    assertThat(screen.lines().count()).isLessThanOrEqualTo(50);
     Wording.check("compared: two systems, the screen", screen);
   }
 
@@ -61,7 +62,7 @@ class ComparisonReportTest {
 
     Wording.check(
         "compared: what they were given",
-        new ComparisonReport(SystemComparison.of(runs, SlowdownLimits.NONE)).sentences().get(1));
+        new ComparisonReport(SystemComparison.of(runs, SlowdownLimits.NONE)).sentences().getLast());
   }
 
   @Test
@@ -139,13 +140,38 @@ class ComparisonReportTest {
   }
 
   @Test
+  void aSmallTerminalEndsWithTheVerdictAndTheReport() {
+    String screen =
+        new ComparisonReport(Comparisons.brokenPromise())
+            .screen(new ScreenStyle(80, false), DIRECTORY);
+
+    assertThat(Terminals.visible(screen))
+        .contains("\nINVALID  raft passed all 3 rounds; etcd had violations in 1 of 3 rounds")
+        .endsWith("results/compare/compare.html");
+  }
+
+  @Test
+  void aSettingThatNoSystemReportsIsNoDifference() {
+    List<ComparedRun> runs = new ArrayList<>();
+    for (String system : List.of("old", "new")) {
+      runs.add(
+          new ComparedRun.NotStarted(system, 1, "", Map.of("version", SystemComparison.NOT_TOLD)));
+    }
+
+    assertThat(render(SystemComparison.of(runs, SlowdownLimits.NONE)))
+        .doesNotContain("differ", "version");
+  }
+
+  @Test
   void colourTakesNoRoom() {
     SystemComparison comparison = Comparisons.brokenPromise();
     String painted =
-        new ComparisonReport(comparison).screen(new ScreenStyle(ScreenText.WIDTH, true), DIRECTORY);
+        new ComparisonReport(comparison)
+            .screen(new ScreenStyle(ScreenText.WIDTH, Integer.MAX_VALUE, true), DIRECTORY);
 
     assertThat(painted)
-        .contains("\u001b[1;31mBROKE ITS PROMISES\u001b[0m", "\u001b[1;31mINVALID\u001b[0m 1");
+        .startsWith("\u001b[1;31mINVALID\u001b[0m")
+        .contains("\u001b[1;31mINVALID\u001b[0m 1");
     assertThat(painted.replaceAll("\u001b\\[[0-9;]*m", "")).isEqualTo(render(comparison));
   }
 

@@ -41,14 +41,15 @@ class SlowdownLimitsTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "50% | '50%' is no limit; write how many times slower a system may be, 1.1 or more, such as"
-            + " 1.5 or write=1.5",
-        "1 | '1' is no limit; write how many times slower a system may be, 1.1 or more, such as 1.5"
+        "50% | '50%' is not a valid limit; give a slowdown factor of at least 1.1, such as 1.5"
             + " or write=1.5",
-        "NaN | 'NaN' is no limit; write how many times slower a system may be, 1.1 or more, such as"
-            + " 1.5 or write=1.5",
-        "writes=2 | 'writes' has no speed in this workload; there is: read, write, throughput",
-        "1.5,2 | there are two limits for everything; keep one",
+        "1 | '1' is not a valid limit; give a slowdown factor of at least 1.1, such as 1.5"
+            + " or write=1.5",
+        "NaN | 'NaN' is not a valid limit; give a slowdown factor of at least 1.1, such as 1.5"
+            + " or write=1.5",
+        "writes=2 | 'writes' is not an operation of this workload; choose from: read, write,"
+            + " throughput",
+        "1.5,2 | more than one general limit was given; keep one",
         "read=2,read=3 | there are two limits for 'read'; keep one",
       })
   void whatMakesNoSenseIsRefused(String text, String message) {

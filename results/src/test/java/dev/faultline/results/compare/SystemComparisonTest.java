@@ -86,17 +86,17 @@ class SystemComparisonTest {
 
   @Test
   void namesAWinnerOnlyWhereChanceIsNoExplanation() {
-    assertThat(Comparisons.twoSystems().conclusion().getFirst())
-        .endsWith("etcd recovers slower from kill.");
+    assertThat(Comparisons.twoSystems().conclusion().get(1))
+        .endsWith("etcd recovers more slowly from kill.");
   }
 
   @Test
   void aFasterSystemThatBrokeItsPromisesIsNeverNamedWithoutSayingSo() {
     SystemComparison comparison = Comparisons.brokenPromise();
 
-    assertThat(comparison.conclusion().getFirst()).contains("etcd BROKE ITS PROMISES");
+    assertThat(comparison.conclusion().getFirst()).contains("etcd had violations");
     assertThat(comparison.conclusion().get(1))
-        .contains("etcd, which broke its promises, recovers faster from kill");
+        .contains("etcd, which had violations, recovers faster from kill");
     SystemStatistics etcd = comparison.systems().getLast();
     assertThat(etcd.counterexample())
         .isEqualTo(
@@ -181,8 +181,7 @@ class SystemComparisonTest {
             SlowdownLimits.NONE);
 
     assertThat(comparison.conclusion())
-        .startsWith(
-            "One round cannot tell a difference from chance; too few faults to compare recovery.")
+        .contains("One round is too few to compare speed; too few faults to compare recovery.")
         .doesNotHaveDuplicates();
   }
 
