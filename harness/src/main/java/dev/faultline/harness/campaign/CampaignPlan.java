@@ -53,6 +53,7 @@ public final class CampaignPlan {
   private final Map<ScenarioKey<?>, String> stronger;
   private final Seed seed;
   private final List<Cell> cells = new ArrayList<>();
+  private final Map<String, Scenario> provisional = new LinkedHashMap<>();
   private final List<String> leftOut = new ArrayList<>();
   private final Set<String> places = new HashSet<>();
 
@@ -80,6 +81,7 @@ public final class CampaignPlan {
     for (Part part : file.parts()) {
       plan.add(part, file.name());
     }
+    plan.settleNodes();
     plan.cells.sort(Comparator.comparingInt(Cell::repetition)); // Else they stay as they are.
     if (plan.cells.isEmpty() && !plan.leftOut.isEmpty()) {
       throw new UserError(
@@ -89,6 +91,17 @@ public final class CampaignPlan {
               + "'; 'list deviations' shows what there is");
     }
     return new Planned(List.copyOf(plan.cells), List.copyOf(plan.leftOut));
+  }
+
+  /** Inspects the images of compose files, now that every part is known to be valid. */
+  private void settleNodes() {
+    provisional.replaceAll((unused, scenario) -> scenario.withInspectedImages());
+    cells.replaceAll(cell -> {
+      Scenario settled = provisional.get(cell.place());
+      return settled == null
+          ? cell
+          : cell(cell.place(), cell.repetition(), Seed.parse(cell.seed()), settled, cell.options());
+    });
   }
 
   private void add(Part part, String campaign) {
@@ -144,6 +157,9 @@ public final class CampaignPlan {
     }
     refuseWhatCannotBe(place, scenario);
     Map<String, String> options = options(given, scenario);
+    if (scenario.provisional().isPresent()) {
+      provisional.put(place, scenario);
+    }
     for (int repetition = 1; repetition <= part.seeds().size(); repetition++) {
       Seed drawn = seed.fork(part.name() + ": " + circumstances + repetition);
       Seed own = part.seeds().get(repetition - 1).orElse(drawn);
@@ -194,6 +210,10 @@ public final class CampaignPlan {
         .load()
         .commands()
         .ifPresent(folder -> options.put(LoadSettings.COMMANDS.word(), folder.toString()));
+    // The text of a YAML list has commas between its elements, but arguments need blanks.
+    options.computeIfPresent(
+        ClusterSettings.ARGUMENTS.word(),
+        (unused, text) -> String.join(" ", scenario.cluster().options().arguments()));
     if (scenario.faults().kinds().isEmpty()) {
       options.put(FaultSettings.FAULTS.word(), "none");
     }

@@ -25,6 +25,7 @@ import dev.faultline.results.campaign.Cell;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,6 +117,9 @@ final class CampaignCommand extends FaultlineCommand {
     if (atOnce < 1) {
       throw mistake("--at-once must be at least 1, not " + atOnce);
     }
+    if (output.against != null && !Files.exists(output.against)) {
+      throw mistake("--against: " + output.against + " does not exist");
+    }
     AcceptedFindings accepted = AcceptedFindings.of(named);
     Campaign planned = plan(named, screen).accepting(accepted.reasons());
     Optional<Kept> unfinished = resume ? unfinished(planned) : Optional.empty();
@@ -191,6 +195,7 @@ final class CampaignCommand extends FaultlineCommand {
     Seed seed =
         given == null ? file.seed().orElseGet(Seed::fresh) : read("--seed", given, Seed::parse);
     Shard part = shard.read(this);
+    Duration most = time == null ? null : read("--time-limit", time, HumanDuration::parse);
     CampaignPlan.Planned plan = CampaignPlan.of(file, stronger, seed);
     if (!plan.leftOut().isEmpty()) {
       screen.note(
@@ -199,8 +204,7 @@ final class CampaignCommand extends FaultlineCommand {
     }
     List<Cell> cells = plan.cells();
     Optional<Duration> budget = file.time();
-    if (time != null) {
-      Duration most = read("--time-limit", time, HumanDuration::parse);
+    if (most != null) {
       budget = Optional.of(most);
       cells = CampaignPlan.shortened(cells, most.multipliedBy((long) part.of() * atOnce));
     }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenText;
 import java.io.PrintWriter;
 import java.util.List;
@@ -28,7 +29,11 @@ final class LiveLines {
     takeAway();
     int most =
         Math.max(1, columns - 1); // A filled last column begins another row in some terminals.
-    drawn = lines.stream().map(line -> ScreenText.fitting(line, most)).toList();
+    drawn =
+        lines.stream()
+            .map(line ->
+                ScreenText.fitting(ControlCharacters.escape(line).replaceAll("\\s", " "), most))
+            .toList();
     drawn.forEach(line -> out.print(line + "\n"));
     out.flush();
   }

@@ -54,6 +54,9 @@ final class RunCommand extends FaultlineCommand {
   public Integer call() throws IOException, EnvironmentException {
     var given = ScenarioOptions.commandLine(spec);
     Scenario scenario = Scenario.resolve(ScenarioOptions.given(given, options.file));
+    if (events != null && scenario.cluster().kind() != ClusterKind.SIMULATED) {
+      throw mistake("--events requires --cluster simulated");
+    }
     List<String> again =
         ScenarioOptions.again(
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
@@ -66,9 +69,6 @@ final class RunCommand extends FaultlineCommand {
       remarks.addAll(preparation.remarks());
       if (events == null) {
         return run(request, remarks);
-      }
-      if (request.scenario().cluster().kind() != ClusterKind.SIMULATED) {
-        throw mistake("--events: only simulated nodes are watched (--cluster simulated)");
       }
       try (EventLog log = new EventLog(events)) {
         return run(request.with(log), remarks);

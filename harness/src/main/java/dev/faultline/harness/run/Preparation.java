@@ -51,17 +51,21 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     implements AutoCloseable {
 
   /**
-   * Prepares a run of {@code scenario}.
+   * Prepares a run of {@code scenario}. The images of a compose file are inspected, and pulled if
+   * necessary, only after the scenario has been validated.
    *
    * @throws UserError if the scenario names what there is not, or asks for what cannot be
    */
   public static Preparation of(Scenario scenario, Path runs, List<String> again) {
-    return of(scenario, runs, again, true);
+    return of(scenario, runs, again, true, true);
   }
 
-  /** Prepares a run that is simulated and not kept, or only finds out whether there can be one. */
+  /**
+   * Validates {@code scenario}, or prepares a simulated run that is not stored. Never contacts
+   * Docker.
+   */
   public static Preparation of(Scenario scenario) {
-    return of(scenario, Path.of(""), List.of());
+    return of(scenario, Path.of(""), List.of(), true, false);
   }
 
   /**
@@ -69,47 +73,68 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
    * own could carry out the workload. See the other one.
    */
   public static Preparation ofCluster(Scenario scenario, Path runs, List<String> again) {
-    return of(scenario, runs, again, false);
+    return of(scenario, runs, again, false, true);
   }
 
   private static Preparation of(
-      Scenario named, Path runs, List<String> again, boolean hasClientsOfOurs) {
+      Scenario named,
+      Path runs,
+      List<String> again,
+      boolean hasClientsOfOurs,
+      boolean inspectsImages) {
     LoadedSystem loaded = LoadedSystem.of(named);
     try {
       loaded.check(named);
-      Optional<RunCertificates> certificates = certificates(named);
-      SystemUnderTest system = loaded.speaking(certificates);
-      WorkloadCatalog.Chosen chosen = loaded.workloads().choose(named);
-      Scenario scenario = chosen.scenario();
-      BreakableCluster cluster = BreakableCluster.of(scenario, system, loaded, !hasClientsOfOurs);
-      LinkBackend links = cluster.links();
-      List<String> remarks = new ArrayList<>();
-      FaultPlan plan = cluster.plan(links, remarks);
-      Workload workload = workload(chosen.workload(), system);
-      refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
-      scenario.load().commands().ifPresent(folder -> checkCommands(folder, scenario, system));
-      ChaosSource.check(scenario);
-      RunRequest request =
-          new RunRequest(
-              scenario,
-              system,
-              cluster.faults(),
-              links,
-              workload,
-              plan,
-              runs,
-              again,
-              certificates,
-              false,
-              NodeWatch.NONE);
-      if (hasClientsOfOurs) {
-        LoadedSystem.refuseWhatIsMissing(request);
-      }
-      return new Preparation(request, remarks, loaded);
+      Preparation validated = decide(named, loaded, runs, again, hasClientsOfOurs);
+      return inspectsImages && named.provisional().isPresent()
+          ? decide(named.withInspectedImages(), loaded, runs, again, hasClientsOfOurs)
+          : validated;
     } catch (RuntimeException e) {
       loaded.close();
       throw e instanceof UserError mistake ? named.placed(mistake) : e;
     }
+  }
+
+  private static Preparation decide(
+      Scenario named,
+      LoadedSystem loaded,
+      Path runs,
+      List<String> again,
+      boolean hasClientsOfOurs) {
+    Optional<RunCertificates> certificates = certificates(named);
+    SystemUnderTest system = loaded.speaking(certificates);
+    WorkloadCatalog.Chosen chosen = loaded.workloads().choose(named);
+    Scenario scenario = chosen.scenario();
+    BreakableCluster cluster = BreakableCluster.of(scenario, system, loaded, !hasClientsOfOurs);
+    LinkBackend links = cluster.links();
+    List<String> remarks = new ArrayList<>();
+    // A plan file names nodes, so it cannot be checked against provisional ones.
+    FaultPlan plan =
+        loaded
+            .plan()
+            .filter(unused -> named.provisional().isPresent())
+            .orElseGet(() -> cluster.plan(links, remarks));
+    Workload workload = workload(chosen.workload(), system);
+    refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
+    scenario.load().commands().ifPresent(folder -> checkCommands(folder, scenario, system));
+    ChaosSource.check(scenario);
+    RunRequest request =
+        new RunRequest(
+            scenario,
+            system,
+            cluster.faults(),
+            links,
+            workload,
+            plan,
+            runs,
+            again,
+            certificates,
+            false,
+            NodeWatch.NONE);
+    if (hasClientsOfOurs) {
+      LoadedSystem.refuseWhatIsMissing(request);
+    }
+    return new Preparation(request, remarks, loaded);
   }
 
   /** Returns the workload that the system's file describes, if that is the one which was chosen. */

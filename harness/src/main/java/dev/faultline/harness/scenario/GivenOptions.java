@@ -5,7 +5,6 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
-import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.scenario.GivenOptions.Given;
 import dev.faultline.harness.system.file.Gallery;
 import dev.faultline.harness.system.file.SystemFile;
@@ -164,8 +163,8 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   /**
-   * Services are containers, and some of them are nodes. Test commands use them if nothing is known
-   * of how they are spoken to.
+   * Applies the defaults of a compose file: it runs in containers, and test commands are the
+   * workload unless the file defines a client API.
    */
   private GivenOptions overThoseOf(ComposeFile composed, Path file) {
     Optional<YamlNode> run = composed.run();
@@ -176,9 +175,26 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
     if (!composed.isSpokenTo() && all.text(Workloads.WORKLOAD).isEmpty()) {
       all = all.with(Workloads.WORKLOAD, CommandsWorkload.NAME);
     }
-    return all.text(ClusterSettings.SERVICES).isPresent()
-        ? all
-        : all.with(ClusterSettings.SERVICES, String.join(",", composed.nodes(new ServiceImages())));
+    return all;
+  }
+
+  /**
+   * Returns the services to use as nodes, if the system is a compose file and these options name no
+   * services.
+   */
+  Optional<List<String>> guessServices(ComposeFile.Images images) {
+    String system = ClusterSettings.SYSTEM.read(this);
+    if (text(ClusterSettings.SERVICES).isPresent() || !SystemFile.isNamedBy(system)) {
+      return Optional.empty();
+    }
+    Path file = Path.of(system);
+    try {
+      return Files.isRegularFile(file) && ComposeFile.is(file)
+          ? Optional.of(ComposeFile.read(file, ClusterSettings.ARGUMENTS.read(this)).nodes(images))
+          : Optional.empty();
+    } catch (IOException unused) {
+      return Optional.empty(); // Loading the system reports the error.
+    }
   }
 
   private static List<String> parts(ScenarioKey<?> key, YamlNode value) {

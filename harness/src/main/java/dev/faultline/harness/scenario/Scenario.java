@@ -3,6 +3,9 @@ package dev.faultline.harness.scenario;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.compose.ComposeFile;
+import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;
@@ -26,17 +29,36 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run, resolved: everything that it needs to know, with nothing left open. Immutable.
+ * The complete configuration of a run, with all defaults applied. Immutable.
  *
- * <p>Its parts are grouped by subject; each group declares the keys that its values come from.
+ * <p>Its settings are grouped by subject, and each group declares its keys.
  *
- * @param values the value of each key of ours, by its word; {@link #resolve} knows what they are
- * @param ofPlugins what was given for keys that only workloads in plugins have
- * @param places where files give which key, for what is found to be wrong later. Two scenarios that
- *     say the same are the same, wherever they say it
+ * @param values the value of each built-in key, by its name
+ * @param ofPlugins the options that only workloads in plugins define
+ * @param places the file position of each key, for errors that are detected later. It does not
+ *     affect equality
+ * @param provisional the options to resolve again in {@link #withInspectedImages}; empty if the
+ *     nodes are final
  */
 public record Scenario(
-    Map<String, Object> values, GivenOptions ofPlugins, Map<String, String> places) {
+    Map<String, Object> values,
+    GivenOptions ofPlugins,
+    Map<String, String> places,
+    Optional<GivenOptions> provisional) {
+
+  /** Assumes that every image is a server, which keeps as many services as possible as nodes. */
+  private static final ComposeFile.Images UNINSPECTED =
+      new ComposeFile.Images() {
+        @Override
+        public boolean openPorts(Service service) {
+          return true;
+        }
+
+        @Override
+        public boolean haveCommands(Service service) {
+          return false;
+        }
+      };
 
   /** A name that YAML takes for nothing else. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._+-]*");
@@ -138,17 +160,43 @@ public record Scenario(
   }
 
   /**
-   * Resolves {@code asked}; what it leaves open gets the default of its system, or of all.
+   * Applies the system's defaults, and then the general ones, to {@code asked}. This only reads
+   * files: it never contacts Docker, a registry or a host.
    *
-   * @throws UserError if a value cannot be understood, or two do not go together
+   * @throws UserError if a value is invalid, or two values conflict
    */
   public static Scenario resolve(GivenOptions asked) {
     GivenOptions given = asked.overThoseOf(ClusterSettings.SYSTEM.read(asked));
+    return given
+        .guessServices(UNINSPECTED)
+        .map(services -> read(withServices(given, services), Optional.of(given)))
+        .orElseGet(() -> read(given, Optional.empty()));
+  }
+
+  /**
+   * Returns this scenario with its final nodes. Unless {@code --services} names them, the nodes of
+   * a compose file depend on what its images contain. Inspecting images contacts Docker and may
+   * pull them, so call this only after all options have been validated.
+   */
+  public Scenario withInspectedImages() {
+    if (provisional.isEmpty()) {
+      return this;
+    }
+    GivenOptions given = provisional.get().with(SEED, seed().toString());
+    List<String> services = given.guessServices(new ServiceImages()).orElse(cluster().services());
+    return read(withServices(given, services), Optional.empty());
+  }
+
+  private static GivenOptions withServices(GivenOptions given, List<String> services) {
+    return given.with(ClusterSettings.SERVICES, String.join(",", services));
+  }
+
+  private static Scenario read(GivenOptions given, Optional<GivenOptions> provisional) {
     Map<String, Object> values = new HashMap<>();
     for (ScenarioKey<?> key : KEYS) {
       values.put(key.word(), key.read(given));
     }
-    Scenario scenario = new Scenario(values, given.ofPlugins(), given.places());
+    Scenario scenario = new Scenario(values, given.ofPlugins(), given.places(), provisional);
     if (!scenario.ofPlugins.options().isEmpty() && scenario.cluster().plugins().isEmpty()) {
       WorkloadCatalog.ofClassPath().refuseUnknown(scenario.ofPlugins);
     }
@@ -183,7 +231,7 @@ public record Scenario(
   }
 
   Scenario with(GivenOptions others) {
-    return new Scenario(values, others, places);
+    return new Scenario(values, others, places, provisional);
   }
 
   /** Returns {@code mistake}, told of the place in a file where its key is given, if it has one. */
