@@ -155,20 +155,26 @@ record DescribedSystem(
           name + " names no program to start as a process",
           "Add 'program' to its file, name one with --program, or use --cluster docker.");
     }
-    List<String> command = new ArrayList<>();
-    program.forEach(word -> command.add(word.fillIn(node, options)));
-    if (command.isEmpty()) {
-      command.add(name);
+    List<ShellWord> start = new ArrayList<>();
+    program.forEach(word -> start.add(word.word(node, options)));
+    if (start.isEmpty()) {
+      start.add(ShellWord.literal(name));
     }
-    command.set(0, new Program(command.getFirst(), description).find(options));
-    command.addAll(filledIn(node, options));
+    String declared = start.getFirst().toString();
+    String found = new Program(declared, description).find(options);
+    if (options.program().isPresent() && ShellCommands.isShell(found)) {
+      start.set(0, ShellWord.literal(found));
+    }
+    List<String> command = new ArrayList<>(command(start, node, options));
+    command.set(0, found);
     return new Launch(command, environment(node, options));
   }
 
   @Override
   public Map<String, String> files(NodeAddresses node, SystemOptions options) {
     Map<String, String> filled = new LinkedHashMap<>();
-    files.forEach((name, text) -> filled.put(name, text.fillIn(node, options, "\n")));
+    files.forEach((name, text) ->
+        filled.put(name, ShellCommands.fileContent(name, text.word(node, options, "\n"))));
     if (peerRouting == PeerRouting.NAMES && PeerNames.areDialledBy(node)) {
       filled.put(PeerNames.FILE, PeerNames.of(node));
     }
@@ -194,18 +200,25 @@ record DescribedSystem(
 
   @Override
   public Launch container(NodeAddresses node, SystemOptions options) {
-    return new Launch(filledIn(node, options), environment(node, options));
+    List<String> entryPoint = image.map(ContainerImage::entryPoint).orElse(List.of());
+    List<String> command =
+        command(entryPoint.stream().map(ShellWord::literal).toList(), node, options);
+    return new Launch(
+        command.subList(entryPoint.size(), command.size()), environment(node, options));
   }
 
-  private List<String> filledIn(NodeAddresses node, SystemOptions options) {
+  /** Returns {@code start} followed by the node's arguments; together they may call a shell. */
+  private List<String> command(List<ShellWord> start, NodeAddresses node, SystemOptions options) {
     List<Template> all = new ArrayList<>(words.arguments());
     if (!node.joins().isEmpty()) {
       members.ifPresent(commands -> all.addAll(commands.joining()));
     }
-    return Stream.concat(
-            all.stream().map(argument -> argument.fillIn(node, options)),
-            options.arguments().stream().filter(word -> !isOption(word)))
-        .toList();
+    List<ShellWord> command = new ArrayList<>(start);
+    all.forEach(argument -> command.add(argument.word(node, options)));
+    options.arguments().stream()
+        .filter(word -> !isOption(word))
+        .forEach(word -> command.add(ShellWord.literal(word)));
+    return ShellCommands.arguments(command);
   }
 
   /** Unless it is told otherwise, Java uses no proxy for loopback addresses. */
@@ -227,7 +240,8 @@ record DescribedSystem(
     if (peerRouting == PeerRouting.NAMES && PeerNames.areDialledBy(node)) {
       filled.merge(
           JAVA_OPTIONS,
-          " \"-Djdk.net.hosts.file=%s/%s\"".formatted(node.dataDirectory(), PeerNames.FILE),
+          " \"-Djdk.net.hosts.file=%s/%s\""
+              .formatted(node.dataDirectory().replace("\"", "\"'\"'\""), PeerNames.FILE),
           String::concat);
     }
     return filled;

@@ -1,5 +1,8 @@
 package dev.faultline.harness.system.file;
 
+import static java.util.stream.Collectors.toMap;
+
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -37,6 +41,13 @@ sealed interface FaultAct {
    * @throws IOException if it did not succeed
    */
   String perform(FaultedNode node) throws IOException, InterruptedException;
+
+  /**
+   * Checks that the values for {@code node} can be filled in, without running anything.
+   *
+   * @throws UserError if a value cannot be passed to a shell safely
+   */
+  default void validate(FaultedNode node) {}
 
   /** Returns which of the {@link #HANDLES} it names. */
   default List<String> handles() {
@@ -80,46 +91,48 @@ sealed interface FaultAct {
     @Override
     public List<String> handles() {
       return HANDLES.stream()
-          .filter(handle -> words.stream().anyMatch(word -> word.text().contains(place(handle))))
+          .filter(handle -> words.stream().anyMatch(word -> word.uses(handle)))
           .toList();
     }
 
-    /** A variable that is filled in later stands between two braces of each kind until then. */
-    private static String place(String handle) {
-      return "{{" + handle + "}}";
+    @Override
+    public void validate(FaultedNode node) {
+      List<String> unused = arguments(node, HANDLES.stream().collect(toMap(h -> h, h -> h)));
     }
 
-    private List<String> filledIn(FaultedNode node) throws IOException {
-      List<String> filled = new ArrayList<>();
-      for (Template word : words) {
-        String text = word.fillIn(node.addresses(), SystemOptions.STANDARD);
-        for (String handle : handles()) {
-          String value = node.handles().get(handle);
-          if (value == null) {
-            throw new IOException(node.name() + " does not run");
-          }
-          text = text.replace("{" + handle + "}", value);
-        }
-        filled.add(text);
+    /** Returns the arguments of the process, which for a shell command begin with the shell. */
+    private List<String> arguments(FaultedNode node, Map<String, String> defaults) {
+      List<ShellWord> command = new ArrayList<>();
+      if (isForShell) {
+        LocalCommand.SHELL.forEach(word -> command.add(ShellWord.literal(word)));
       }
-      return filled;
+      for (Template word : words) {
+        command.add(
+            word.with(defaults)
+                .with(node.handles())
+                .word(node.addresses(), SystemOptions.STANDARD));
+      }
+      return ShellCommands.arguments(command);
+    }
+
+    private List<String> arguments(FaultedNode node) throws IOException {
+      if (!node.handles().keySet().containsAll(handles())) {
+        throw new IOException(node.name() + " is not running");
+      }
+      return arguments(node, Map.of());
     }
 
     @Override
     public String perform(FaultedNode node) throws IOException {
-      List<String> filled = filledIn(node);
-      if (isForShell) {
-        filled.addAll(0, LocalCommand.SHELL);
-      }
-      return new LocalCommand(filled, here).run();
+      return new LocalCommand(arguments(node), here).run();
     }
 
-    /** Returns the command as it can be carried out in any directory. */
+    /** Returns a command that changes to the system file's directory and then runs this one. */
     List<String> fromAnywhere(FaultedNode node) throws IOException {
-      List<String> filled = filledIn(node);
-      return isForShell
-          ? List.of("sh", "-c", "cd \"$0\" && " + filled.getFirst(), here.toString())
-          : filled;
+      List<String> command =
+          new ArrayList<>(List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", here.toString()));
+      command.addAll(arguments(node));
+      return command;
     }
   }
 

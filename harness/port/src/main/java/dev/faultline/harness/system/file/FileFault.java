@@ -122,6 +122,7 @@ record FileFault(
 
   @Override
   public void begin(FaultedNode node) throws Exception {
+    acts().forEach(act -> act.validate(node)); // Never begin a fault that could not be ended.
     perform(beginning, node);
   }
 
@@ -172,16 +173,13 @@ record FileFault(
     return probe == null ? Optional.empty() : Optional.of(probe.perform(node).contains(shown));
   }
 
+  private List<FaultAct> acts() {
+    return Stream.of(beginning, ending, probe, mending).filter(Objects::nonNull).toList();
+  }
+
   @Override
   public Optional<String> refusal(String cluster) {
-    List<FaultAct> acts =
-        Stream.of(
-                Optional.of(beginning),
-                Optional.ofNullable(ending),
-                Optional.ofNullable(probe),
-                Optional.ofNullable(mending))
-            .flatMap(Optional::stream)
-            .toList();
+    List<FaultAct> acts = acts();
     List<String> handles = acts.stream().flatMap(act -> act.handles().stream()).toList();
     return switch (cluster) {
       case "process" -> named(handles, "pid", "processes");

@@ -24,7 +24,7 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
 
   /** A variable in the words of a program; braces around anything else are the program's own. */
   private static final Pattern IN_PROGRAM =
-      Pattern.compile("(?<![${])\\{([a-z][a-z0-9.-]*)(:[^{}]*)?}(?!})");
+      Pattern.compile("(?<![${])\\{([a-z][a-z0-9.-]*)(:[^{}]*)?}");
 
   Template of(YamlNode.Text text) {
     Template template = Template.of(text, known);
@@ -59,7 +59,7 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
   /**
    * Returns the words of a program that may have braces of its own.
    *
-   * @param later variables that are not filled in: they stand for something else each time
+   * @param later variables whose values are supplied each time, by {@link Template#with}
    */
   List<Template> ofProgram(List<YamlNode.Text> words, List<String> later) {
     List<YamlNode.Text> escaped = new ArrayList<>();
@@ -68,21 +68,24 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
       int end = 0;
       for (MatchResult variable : IN_PROGRAM.matcher(word.value()).results().toList()) {
         String name = variable.group(1);
-        if (!later.contains(name)) {
-          String meant = NearestName.hint(name, later);
-          if (!meant.isEmpty() && !known.containsKey(name) && !Template.names().contains(name)) {
-            throw word.wrong(
-                "in '" + word.value() + "': unknown variable '{" + name + "}'" + meant);
-          }
-          text.append(literal(word.value().substring(end, variable.start())));
-          text.append(variable.group());
-          end = variable.end();
+        boolean isLater = later.contains(name);
+        if (isLater ? variable.group(2) != null : word.value().startsWith("}", variable.end())) {
+          continue;
         }
+        String meant = isLater ? "" : NearestName.hint(name, later);
+        if (!meant.isEmpty() && !known.containsKey(name) && !Template.names().contains(name)) {
+          throw word.wrong("in '" + word.value() + "': unknown variable '{" + name + "}'" + meant);
+        }
+        text.append(literal(word.value().substring(end, variable.start())));
+        text.append(variable.group());
+        end = variable.end();
       }
       text.append(literal(word.value().substring(end)));
       escaped.add(new YamlNode.Text(word.where(), text.toString()));
     }
-    return all(escaped);
+    Map<String, String> withLater = new LinkedHashMap<>(known);
+    later.forEach(name -> withLater.put(name, "{" + name + "}"));
+    return new FileTemplates(withLater, routing, hasMetrics).all(escaped);
   }
 
   private static String literal(String text) {

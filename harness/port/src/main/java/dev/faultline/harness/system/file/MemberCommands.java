@@ -33,8 +33,8 @@ record MemberCommands(
     Set<String> added)
     implements Membership {
 
-  /** Stands for the address of the member that is asked. */
-  private static final String THROUGH = "{through}";
+  /** The variable for the client address of the member that receives the command. */
+  static final String THROUGH = "through";
 
   /**
    * The commands, each a program and its arguments; empty where nothing has to be done.
@@ -112,11 +112,11 @@ record MemberCommands(
     }
     NodeAddresses about = Objects.requireNonNull(nodes.get(node), node);
     String asked = NodeAddresses.text(Objects.requireNonNull(endpoints.get(through), through));
-    List<String> filled = new ArrayList<>();
+    List<ShellWord> filled = new ArrayList<>();
     for (Template word : command) {
-      filled.add(word.fillIn(about, SystemOptions.STANDARD).replace(THROUGH, asked));
+      filled.add(word.with(Map.of(THROUGH, asked)).word(about, SystemOptions.STANDARD));
     }
-    return new LocalCommand(filled, Path.of(".")).run();
+    return new LocalCommand(ShellCommands.arguments(filled), Path.of(".")).run();
   }
 
   @Override

@@ -114,6 +114,7 @@ final class SystemReader {
     }
     DescribedSystem.Words words = nodeWords(keys);
     refuseTlsFiles(words);
+    refuseFilesOutsideData();
     Map<String, Template> files = templates.within(keys, "files");
     if (routing == PeerRouting.SOCKS) {
       checkSocksIsUsed(words, files);
@@ -141,6 +142,18 @@ final class SystemReader {
         members(driver),
         simulatedAs(),
         FileFault.all(keys, templates, directory));
+  }
+
+  private void refuseFilesOutsideData() {
+    keys.within("files", List.of())
+        .texts()
+        .forEach((path, content) -> {
+          if (path.startsWith("/") || Path.of(path).normalize().startsWith("..")) {
+            throw content.wrong(
+                "'%s' is outside the node's data directory; use a relative path without '..'"
+                    .formatted(path));
+          }
+        });
   }
 
   private Optional<ProgramKind> simulatedAs() {
@@ -180,7 +193,8 @@ final class SystemReader {
 
   /** Returns the words of a command, whose program is found as that of a node is. */
   private List<Template> command(YamlNode.Mapping members, String key) {
-    return templates.ofProgram(FileTemplates.located(members.list(key)), List.of("through"));
+    return templates.ofProgram(
+        FileTemplates.located(members.list(key)), List.of(MemberCommands.THROUGH));
   }
 
   private Timekeeping timekeeping() {

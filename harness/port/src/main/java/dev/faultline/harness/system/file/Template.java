@@ -16,7 +16,6 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -191,32 +190,56 @@ record Template(String text, Map<String, String> known) {
     return known.containsKey(name) && !name.endsWith(PORT);
   }
 
-  /** Returns the text for one node. */
+  /** Returns whether the text uses the variable {@code name}. */
+  boolean uses(String name) {
+    return BRACES.matcher(text).results().anyMatch(braces -> name.equals(braces.group("name")));
+  }
+
+  /** Returns this template with more variables, which replace those of the same name. */
+  Template with(Map<String, String> values) {
+    Map<String, String> all = new LinkedHashMap<>(known);
+    all.putAll(values);
+    return new Template(text, all);
+  }
+
+  /** Returns the text for one node. It must not be passed to a shell; see {@link #word}. */
   String fillIn(NodeAddresses node, SystemOptions options) {
-    return fillIn(node, options, ",");
+    return word(node, options).toString();
   }
 
-  /** Returns the text for one node, with {@code between} between repeated forms. */
-  String fillIn(NodeAddresses node, SystemOptions options, String between) {
-    return BRACES
-        .matcher(text)
-        .replaceAll(braces -> Matcher.quoteReplacement(filledIn(braces, node, options, between)));
+  /** Returns the text for one node with its values marked, for {@link ShellCommands}. */
+  ShellWord word(NodeAddresses node, SystemOptions options) {
+    return word(node, options, ",");
   }
 
-  private String filledIn(
-      MatchResult braces, NodeAddresses node, SystemOptions options, String between) {
-    String name = braces.group("name");
-    if (name == null) {
-      return braces.group().substring(1);
+  /** Like {@link #word(NodeAddresses, SystemOptions)}, with {@code between} in address lists. */
+  ShellWord word(NodeAddresses node, SystemOptions options, String between) {
+    ShellWord word = new ShellWord();
+    int end = 0;
+    for (MatchResult braces : BRACES.matcher(text).results().toList()) {
+      word.addLiteral(text.substring(end, braces.start()));
+      end = braces.end();
+      String name = braces.group("name");
+      String form = braces.group("form");
+      if (name == null) {
+        word.addLiteral(braces.group().substring(1));
+      } else if (form == null) {
+        word.addValue(value(name, node, options));
+      } else {
+        String separator = "";
+        for (Map.Entry<String, InetSocketAddress> entry : addresses(name, node).entrySet()) {
+          word.addLiteral(separator);
+          addForm(word, form.substring(1), node, entry.getKey(), entry.getValue());
+          separator = between;
+        }
+      }
     }
+    return word.addLiteral(text.substring(end));
+  }
+
+  private String value(String name, NodeAddresses node, SystemOptions options) {
     if (isSame(name)) {
       return known.getOrDefault(name, "");
-    }
-    String form = braces.group("form");
-    if (form != null) {
-      return addresses(name, node).entrySet().stream()
-          .map(entry -> filledIn(form.substring(1), node, entry.getKey(), entry.getValue()))
-          .collect(Collectors.joining(between));
     }
     var plain = PLAIN.get(name);
     return plain == null
@@ -240,26 +263,26 @@ record Template(String text, Map<String, String> known) {
     return addresses;
   }
 
-  private static String filledIn(
-      String form, NodeAddresses by, String node, InetSocketAddress address) {
-    return PLACE
-        .matcher(form)
-        .replaceAll(place ->
-            Matcher.quoteReplacement(
-                switch (place.group()) {
-                  case "NODE" -> node;
-                  case "INDEX" -> index(node, by);
-                  case "ADDRESS" -> NodeAddresses.text(address);
-                  case "HOST" -> host(address);
-                  case "SCHEME" -> scheme(by);
-                  case "PORT" -> "" + address.getPort();
-                  default -> {
-                    String port = place.group().toLowerCase(Locale.ROOT);
-                    yield by.morePorts().containsKey(port)
-                        ? further(port, node, by)
-                        : place.group();
-                  }
-                }));
+  private static void addForm(
+      ShellWord word, String form, NodeAddresses by, String node, InetSocketAddress address) {
+    int end = 0;
+    for (MatchResult place : PLACE.matcher(form).results().toList()) {
+      word.addLiteral(form.substring(end, place.start()));
+      end = place.end();
+      String port = place.group().toLowerCase(Locale.ROOT);
+      switch (place.group()) {
+        case "NODE" -> word.addValue(node);
+        case "INDEX" -> word.addValue(index(node, by));
+        case "ADDRESS" -> word.addValue(NodeAddresses.text(address));
+        case "HOST" -> word.addValue(host(address));
+        case "SCHEME" -> word.addValue(scheme(by));
+        case "PORT" -> word.addValue("" + address.getPort());
+        default ->
+            word.addLiteral(
+                by.morePorts().containsKey(port) ? further(port, node, by) : place.group());
+      }
+    }
+    word.addLiteral(form.substring(end));
   }
 
   /** Returns the number that a port beside the first for peers has at {@code node}. */

@@ -9,6 +9,7 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.Nodes;
+import dev.faultline.harness.system.machine.LocalCommand;
 import dev.faultline.nemeses.fault.Reach;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -63,8 +64,9 @@ class FileFaultTest {
     assertThat(directory.resolve("told")).doesNotExist();
     assertThatThrownBy(() -> fault.hasEffect(node)).hasMessageContaining("'test -s told' failed");
     assertThat(fault.reach()).isEqualTo(Reach.NODE);
-    assertThat(fault.endAfterCrash(node))
-        .containsExactly("sh", "-c", "cd \"$0\" && rm told", directory.toString());
+    fault.begin(node);
+    new LocalCommand(fault.endAfterCrash(node), Path.of("/")).run();
+    assertThat(directory.resolve("told")).doesNotExist();
   }
 
   @Test
@@ -96,7 +98,7 @@ class FileFaultTest {
   void whatWasDoneToAProcessIsOverWithIt() throws Exception {
     FaultProvider fault = fault("{begin: \"kill -STOP {pid}\", end: \"kill -CONT {pid}\"}");
     fault.end(node(false, 1));
-    assertThatThrownBy(() -> fault.begin(node(false, 1))).hasMessage("n2 does not run");
+    assertThatThrownBy(() -> fault.begin(node(false, 1))).hasMessage("n2 is not running");
     assertThat(fault.endAfterCrash(node(true, 1))).isEmpty();
     assertThat(fault.refusal("process")).isEmpty();
     assertThat(fault.refusal("docker").orElseThrow()).contains("{pid}", "say {container}");
