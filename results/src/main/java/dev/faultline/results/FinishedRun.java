@@ -9,6 +9,7 @@ import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.stats.RequestRate;
+import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.MarkdownDocument;
 import dev.faultline.results.text.ScreenStyle;
@@ -64,10 +65,10 @@ public record FinishedRun(
 
   /** Returns the last screen in GitHub's Markdown, for a job's summary page. */
   public String markdown() {
-    String screen = screen(ScreenStyle.STORED);
-    String fence = screen.contains("```") ? "~~~~~~" : "```";
-    String title = "Faultline: " + summary.verdict() + " " + testName();
-    return new MarkdownDocument(title) + "\n" + fence + "text\n" + screen + fence + "\n" + story();
+    MarkdownDocument document =
+        new MarkdownDocument("Faultline: " + summary.verdict() + " " + testName());
+    document.code(screen(ScreenStyle.STORED));
+    return document + ControlCharacters.escape(story());
   }
 
   /** Returns what led to a finding that was made small, under a heading; else nothing. */

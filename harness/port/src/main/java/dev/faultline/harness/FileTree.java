@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -27,8 +28,17 @@ public final class FileTree {
     return caches.resolve("faultline");
   }
 
-  /** Deletes all that is in {@code root}, but not the directory itself, which may be a mount. */
+  /**
+   * Deletes the contents of {@code root}, but not the directory itself, which may be a mount point.
+   *
+   * @throws IOException if {@code root} is a symbolic link: its target is not ours to erase
+   */
   public static void empty(Path root) throws IOException {
+    if (Files.isSymbolicLink(root)) {
+      throw new IOException(
+          "refusing to erase %s, which is a symbolic link to %s; keep the data in the directory itself"
+              .formatted(root, Files.readSymbolicLink(root)));
+    }
     if (Files.isDirectory(root)) {
       try (Stream<Path> inside = Files.list(root)) {
         for (Path one : inside.toList()) {
@@ -40,7 +50,7 @@ public final class FileTree {
 
   /** Deletes {@code root} with all that is in it, if it is there. Links are not followed. */
   public static void delete(Path root) throws IOException {
-    if (Files.exists(root)) {
+    if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       try {
         MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
       } catch (IOException e) { // Its own message does not say which file, or why.

@@ -25,7 +25,7 @@ public final class DiskSweeper implements Sweeper {
 
   @Override
   public List<String> sweep(List<String> words) throws IOException {
-    Path place = Path.of(String.join(" ", words));
+    Path place = Path.of(RunLedger.unescape(String.join(" ", words)));
     if (!isMounted(place)) {
       return List.of();
     }

@@ -61,11 +61,16 @@ public final class OrphanSweeper {
   /** Tries every line of a dead harness, and deletes its ledger if nothing is left for later. */
   private void sweep(Path ledger, List<String> ended, List<IOException> failures)
       throws IOException {
+    if (RunLedger.isOpenHere(ledger)) {
+      return;
+    }
     List<List<String>> lines =
         pending(Files.readAllLines(ledger)).stream()
             .map(line -> List.of(line.split(" ", -1)))
             .toList();
-    if (lines.isEmpty() || lines.stream().anyMatch(OrphanSweeper::isLivingOwner)) {
+    if (lines.isEmpty()
+        || lines.stream().anyMatch(OrphanSweeper::isLivingOwner)
+        || RunLedger.isLocked(ledger)) {
       return;
     }
     Set<String> later = new LinkedHashSet<>();

@@ -1,11 +1,15 @@
 package dev.faultline.harness.ledger;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The list of what a run has to take away again: a text file for each harness process.
@@ -13,7 +17,9 @@ import java.nio.file.StandardOpenOption;
  * <p>Its first line is {@code owner PID START}, where START tells {@linkplain ProcessTable#start
  * when the process was started}, so that a reused pid is never taken for ours. Every other line
  * begins with the kind of what it names; see {@link OrphanSweeper.Sweeper}. The file is deleted
- * when the run has cleaned up. Safe for use by several threads.
+ * when the run has cleaned up. The owner also holds a lock on the file, because its pid means
+ * nothing in another container or on another machine that shares the directory. Safe for use by
+ * several threads.
  */
 public final class RunLedger implements AutoCloseable {
 
@@ -22,11 +28,19 @@ public final class RunLedger implements AutoCloseable {
 
   private static final String SUFFIX = ".ledger";
 
+  /**
+   * The ledgers that this JVM has locked. It must not open them a second time: closing any
+   * descriptor of a file releases all of the process's locks on it (see fcntl(2)).
+   */
+  private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+
   private final Path file;
   private final String id;
+  private final FileOutputStream out;
   private volatile boolean kept;
 
-  private RunLedger(Path file, String id) {
+  private RunLedger(Path file, String id, FileOutputStream out) {
+    this.out = out;
     this.file = file;
     this.id = id;
   }
@@ -54,8 +68,30 @@ public final class RunLedger implements AutoCloseable {
     String id = self.pid() + "-" + name;
     Path file = directory.resolve(id + SUFFIX);
     String start = ProcessTable.start(self.pid()).orElse("0");
-    Files.writeString(file, "owner " + self.pid() + " " + start + "\n");
-    return new RunLedger(file, id);
+    Files.write(file, new byte[0]);
+    OPEN.add(file.toAbsolutePath());
+    RunLedger ledger = new RunLedger(file, id, new FileOutputStream(file.toFile(), true));
+    try {
+      var unused = ledger.out.getChannel().tryLock();
+    } catch (IOException | OverlappingFileLockException unused) {
+      // Without file locks, the pid and start time identify the owner.
+    }
+    ledger.note("owner", Long.toString(self.pid()), start);
+    return ledger;
+  }
+
+  /** Returns whether a run in this JVM is using the ledger {@code file}. */
+  static boolean isOpenHere(Path file) {
+    return OPEN.contains(file.toAbsolutePath());
+  }
+
+  /** Returns whether a run in another process holds the lock on the ledger {@code file}. */
+  static boolean isLocked(Path file) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      return channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true) == null;
+    } catch (IOException | OverlappingFileLockException unused) {
+      return false;
+    }
   }
 
   /** Returns what tells this run apart from every other that goes on at the same time. */
@@ -81,8 +117,15 @@ public final class RunLedger implements AutoCloseable {
     }
   }
 
+  /** A line break in a file name must not start a line, which a sweeper would act on. */
   private void append(String line) throws IOException {
-    Files.write(file, (line + "\n").getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
+    String escaped = line.replace("\n", "\\012").replace("\r", "\\015");
+    out.write((escaped + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Restores the line breaks in a word that was read from a ledger. */
+  public static String unescape(String word) {
+    return word.replace("\\012", "\n").replace("\\015", "\r");
   }
 
   /**
@@ -96,8 +139,12 @@ public final class RunLedger implements AutoCloseable {
   /** Forgets the run, since everything in the ledger is taken away. */
   @Override
   public void close() throws IOException {
-    if (!kept) {
-      Files.deleteIfExists(file);
+    try (out) {
+      if (!kept) {
+        Files.deleteIfExists(file);
+      }
+    } finally {
+      OPEN.remove(file.toAbsolutePath());
     }
   }
 

@@ -19,8 +19,15 @@ import java.util.concurrent.Executors;
 /** A folder of test commands on this machine, which run as processes. */
 public final class CommandFolder implements CommandPlace, AutoCloseable {
 
+  private static final long GONE_WITHIN_SECONDS = 10;
+
   private final CommandFiles files;
   private final RunLedger ledger;
+
+  /** Shared by all commands: a daemon that one of them starts may serve later ones. */
+  private final ProcessMarker marker = ProcessMarker.random();
+
+  private boolean isMarkerInLedger;
 
   /** Starts all of them, and outlives them: on Linux they end with the thread that did. */
   private final ExecutorService parent =
@@ -84,9 +91,13 @@ public final class CommandFolder implements CommandPlace, AutoCloseable {
     try {
       Path log = files.newLog(command);
       Path template = files.folder(command);
+      if (!isMarkerInLedger) {
+        ProcessSweeper.note(ledger, marker, "test commands");
+        isMarkerInLedger = true;
+      }
+      List<String> words = List.of(template.resolve(command.file()).toString());
       ProcessBuilder builder =
-          new ProcessBuilder(
-                  ParentDeath.isKilled(List.of(template.resolve(command.file()).toString())))
+          new ProcessBuilder(marker.mark(ParentDeath.isKilled(words)))
               .directory(template.toFile())
               .redirectErrorStream(true)
               .redirectOutput(log.toFile());
@@ -100,9 +111,14 @@ public final class CommandFolder implements CommandPlace, AutoCloseable {
     }
   }
 
-  /** Has what still runs end, as it does with the thread that started it. */
+  /** Kills the commands that still run, and all daemons that commands have left. */
   @Override
   public void close() {
     parent.close();
+    try {
+      marker.killAll(GONE_WITHIN_SECONDS);
+    } catch (IOException unused) {
+      ledger.keep(); // The next run tries again, and reports what is left.
+    }
   }
 }

@@ -14,6 +14,7 @@ import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +59,7 @@ final class NodeProcess implements ClusterNode {
   private final RunLedger ledger;
   private final IntConsumer onUnaskedExit;
   private final NodeDisk disk;
+  private final ProcessMarker marker = ProcessMarker.random();
   private volatile boolean mayEnd;
   private volatile @Nullable Life life;
 
@@ -105,7 +107,7 @@ final class NodeProcess implements ClusterNode {
     }
 
     ProcessTree tree() {
-      return new ProcessTree(process.toHandle());
+      return new ProcessTree(process.toHandle(), marker);
     }
 
     void watch() {
@@ -114,7 +116,24 @@ final class NodeProcess implements ClusterNode {
 
     private void ended(Process ended) {
       if (!isEndExcused()) {
+        if (ended.exitValue() == 0) {
+          explainDaemon();
+        }
         onUnaskedExit.accept(ended.exitValue());
+      }
+    }
+
+    /** Adds a hint to the node's log, whose last lines are shown with the exit. */
+    private void explainDaemon() {
+      if (!marker.processes().isEmpty()) {
+        try {
+          Files.writeString(
+              log,
+              "faultline: the program exited and left a daemon. Run the server in the foreground.\n",
+              StandardOpenOption.APPEND);
+        } catch (IOException unused) {
+          // The exit is reported without the hint.
+        }
       }
     }
 
@@ -142,8 +161,11 @@ final class NodeProcess implements ClusterNode {
     BooleanSupplier diskIsToBlame = disk.nodeBegins();
     Launch launch = start.launch();
     Files.createDirectories(log.getParent());
+    if (life == null) {
+      ProcessSweeper.note(ledger, marker, name);
+    }
     ProcessBuilder builder =
-        new ProcessBuilder(launch.words())
+        new ProcessBuilder(marker.mark(launch.words()))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().putAll(launch.environment());
@@ -176,6 +198,7 @@ final class NodeProcess implements ClusterNode {
         || !ProcessTree.haveEnded(current.askedToEnd, GONE_WITHIN_SECONDS)) {
       throw new IOException("a process that " + name + " had started survived SIGKILL");
     }
+    marker.killAll(GONE_WITHIN_SECONDS); // Daemons outlive a root that has already exited.
     disk.nodeIsGone();
   }
 

@@ -1,16 +1,19 @@
 package dev.faultline.harness.process;
 
+import dev.faultline.harness.ledger.OrphanSweeper.SweepPostponedException;
 import dev.faultline.harness.ledger.OrphanSweeper.Sweeper;
 import dev.faultline.harness.ledger.ProcessTable;
 import dev.faultline.harness.ledger.RunLedger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** Ends node processes that a killed harness has left, and no process that only has the same id. */
+/** Kills the processes that a crashed run left behind, and never one that only reuses a pid. */
 public final class ProcessSweeper implements Sweeper {
 
   private static final String KIND = "process";
+  private static final String MARKED = "marked";
   private static final long GONE_WITHIN_SECONDS = 10;
 
   /**
@@ -22,6 +25,11 @@ public final class ProcessSweeper implements Sweeper {
     ledger.note(KIND, Long.toString(process.pid()), start, name);
   }
 
+  /** Records that processes with {@code marker} belong to a run. Call it before any is started. */
+  static void note(RunLedger ledger, ProcessMarker marker, String name) throws IOException {
+    ledger.note(KIND, MARKED, Long.toString(marker.value()), name);
+  }
+
   @Override
   public String kind() {
     return KIND;
@@ -29,19 +37,35 @@ public final class ProcessSweeper implements Sweeper {
 
   @Override
   public List<String> sweep(List<String> words) throws IOException {
+    if (words.size() > 1 && words.getFirst().equals(MARKED)) {
+      return sweepMarked(words.get(1), String.join(" ", words.subList(2, words.size())));
+    }
     if (!ProcessTable.lives(words)) {
       return List.of();
     }
     long pid = Long.parseLong(words.get(0));
     String name = words.size() > 2 ? words.get(2) : "";
-    Optional<ProcessHandle> process = ProcessHandle.of(pid);
-    process.ifPresent(ProcessHandle::destroyForcibly);
-    if (process.isPresent()
-        && !ProcessTree.exitsWithin(process.get().onExit(), GONE_WITHIN_SECONDS)) {
+    Set<ProcessHandle> killed =
+        ProcessHandle.of(pid).map(process -> new ProcessTree(process).kill()).orElse(Set.of());
+    if (!ProcessTree.haveEnded(killed, GONE_WITHIN_SECONDS)) {
       throw new IOException(
-          "process %s (%s), left by an earlier run, does not end; end it by hand"
+          "process %s (%s) from an earlier run is still running after SIGKILL; kill it manually"
               .formatted(pid, name));
     }
     return List.of(name + " (process " + pid + ")");
+  }
+
+  private static List<String> sweepMarked(String word, String name) throws IOException {
+    Optional<ProcessMarker> marker = ProcessMarker.parse(word);
+    if (marker.isEmpty()) {
+      return List.of();
+    }
+    try {
+      return marker.get().killAll(GONE_WITHIN_SECONDS).stream()
+          .map(process -> name + " (process " + process.pid() + ")")
+          .toList();
+    } catch (IOException e) {
+      throw new SweepPostponedException(name + ": " + e.getMessage(), e);
+    }
   }
 }

@@ -11,17 +11,30 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A process and all that it has started, which are signalled together: the program of a node may be
  * a script that starts the server and waits for it, and a stopped script stops no other process.
  *
- * @param root the process that is ours
+ * <p>With a {@link ProcessMarker}, the tree also includes daemons that have detached from the root.
  */
-public record ProcessTree(ProcessHandle root) {
+public final class ProcessTree {
 
   private static final long STOPPED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long LOOK_EVERY_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+
+  private final ProcessHandle root;
+  private final @Nullable ProcessMarker marker;
+
+  ProcessTree(ProcessHandle root) {
+    this(root, null);
+  }
+
+  ProcessTree(ProcessHandle root, @Nullable ProcessMarker marker) {
+    this.root = root;
+    this.marker = marker;
+  }
 
   void stop() throws IOException {
     Set<ProcessHandle> all = sendStop();
@@ -67,7 +80,14 @@ public record ProcessTree(ProcessHandle root) {
   }
 
   private List<ProcessHandle> descendants() {
-    return root.descendants().toList();
+    // The JDK finds descendants by pid alone, and the pid of an exited root may have been reused.
+    Set<ProcessHandle> all =
+        new LinkedHashSet<>(root.isAlive() ? root.descendants().toList() : List.of());
+    if (marker != null) {
+      all.addAll(marker.processes());
+      all.remove(root);
+    }
+    return List.copyOf(all);
   }
 
   void resume() throws IOException {

@@ -6,6 +6,7 @@
  * close}; the end of the child's standard input and, on Linux, the parent-death signal, when the
  * harness dies; and the {@link dev.faultline.harness.ledger.OrphanSweeper} of the next run, which
  * reads the {@linkplain dev.faultline.harness.ledger.RunLedger ledgers} of harnesses that are dead.
+ * A {@code ProcessMarker} lets the first and the last of these find daemons, too.
  *
  * <p>Peers reach each other through one link proxy for each directed pair: node {@code n1} is told
  * that {@code n2} listens where the proxy of {@code n1->n2} listens. What a proxy does to that

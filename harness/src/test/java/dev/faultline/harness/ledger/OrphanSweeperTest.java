@@ -8,8 +8,10 @@ import dev.faultline.harness.ledger.OrphanSweeper.Sweeper;
 import dev.faultline.harness.nemesis.FaultSweeper;
 import dev.faultline.harness.process.ProcessSweeper;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +35,7 @@ class OrphanSweeperTest {
     Process orphan = start("cat");
     Path ledger = ledger(deadOwner(), line(orphan, "n1"));
     assertThat(sweeper(directory).sweep()).containsExactly("n1 (process " + orphan.pid() + ")");
-    assertThat(orphan.isAlive()).isFalse();
+    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
     assertThat(ledger).doesNotExist();
   }
 
@@ -75,6 +77,46 @@ class OrphanSweeperTest {
     assertThat(directory).isEmptyDirectory();
   }
 
+  /** In another pid namespace, the owner's pid is unknown and only its lock shows that it lives. */
+  @Test
+  void leavesALockedLedgerAlone() throws Exception {
+    Process child = start("cat");
+    Path ledger = ledger(deadOwner(), line(child, "n1"));
+    Process owner =
+        start(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            Path.of(LockHolder.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+                .toString(),
+            LockHolder.class.getName(),
+            ledger.toString());
+    assertThat(owner.inputReader().readLine()).isEqualTo("locked");
+    assertThat(sweeper(directory).sweep()).isEmpty();
+    assertThat(child.isAlive()).isTrue();
+
+    owner.destroyForcibly().waitFor();
+    assertThat(sweeper(directory).sweep()).hasSize(1);
+  }
+
+  static final class LockHolder {
+    public static void main(String[] args) throws IOException {
+      try (FileChannel file = FileChannel.open(Path.of(args[0]), StandardOpenOption.WRITE)) {
+        var _ = file.lock();
+        System.out.println("locked");
+        var _ = System.in.read();
+      }
+    }
+  }
+
+  @Test
+  void aLineBreakInANameDoesNotStartAnotherEntry() throws Exception {
+    Path file = directory.resolve("file");
+    try (RunLedger ledger = RunLedger.open(directory, "mine")) {
+      ledger.note("disk", "/data\n" + note("frost", file));
+      assertThat(Files.readAllLines(directory.resolve(ledger.id() + ".ledger"))).hasSize(2);
+    }
+  }
+
   @Test
   void leavesAProcessAloneThatOnlyHasTheSamePid() throws Exception {
     Process stranger = start("cat");
@@ -88,7 +130,7 @@ class OrphanSweeperTest {
     Process orphan = start("cat");
     ledger(deadOwner(), line(orphan, "n1"), "proce");
     assertThat(sweeper(directory).sweep()).hasSize(1);
-    assertThat(orphan.isAlive()).isFalse();
+    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
   }
 
   @Test
@@ -100,7 +142,7 @@ class OrphanSweeperTest {
                 directory, sweepers(new SweepPostponedException("busy", new IOException("no"))))
             .sweep();
     assertThat(told).containsExactly("n1 (process " + orphan.pid() + ")", "left for later: busy");
-    assertThat(orphan.isAlive()).isFalse();
+    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
     assertThat(ledger).exists();
   }
 
@@ -113,7 +155,7 @@ class OrphanSweeperTest {
     assertThatThrownBy(() -> new OrphanSweeper(directory, sweepers(failure)).sweep())
         .isInstanceOf(IOException.class)
         .hasMessageContaining("will not go");
-    assertThat(orphan.isAlive()).isFalse();
+    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
     assertThat(ledger).exists();
   }
 
