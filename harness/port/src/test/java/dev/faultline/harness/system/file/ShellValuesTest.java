@@ -195,7 +195,7 @@ class ShellValuesTest {
     for (String end : List.of("'touch {here}/ended'", "[touch, ended]")) {
       SystemUnderTest system =
           system("program: sh\nfaults: {f: {begin: 'true', end: " + end + "}}", "");
-      new LocalCommand(system.faults().getFirst().endAfterCrash(RUNNING), here.getParent()).run();
+      new LocalCommand(system.faults().getFirst().endAfterCrash(RUNNING), here.resolve("..")).run();
       assertThat(Files.deleteIfExists(here.resolve("ended"))).isTrue();
     }
   }
