@@ -11,7 +11,7 @@
 #   docker kill faultline-raft-2            # then: docker start faultline-raft-2
 #   docker compose -f docker/compose.yaml --profile raft --profile etcd down -v    # -v: and its data
 #
-# The same services, broken on purpose and judged (docs/how-to/compose.md):
+# To inject faults into the same services and check the result (docs/how-to/compose.md):
 #
 #   COMPOSE_PROFILES=raft ./faultline run --system docker/compose.yaml
 #

@@ -66,14 +66,14 @@ public record ComposeFile(
    * @throws UserError if something in it cannot be kept to; says where it is
    */
   public static ComposeFile read(Path file, List<String> arguments) throws IOException {
-    YamlNode.Mapping content = YamlNode.read(file).mapping("a compose file", List.of());
+    YamlNode.Mapping content = YamlNode.read(file).mapping("a Compose file", List.of());
     for (Map.Entry<String, YamlNode.Entry> key : content.entries().entrySet()) {
       if (!KEYS.contains(key.getKey()) && !key.getKey().startsWith("x-")) {
         throw new UserError(
             key.getValue().where(),
-            "the key '"
+            "unsupported top-level key '"
                 + key.getKey()
-                + "' is not known here"
+                + "'"
                 + NearestName.hint(key.getKey(), KEYS));
       }
     }
@@ -92,7 +92,7 @@ public record ComposeFile(
             directory,
             variables,
             networks(filled(content, "networks", variables), project),
-            new MountReader(directory, volumes(filled(content, "volumes", variables))),
+            new MountReader(directory, filled(content, "volumes", variables)),
             ports(said));
     Map<String, Service> services = new LinkedHashMap<>();
     Set<String> off = new LinkedHashSet<>();
@@ -107,7 +107,8 @@ public record ComposeFile(
       }
     }
     if (services.isEmpty()) {
-      throw content.wrong("no service is described here, or all belong to a profile that is off");
+      throw content.wrong(
+          "the file has no active services; define one under 'services', or enable a profile with COMPOSE_PROFILES");
     }
     checkOrder(content, services, off);
     return new ComposeFile(file, project.isEmpty() ? "services" : project, services, said);
@@ -124,7 +125,7 @@ public record ComposeFile(
       if (parts.length < 2) {
         throw new UserError(
             "arguments",
-            "'" + argument + "' is no variable of a compose file, such as IMAGE_TAG=v2");
+            "'" + argument + "' must have the form NAME=value, for example IMAGE_TAG=v2");
       }
       given.put(parts[0], parts[1]);
     }
@@ -152,30 +153,6 @@ public record ComposeFile(
     return networks;
   }
 
-  private static Set<String> volumes(YamlNode.Mapping said) {
-    said.entries()
-        .forEach((name, about) -> {
-          if (about.value() instanceof YamlNode.Mapping mapping) {
-            for (String key : List.of("external", "driver_opts")) {
-              if (mapping.value(key).filter(value -> !isOff(value)).isPresent()) {
-                throw mapping
-                    .value(key)
-                    .get()
-                    .wrong(
-                        "'"
-                            + key
-                            + "' cannot be kept to: volumes are made for a run, and go with it");
-              }
-            }
-          }
-        });
-    return said.entries().keySet();
-  }
-
-  private static boolean isOff(YamlNode value) {
-    return value instanceof YamlNode.Text text && !ContainerSettings.isOn(text);
-  }
-
   private static Map<String, Integer> ports(YamlNode.Mapping said) {
     Map<String, Integer> ports = new LinkedHashMap<>();
     said.within("ports", List.of())
@@ -199,21 +176,19 @@ public record ComposeFile(
       for (String other : service.startsAfter().keySet()) {
         if (!services.containsKey(other)) {
           throw where.wrong(
-              "%s waits for '%s', which %s"
+              "%s depends on '%s', which %s"
                   .formatted(
                       service.name(),
                       other,
                       off.contains(other)
-                          ? "belongs to a profile that is off; "
-                              + PROFILES
-                              + " names those that are on"
-                          : "is no service"
+                          ? "is in an inactive profile; enable that profile with " + PROFILES
+                          : "is not a service in this file"
                               + NearestName.hint(other, List.copyOf(services.keySet()))));
         }
       }
       if (waitsFor(service.name(), service.name(), services, new LinkedHashSet<>())) {
         throw where.wrong(
-            service.name() + " waits for itself by 'depends_on', so nothing can start");
+            service.name() + " depends on itself; remove the cycle from 'depends_on'");
       }
     }
   }
@@ -286,7 +261,6 @@ public record ComposeFile(
   }
 
   private static boolean mountsCommands(Service service) {
-    return service.mounts().stream()
-        .anyMatch(mount -> String.valueOf(mount.getTarget()).startsWith(COMMANDS));
+    return service.mounts().stream().anyMatch(mount -> mount.target().startsWith(COMMANDS));
   }
 }

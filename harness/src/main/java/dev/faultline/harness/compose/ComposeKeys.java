@@ -18,6 +18,7 @@ final class ComposeKeys {
       List.of(
           "image",
           "build",
+          "pull_policy",
           "command",
           "entrypoint",
           "environment",
@@ -50,11 +51,10 @@ final class ComposeKeys {
           "logging",
           "oom_score_adj",
           "platform",
-          "pull_policy",
           "stdin_open",
           "tty");
 
-  private static final String FILES = "mount the file instead, by 'volumes'";
+  private static final String FILES = "mount the file with 'volumes' instead";
 
   /** Those without which a system would be another one, with what to do. */
   private static final Map<String, String> REFUSED = new LinkedHashMap<>();
@@ -62,13 +62,15 @@ final class ComposeKeys {
   static {
     REFUSED.put("configs", FILES);
     REFUSED.put("secrets", FILES);
-    REFUSED.put("dns", "services find only one another; 'extra_hosts' names others");
-    REFUSED.put("extends", "write its keys here, or share them by an anchor and '<<'");
-    REFUSED.put("ipc", "each service is a container of its own");
-    REFUSED.put("mac_address", "addresses are the run's");
-    REFUSED.put("network_mode", "the services of a run are on a network of its own");
-    REFUSED.put("pid", "each service is a container of its own");
-    REFUSED.put("volumes_from", "name the volume in both services");
+    REFUSED.put(
+        "dns", "services resolve only each other's names; add other names with 'extra_hosts'");
+    REFUSED.put(
+        "extends", "copy the keys into this service, or share them with a YAML anchor and '<<'");
+    REFUSED.put("ipc", "services cannot share an IPC namespace; remove the key");
+    REFUSED.put("mac_address", "each run assigns its own addresses; remove the key");
+    REFUSED.put("network_mode", "network faults require the run's own network; remove the key");
+    REFUSED.put("pid", "services cannot share a PID namespace; remove the key");
+    REFUSED.put("volumes_from", "mount a named volume in both services instead");
   }
 
   private ComposeKeys() {}
@@ -97,11 +99,8 @@ final class ComposeKeys {
       throw new UserError(
           said.getValue().where(),
           remedy == null
-              ? "the key '"
-                  + key
-                  + "' of a service is not known here"
-                  + NearestName.hint(key, known)
-              : "'" + key + "' cannot be kept to: " + remedy);
+              ? "unsupported service key '" + key + "'" + NearestName.hint(key, known)
+              : "'" + key + "' is not supported: " + remedy);
     }
   }
 }

@@ -53,7 +53,7 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
             .noneMatch(service -> service.image().reference().equals(image))) {
       throw new UserError(
           "image",
-          "no service has an image called '%s', whose tag could be another one; there are %s"
+          "no service uses the image '%s'. For a Compose file, --image changes the tag of one of its images: %s"
               .formatted(
                   withoutTag(image),
                   String.join(
@@ -93,7 +93,7 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
   @Override
   public Launch process(NodeAddresses node, SystemOptions options) throws EnvironmentException {
     throw new EnvironmentException(
-        "the services of " + name() + " are containers", "Leave out --cluster.");
+        name() + " is a Compose file, which runs only in Docker", "Remove --cluster.");
   }
 
   @Override

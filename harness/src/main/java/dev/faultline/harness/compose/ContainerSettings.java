@@ -115,7 +115,7 @@ final class ContainerSettings {
     if (value instanceof YamlNode.Text text) {
       return text;
     }
-    throw value.wrong("plain text is needed here");
+    throw value.wrong("expected a single value, not a list or mapping");
   }
 
   /** Returns the elements of a list; a text is a list of one. */
@@ -141,13 +141,13 @@ final class ContainerSettings {
     return pairs;
   }
 
-  private static Capability[] capabilities(String key, YamlNode value) {
+  static Capability[] capabilities(String key, YamlNode value) {
     List<Capability> all = new ArrayList<>();
     for (String word : words(key, value)) {
       try {
         all.add(Capability.valueOf(word.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "")));
       } catch (IllegalArgumentException unused) {
-        throw value.wrong("'" + word + "' is no capability of Linux that is known here");
+        throw value.wrong("'" + word + "' is not a known Linux capability, such as NET_ADMIN");
       }
     }
     return all.toArray(Capability[]::new);
@@ -157,7 +157,8 @@ final class ContainerSettings {
     return switch (plain(value).value().toLowerCase(Locale.ROOT)) {
       case "true", "yes", "on" -> true;
       case "false", "no", "off", "" -> false;
-      default -> throw value.wrong("'" + plain(value).value() + "' is neither true nor false");
+      default ->
+          throw value.wrong("'" + plain(value).value() + "' is not a boolean; use true or false");
     };
   }
 
@@ -165,14 +166,15 @@ final class ContainerSettings {
     try {
       return Double.parseDouble(plain(value).value());
     } catch (NumberFormatException unused) {
-      throw value.wrong("'" + plain(value).value() + "' is no number");
+      throw value.wrong("'" + plain(value).value() + "' is not a number");
     }
   }
 
-  private static long bytes(YamlNode value) {
+  static long bytes(YamlNode value) {
     Matcher parts = SIZE.matcher(plain(value).value().toLowerCase(Locale.ROOT).strip());
     if (!parts.matches()) {
-      throw value.wrong("'" + plain(value).value() + "' is no size, such as 64m or 1gb");
+      throw value.wrong(
+          "'" + plain(value).value() + "' is not a valid size; write it like 64m or 1gb");
     }
     int power = "bkmg".indexOf(parts.group(2));
     return Math.round(Double.parseDouble(parts.group(1)) * (1L << (10 * Math.max(0, power))));
@@ -184,7 +186,7 @@ final class ContainerSettings {
     List<MatchResult> parts = TIME.matcher(text).results().toList();
     if (parts.isEmpty()
         || parts.stream().mapToInt(part -> part.group().length()).sum() != text.length()) {
-      throw value.wrong("'" + text + "' is no time, such as 10s or 1m30s");
+      throw value.wrong("'" + text + "' is not a valid duration; write it like 10s or 1m30s");
     }
     double nanos = 0;
     for (MatchResult part : parts) {
@@ -214,8 +216,14 @@ final class ContainerSettings {
             limits.add(
                 new Ulimit(
                     name,
-                    (long) number(both.required("soft", "what is the limit?")),
-                    (long) number(both.required("hard", "what is the limit?"))));
+                    (long)
+                        number(
+                            both.required(
+                                "soft", "a ulimit needs both soft and hard, or a single number")),
+                    (long)
+                        number(
+                            both.required(
+                                "hard", "a ulimit needs both soft and hard, or a single number"))));
           }
         });
     return limits;
@@ -253,7 +261,8 @@ final class ContainerSettings {
     } else if (test.isPresent()) {
       List<String> words = words("test", test.get());
       if (words.isEmpty() || !CHECK_KINDS.contains(words.getFirst())) {
-        throw test.get().wrong("a list begins with " + String.join(", ", CHECK_KINDS) + " here");
+        throw test.get()
+            .wrong("a health check list must start with one of " + String.join(", ", CHECK_KINDS));
       }
       check.withTest(words);
     }

@@ -1,104 +1,139 @@
 package dev.faultline.harness.compose;
 
-import com.github.dockerjava.api.model.Mount;
-import com.github.dockerjava.api.model.MountType;
-import com.github.dockerjava.api.model.TmpfsOptions;
-import com.github.dockerjava.api.model.VolumeOptions;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.compose.ServiceMount.Kind;
 import dev.faultline.nemeses.NearestName;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Reads what is mounted into a service. A folder of this machine that is there is mounted as it is.
- * One that is not is made for the run and goes with it: a volume takes its place, which all
- * services that name that folder have in common.
+ * Reads the entries of a service's {@code volumes}, in short or long syntax.
  *
- * @param directory where paths begin
- * @param volumes the names of the file's volumes
+ * @param directory the base of relative paths
+ * @param volumes the top-level {@code volumes} of the file
  */
-record MountReader(Path directory, Set<String> volumes) {
+record MountReader(Path directory, YamlNode.Mapping volumes) {
 
-  private static final String FOLDER = "folder";
+  /** The source of a mount; see {@link ServiceMount#source}. */
+  private record Source(Kind kind, String name) {}
 
-  Mount read(YamlNode said) {
-    if (said instanceof YamlNode.Mapping mapping) {
-      return ofMapping(mapping);
-    }
-    String[] parts = ContainerSettings.plain(said).value().split(":");
-    if (parts.length > 3 || !parts[Math.min(1, parts.length - 1)].startsWith("/")) {
-      throw said.wrong(
-          "'"
-              + String.join(":", parts)
-              + "' is nothing that can be mounted, such as data:/var/lib/data or ./conf:/etc/conf:ro");
-    }
-    Mount mount =
-        parts.length == 1
-            ? new Mount().withType(MountType.VOLUME).withTarget(parts[0])
-            : parts[0].matches("[./~].*")
-                ? ofFolder(said, parts[0], parts[1])
-                : ofVolume(said, parts[0], parts[1]);
-    boolean readOnly = parts.length == 3 && List.of(parts[2].split(",")).contains("ro");
-    return mount.withReadOnly(readOnly);
+  ServiceMount read(YamlNode entry, Isolation isolation) {
+    return entry instanceof YamlNode.Mapping mapping
+        ? readLong(mapping, isolation)
+        : readShort(ContainerSettings.plain(entry), isolation);
   }
 
-  private Mount ofMapping(YamlNode.Mapping said) {
-    said.mapping(
+  /** Parses {@code [SOURCE:]TARGET[:MODE]} from the right, since a host path may have colons. */
+  private ServiceMount readShort(YamlNode.Text entry, Isolation isolation) {
+    List<String> parts = new ArrayList<>(List.of(entry.value().split(":", -1)));
+    String mode = parts.size() > 2 && !parts.getLast().startsWith("/") ? parts.removeLast() : "";
+    String target = parts.removeLast();
+    if (!target.startsWith("/")) {
+      throw entry.wrong(
+          "'%s' is not a valid mount; write it like data:/var/lib/data or ./conf:/etc/conf:ro"
+              .formatted(entry.value()));
+    }
+    String name = String.join(":", parts);
+    Source source =
+        name.isEmpty()
+            ? new Source(Kind.ANONYMOUS_VOLUME, "")
+            : name.matches("(?s)[./~].*") ? hostPath(entry, name, target) : volume(entry, name);
+    return mount(entry, source, target, List.of(mode.split(",")).contains("ro"), isolation);
+  }
+
+  private ServiceMount readLong(YamlNode.Mapping entry, Isolation isolation) {
+    entry.mapping(
         "a mount",
         List.of("type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"));
-    String target = said.required("target", "where in the container?").value();
-    YamlNode.Text type = said.required("type", "is it a 'bind', a 'volume' or a 'tmpfs'?");
-    Mount mount =
+    String target = entry.required("target", "set it to the path inside the container").value();
+    YamlNode.Text type = entry.required("type", "set it to bind, volume or tmpfs");
+    Source source =
         switch (type.value()) {
-          case "tmpfs" ->
-              new Mount()
-                  .withType(MountType.TMPFS)
-                  .withTarget(target)
-                  .withTmpfsOptions(new TmpfsOptions());
-          case "bind" -> ofFolder(said, said.required("source", "which folder?").value(), target);
+          case "tmpfs" -> new Source(Kind.TMPFS, "");
+          case "bind" ->
+              hostPath(entry, entry.required("source", "set it to a host path").value(), target);
           case "volume" ->
-              said.text("source")
-                  .map(source -> ofVolume(said, source.value(), target))
-                  .orElseGet(() -> new Mount().withType(MountType.VOLUME).withTarget(target));
+              entry
+                  .text("source")
+                  .map(name -> volume(entry, name.value()))
+                  .orElse(new Source(Kind.ANONYMOUS_VOLUME, ""));
           default -> throw type.wrong(type.notIn(List.of("bind", "volume", "tmpfs")));
         };
-    return mount.withReadOnly(said.value("read_only").filter(ContainerSettings::isOn).isPresent());
+    boolean readOnly = entry.value("read_only").filter(ContainerSettings::isOn).isPresent();
+    return mount(entry, source, target, readOnly, isolation);
   }
 
-  private Mount ofVolume(YamlNode said, String name, String target) {
-    if (!volumes.contains(name)) {
-      throw said.wrong(
-          "no volume '%s' is described under 'volumes'%s; a folder begins with ./ or /"
-              .formatted(name, NearestName.hint(name, List.copyOf(volumes))));
-    }
-    return new Mount()
-        .withType(MountType.VOLUME)
-        .withSource(name)
-        .withTarget(target)
-        .withVolumeOptions(new VolumeOptions().withNoCopy(false));
+  private static ServiceMount mount(
+      YamlNode entry, Source source, String target, boolean readOnly, Isolation isolation) {
+    long limit = isolation.maxCopyBytes();
+    ServiceMount mount = new ServiceMount(source.kind(), source.name(), target, readOnly, limit);
+    return mount.isHostData() && isolation.isHostResource(entry, Path.of(source.name()), readOnly)
+        ? new ServiceMount(Kind.HOST_RESOURCE, source.name(), target, readOnly, limit)
+        : mount;
   }
 
-  private Mount ofFolder(YamlNode said, String source, String target) {
-    Path place =
-        directory
-            .resolve(source.replaceFirst("^~(?=/|$)", System.getProperty("user.home")))
-            .normalize();
-    if (Files.exists(place)) {
-      return new Mount().withType(MountType.BIND).withSource(place.toString()).withTarget(target);
+  private Source volume(YamlNode entry, String name) {
+    Map<String, YamlNode.Entry> declared = volumes.entries();
+    if (!declared.containsKey(name)) {
+      throw entry.wrong(
+          ("the volume '%s' is not declared under the top-level 'volumes'%s; a host path must"
+                  + " start with ./ or /")
+              .formatted(name, NearestName.hint(name, List.copyOf(declared.keySet()))));
     }
-    if (looksLikeAFile(place) && place.getFileName().equals(Path.of(target).getFileName())) {
-      throw said.wrong("there is no file " + place);
+    if (!(declared.get(name).value() instanceof YamlNode.Mapping volume)) {
+      return new Source(Kind.VOLUME, name);
     }
-    return new Mount()
-        .withType(MountType.VOLUME)
-        .withSource(FOLDER + place.toString().replaceAll("[^A-Za-z0-9_.-]", "-"))
-        .withTarget(target)
-        .withVolumeOptions(new VolumeOptions().withNoCopy(true)); // As an empty folder would be.
+    Optional<YamlNode> external = volume.value("external");
+    if (external.isPresent()
+        && (external.get() instanceof YamlNode.Mapping || ContainerSettings.isOn(external.get()))) {
+      // Older files write 'external: {name: NAME}'.
+      YamlNode.Mapping named = external.get() instanceof YamlNode.Mapping old ? old : volume;
+      return new Source(
+          Kind.EXTERNAL_VOLUME, named.text("name").map(YamlNode.Text::value).orElse(name));
+    }
+    if (!(volume.value("driver_opts").orElse(null) instanceof YamlNode.Mapping options)
+        || options.entries().isEmpty()) {
+      return new Source(Kind.VOLUME, name);
+    }
+    if (options.text("o").filter(flags -> flags.value().matches("(.*,)?r?bind(,.*)?")).isEmpty()) {
+      throw options.wrong(
+          "'driver_opts' is supported only for bind mounts (o: bind), which Faultline can copy."
+              + " Remove it to give each run a new, empty volume");
+    }
+    String device = options.required("device", "set it to a host directory").value();
+    return new Source(Kind.BOUND_VOLUME, resolve(device).toString());
   }
 
-  private static boolean looksLikeAFile(Path place) {
-    return String.valueOf(place.getFileName()).matches(".+\\.\\w+");
+  private Source hostPath(YamlNode entry, String source, String target) {
+    Path path = resolve(source);
+    String name = String.valueOf(path.getFileName());
+    // Docker would create a directory here, which is never what a missing config file needs.
+    if (Files.notExists(path) && name.matches(".+\\.\\w+") && Path.of(target).endsWith(name)) {
+      throw entry.wrong("the file " + path + " does not exist; create it or correct the path");
+    }
+    return new Source(Kind.HOST_PATH, path.toString());
+  }
+
+  private Path resolve(String source) {
+    String expanded =
+        source.equals("~") || source.startsWith("~/")
+            ? System.getProperty("user.home") + source.substring(1)
+            : source;
+    return withoutLinks(directory.resolve(expanded).normalize());
+  }
+
+  /** Resolves symbolic links as far as the path exists, so that one directory has one name. */
+  private static Path withoutLinks(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException unused) {
+      Path parent = path.getParent();
+      return parent == null ? path : withoutLinks(parent).resolve(parent.relativize(path));
+    }
   }
 }

@@ -1,7 +1,6 @@
 package dev.faultline.harness.compose;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
-import com.github.dockerjava.api.model.Mount;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
@@ -18,9 +17,10 @@ import java.util.function.Consumer;
  * A container of a cluster, as it is made: a node of the system under test, or one beside them.
  *
  * @param image what it is made of. A port that is not known is 0
+ * @param mayPull whether a missing image may be pulled from a registry
  * @param launch its command, or none for that of the image, and its environment
  * @param settings what else its container is told when it is made
- * @param mounts what is mounted into it. The source of a volume is its name within the cluster
+ * @param mounts its volumes and bind mounts
  * @param hostName what it calls itself; empty for its own name
  * @param names what others call it, by the networks that it is on
  * @param hosts addresses that only it knows, by their names
@@ -30,9 +30,10 @@ import java.util.function.Consumer;
 public record Service(
     String name,
     ContainerImage image,
+    boolean mayPull,
     Launch launch,
     Consumer<CreateContainerCmd> settings,
-    List<Mount> mounts,
+    List<ServiceMount> mounts,
     String hostName,
     Map<String, Set<String>> names,
     Map<String, String> hosts,
@@ -56,6 +57,7 @@ public record Service(
     return new Service(
         node,
         image,
+        /* mayPull= */ true,
         Launch.of(List.of()),
         unused -> {},
         List.of(),
@@ -105,6 +107,16 @@ public record Service(
             image.metricsPort(),
             image.dataDirectory());
     return new Service(
-        name, other, launch, settings, mounts, hostName, names, hosts, startsAfter, restart);
+        name,
+        other,
+        mayPull,
+        launch,
+        settings,
+        mounts,
+        hostName,
+        names,
+        hosts,
+        startsAfter,
+        restart);
   }
 }

@@ -1,6 +1,5 @@
 package dev.faultline.harness.compose;
 
-import com.github.dockerjava.api.model.Mount;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
@@ -48,11 +47,12 @@ record ServiceReader(
     refuseCopies(said);
     Optional<YamlNode.Text> image = said.text("image");
     if (image.isEmpty() && said.value("build").isEmpty()) {
-      throw said.wrong("'image' is missing: what is the service " + name + " made of?");
+      throw said.wrong("'image' is missing: the service " + name + " needs 'image' or 'build'");
     }
-    List<Mount> mounts = new ArrayList<>();
+    Isolation isolation = Isolation.of(said);
+    List<ServiceMount> mounts = new ArrayList<>();
     for (YamlNode mount : items(said.value("volumes"))) {
-      mounts.add(volumes.read(mount));
+      mounts.add(volumes.read(mount, isolation));
     }
     int client = ports.getOrDefault("client", firstPort(said));
     return new Service(
@@ -65,6 +65,7 @@ record ServiceReader(
             0,
             ports.getOrDefault("metrics", client),
             ""),
+        mayPull(said),
         new Launch(command(said, "command"), environment(said)),
         ContainerSettings.of(said),
         mounts,
@@ -73,6 +74,15 @@ record ServiceReader(
         hosts(said),
         startsAfter(said),
         restart(said));
+  }
+
+  /**
+   * Without {@code image}, the name is derived from the project, and an image of that name in a
+   * registry would be a stranger's.
+   */
+  private static boolean mayPull(YamlNode.Mapping service) {
+    String policy = service.text("pull_policy").map(YamlNode.Text::value).orElse("");
+    return service.text("image").isPresent() && !policy.equals("never") && !policy.equals("build");
   }
 
   /** One that would be several containers has no name of its own for each. */
@@ -85,7 +95,8 @@ record ServiceReader(
     if (copies.isPresent() && ContainerSettings.number(copies.get()) != 1) {
       throw copies
           .get()
-          .wrong("a service is one container here; write one for each, sharing keys by '<<'");
+          .wrong(
+              "replicas are not supported; define one service per container, and share their keys with a YAML anchor and '<<'");
     }
   }
 
@@ -118,7 +129,7 @@ record ServiceReader(
       word.region(end, word.regionEnd());
     }
     if (!text.value().strip().substring(end).isBlank()) {
-      throw text.wrong("a quote is never closed");
+      throw text.wrong("the command has an unclosed quote");
     }
     return words;
   }
@@ -147,10 +158,10 @@ record ServiceReader(
     for (YamlNode file : items(said.value("env_file"))) {
       YamlNode.Mapping about =
           file instanceof YamlNode.Mapping mapping
-              ? mapping.mapping("a file of variables", List.of("path", "required", "format"))
+              ? mapping.mapping("an 'env_file' entry", List.of("path", "required", "format"))
               : new YamlNode.Mapping(
                   file.where(), Map.of("path", new YamlNode.Entry(file.where(), file)));
-      YamlNode.Text name = about.required("path", "where is the file?");
+      YamlNode.Text name = about.required("path", "set it to the path of the file");
       Path path = directory.resolve(name.value());
       if (Files.isRegularFile(path)) {
         all.putAll(variables.read(path));
@@ -187,12 +198,12 @@ record ServiceReader(
     for (YamlNode port : open) {
       String written =
           port instanceof YamlNode.Mapping mapping
-              ? mapping.required("target", "which port of the container?").value()
+              ? mapping.required("target", "set it to the port inside the container").value()
                   + mapping.text("protocol").map(protocol -> "/" + protocol.value()).orElse("")
               : ContainerSettings.plain(port).value();
       Matcher parts = PORT.matcher(written);
       if (!parts.matches()) {
-        throw port.wrong("'" + written + "' is no port, such as 2379 or 12379:2379");
+        throw port.wrong("'" + written + "' is not a valid port; write it like 2379 or 12379:2379");
       }
       if (parts.group(2) == null || parts.group(2).equals("tcp")) {
         return Integer.parseInt(parts.group(1));
@@ -243,7 +254,10 @@ record ServiceReader(
         throw about
             .value(key)
             .get()
-            .wrong("'" + key + "' cannot be kept to: runs draw their addresses; use names");
+            .wrong(
+                "'"
+                    + key
+                    + "' is not supported: each run gets a random subnet; use service names instead");
       }
     }
   }
@@ -252,7 +266,7 @@ record ServiceReader(
     if (!networks.containsKey(network)) {
       throw new UserError(
           where,
-          "no network '%s' is described under 'networks'%s"
+          "the network '%s' is not declared under the top-level 'networks'%s"
               .formatted(network, NearestName.hint(network, List.copyOf(networks.keySet()))));
     }
     return network;
@@ -268,7 +282,8 @@ record ServiceReader(
     for (YamlNode.Text line : said.list("extra_hosts")) {
       String[] parts = line.value().split("[:=]", 2);
       if (parts.length < 2) {
-        throw line.wrong("'" + line.value() + "' is no name with an address, such as db:10.1.2.3");
+        throw line.wrong(
+            "'" + line.value() + "' must have the form NAME:ADDRESS, for example db:10.1.2.3");
       }
       hosts.put(parts[0], parts[1]);
     }
@@ -279,7 +294,8 @@ record ServiceReader(
     Map<String, Milestone> after = new LinkedHashMap<>();
     for (YamlNode.Text link : said.list("links")) {
       if (link.value().contains(":")) {
-        throw link.wrong("another name is given by 'aliases' under the service's 'networks'");
+        throw link.wrong(
+            "link aliases are not supported; use 'aliases' under the linked service's 'networks'");
       }
       after.put(link.value(), Milestone.STARTED);
     }
@@ -291,7 +307,7 @@ record ServiceReader(
             YamlNode.Mapping about =
                 entry
                     .value()
-                    .mapping("what is waited for", List.of("condition", "restart", "required"));
+                    .mapping("a 'depends_on' entry", List.of("condition", "restart", "required"));
             after.put(
                 other,
                 about

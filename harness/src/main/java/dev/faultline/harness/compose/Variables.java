@@ -67,14 +67,15 @@ record Variables(Map<String, String> values) {
       } else if (text.startsWith("${", at)) {
         int end = closingBrace(text, at + 2);
         if (end < 0) {
-          throw new UserError(where, "the brace of '" + text.substring(at) + "' is never closed");
+          throw new UserError(where, "missing '}' in '" + text.substring(at) + "'");
         }
         filled.append(value(text.substring(at + 2, end), where));
         at = end + 1;
       } else {
         Matcher name = NAME.matcher(text).region(at + 1, text.length());
         if (!name.lookingAt()) {
-          throw new UserError(where, "a '$' begins a variable here; write '$$' for a dollar");
+          throw new UserError(
+              where, "'$' must be followed by a variable name; write '$$' for a literal '$'");
         }
         filled.append(values.getOrDefault(name.group(), ""));
         at = name.end();
@@ -101,7 +102,7 @@ record Variables(Map<String, String> values) {
   private String value(String written, String where) {
     Matcher parts = WITHIN_BRACES.matcher(written);
     if (!parts.matches()) {
-      throw new UserError(where, "'${" + written + "}' is no variable");
+      throw new UserError(where, "'${" + written + "}' is not a valid variable reference");
     }
     String name = parts.group(1);
     Optional<String> value = Optional.ofNullable(values.get(name));
@@ -118,7 +119,7 @@ record Variables(Map<String, String> values) {
                   where,
                   "the variable "
                       + name
-                      + " has to be set"
+                      + " is required but not set"
                       + (word.isEmpty() ? "" : ": " + fillIn(word, where))));
     };
   }
@@ -138,7 +139,7 @@ record Variables(Map<String, String> values) {
       String where = file + ":" + number;
       Matcher parts = LINE.matcher(line);
       if (!parts.matches()) {
-        throw new UserError(where, "'" + line + "' is no line NAME=value");
+        throw new UserError(where, "'" + line + "' must have the form NAME=value");
       }
       String name = parts.group(1);
       if (parts.group(2) == null) {

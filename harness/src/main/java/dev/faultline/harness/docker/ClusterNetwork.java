@@ -23,15 +23,29 @@ record ClusterNetwork(String id, String prefix) {
   private static final int TRIES = 30;
   private static final int FIRST_NODE = 11;
 
+  /** Another live run has the same id, as Faultline processes in two containers can. */
+  static final class NameTakenException extends EnvironmentException {
+
+    private static final long serialVersionUID = 1L;
+
+    NameTakenException(String runId, Throwable cause) {
+      super(
+          "another run with the id " + runId + " is using this container engine",
+          "Start this run again; it will get a new id.",
+          cause);
+    }
+  }
+
   /**
-   * Makes a network with a free subnet out of 10.128.0.0/9. Docker's own pools lie elsewhere, and
-   * the engine refuses a subnet that overlaps with another network or with a route of the host.
+   * Creates a network on a free /24 subnet. The engine rejects a subnet that overlaps one of its
+   * own networks, but not one that overlaps a route of the host; see {@link HostRoutes}.
    */
   static ClusterNetwork create(
       DockerClient client, String runId, Map<String, String> labels, RandomGenerator random)
       throws EnvironmentException {
+    HostRoutes routes = HostRoutes.read();
     for (int attempt = 1; ; attempt++) {
-      String prefix = "10." + random.nextInt(128, 256) + "." + random.nextInt(0, 256);
+      String prefix = routes.freePrefix(random);
       try {
         String id =
             client
@@ -50,10 +64,13 @@ record ClusterNetwork(String id, String prefix) {
                 .getId();
         return new ClusterNetwork(id, prefix);
       } catch (RuntimeException e) { // The client's own, or one of its connection.
+        if (String.valueOf(e.getMessage()).contains("already exists")) {
+          throw new NameTakenException(runId, e);
+        }
         if (attempt == TRIES || !String.valueOf(e.getMessage()).contains("overlap")) {
           throw new EnvironmentException(
-              "no network could be made for the cluster: " + e.getMessage(),
-              "Take away networks that nobody needs: docker network prune.",
+              "cannot create a Docker network for the cluster: " + e.getMessage(),
+              "List the networks with 'docker network ls', and remove those you no longer need.",
               e);
         }
       }

@@ -62,7 +62,7 @@ record ContainerCommands(
       while [ $looks -gt 0 ]; do
         left=0
         for process in /proc/[0-9]*; do
-          if tr '\\0' '\\n' <$process/environ | grep -qx "$0" && kill -9 ${process#/proc/}; then left=1; fi
+          if tr '\\0' '\\n' <$process/environ | grep -qxF -e "$0" && kill -9 ${process#/proc/}; then left=1; fi
         done
         if [ $left = 1 ]; then looks=1; else looks=$((looks - 1)); [ $looks = 0 ] || sleep 0.1; fi
       done 2>/dev/null
@@ -143,7 +143,7 @@ record ContainerCommands(
         begun.complete(this);
       } catch (RuntimeException e) { // The client's own, or one of its connection.
         end.completeExceptionally(
-            new IOException(command + " could not be run: " + e.getMessage(), e));
+            new IOException("cannot run " + command + ": " + e.getMessage(), e));
       }
     }
 
@@ -157,7 +157,10 @@ record ContainerCommands(
 
     @Override
     public void onError(Throwable failure) {
-      end.completeExceptionally(new IOException("the container engine lost sight of it", failure));
+      end.completeExceptionally(
+          new IOException(
+              "lost the connection to the container engine while the command was running",
+              failure));
       super.onError(failure);
     }
 
@@ -175,7 +178,8 @@ record ContainerCommands(
             Boolean.TRUE.equals(
                 client.inspectContainerCmd(container).exec().getState().getRunning());
         if (code == null || (code != 0 && !stays)) {
-          throw new IOException("it ended with the container of " + name);
+          throw new IOException(
+              "the container of " + name + " stopped while the command was running");
         }
         synchronized (this) {
           end.complete(new CommandEnd(code.intValue(), said.toString()));
@@ -217,7 +221,7 @@ record ContainerCommands(
         client.startContainerCmd(helper).exec();
         client.waitContainerCmd(helper).start().awaitStatusCode();
       } catch (RuntimeException e) {
-        end.completeExceptionally(new IOException("it could not be ended: " + e.getMessage(), e));
+        end.completeExceptionally(new IOException("cannot kill the command: " + e.getMessage(), e));
       } finally {
         if (!helper.isEmpty()) {
           DockerSweeper.remove(client, helper);

@@ -85,7 +85,7 @@ public final class DockerCluster {
       if (links != null) {
         links.close();
       }
-      throw infrastructure.giveUp("the cluster's containers could not be made", e);
+      throw infrastructure.giveUp("cannot create the cluster's containers", e);
     }
   }
 

@@ -1,8 +1,5 @@
 package dev.faultline.harness.docker;
 
-import com.github.dockerjava.api.model.Mount;
-import com.github.dockerjava.api.model.MountType;
-import com.github.dockerjava.api.model.VolumeOptions;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
@@ -18,11 +15,13 @@ import dev.faultline.results.text.ShellCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -49,6 +48,7 @@ final class DockerInfrastructure implements Closeable {
 
   private final List<String> nodes;
   final ClusterDisks disks;
+  final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
   private final RunLedger ledger;
   private final ExecutorService workers =
@@ -66,6 +66,7 @@ final class DockerInfrastructure implements Closeable {
     this.services = services;
     this.nodes = nodes;
     this.disks = new ClusterDisks(ledger);
+    this.mounts = new RunMounts(engine.client(), ledger.id());
     this.ledger = ledger;
   }
 
@@ -77,22 +78,26 @@ final class DockerInfrastructure implements Closeable {
     Images images =
         new Images(new EngineImages(engine.client(), events::progress), events::progress);
     images.ensure(Pod.IMAGE, Optional.of(Pod.RECIPE));
-    Map<String, Optional<String>> recipes = new LinkedHashMap<>();
-    services.values().stream()
-        .map(Service::image)
-        .forEach(image -> recipes.put(image.reference(), image.recipe()));
-    for (Map.Entry<String, Optional<String>> image : recipes.entrySet()) {
-      images.ensure(image.getKey(), image.getValue());
+    Set<String> ensured = new HashSet<>();
+    for (Service service : services.values()) {
+      if (ensured.add(service.image().reference())) {
+        images.ensure(service);
+      }
     }
     DockerSweeper.note(ledger);
     DockerInfrastructure made =
         new DockerInfrastructure(engine, events, services, layout.nodes(), ledger);
     try {
       made.startPods(layout, random);
+      made.mounts.copy(
+          services.values().stream().flatMap(service -> service.mounts().stream()).toList(),
+          events::progress);
       made.watch.start();
       return made;
+    } catch (ClusterNetwork.NameTakenException e) {
+      throw e; // Everything that has this run's label belongs to the other run.
     } catch (EnvironmentException | RuntimeException e) {
-      throw made.giveUp("the cluster's pods could not be made", e);
+      throw made.giveUp("cannot set up the cluster in Docker", e);
     }
   }
 
@@ -107,7 +112,8 @@ final class DockerInfrastructure implements Closeable {
             .image(layout.options())
             .orElseThrow(() ->
                 new EnvironmentException(
-                    "there is no image of " + layout.system().name(), "Name one with --image."));
+                    "no container image is configured for " + layout.system().name(),
+                    "Specify one with --image."));
     Map<String, Service> services = new LinkedHashMap<>();
     layout.nodes().forEach(node -> services.put(node, Service.plain(node, image)));
     return services;
@@ -117,15 +123,14 @@ final class DockerInfrastructure implements Closeable {
     ClusterNetwork network = ClusterNetwork.create(engine.client(), ledger.id(), labels(), random);
     if (network.isOutOfReach()) {
       throw new EnvironmentException(
-          "the harness is in a container whose network does not reach those of a cluster",
-          "Start it on the engine's own network: docker run --network host … On a machine that is"
-              + " no Linux, run Faultline outside of a container.");
+          "Faultline is running in a container that cannot reach the cluster's network",
+          "Start that container with 'docker run --network host'. On macOS or Windows, run"
+              + " Faultline outside a container.");
     }
     if (layout.disksCanFail() && !network.isOnThisMachine()) {
       throw new EnvironmentException(
-          "disks of containers can be made to fail only where the container engine is on this"
-              + " machine",
-          "Leave 'disk' out of --faults, or use --cluster process.");
+          "disk faults require a container engine that runs directly on this machine",
+          "Remove 'disk' from --faults, or use --cluster process.");
     }
     Ports free = new Ports(random);
     Map<String, String> addresses = new LinkedHashMap<>();
@@ -167,20 +172,6 @@ final class DockerInfrastructure implements Closeable {
     return nodes.contains(node);
   }
 
-  /** Returns {@code mount} with a volume that goes with the run, if it is one with a name. */
-  Mount ofThisRun(Mount mount) {
-    VolumeOptions options = mount.getVolumeOptions();
-    return options == null
-        ? mount
-        : new Mount()
-            .withType(MountType.VOLUME)
-            .withSource("faultline-" + ledger.id() + "-" + mount.getSource())
-            .withTarget(mount.getTarget())
-            .withReadOnly(mount.getReadOnly())
-            .withVolumeOptions(
-                new VolumeOptions().withLabels(labels()).withNoCopy(options.getNoCopy()));
-  }
-
   Map<String, String> labels() {
     return Engine.labels(ledger.id());
   }
@@ -214,11 +205,11 @@ final class DockerInfrastructure implements Closeable {
             : engine.answers()
                 ? new EnvironmentException(
                     what + ": " + failure.getMessage(),
-                    "'" + ShellCommand.of(List.of("doctor")) + "' tells what is missing.",
+                    "Run '" + ShellCommand.of(List.of("doctor")) + "' to check this machine.",
                     failure)
                 : new EnvironmentException(
-                    what + ": the container engine does not answer any more",
-                    "Start it again.",
+                    what + ": the container engine stopped responding",
+                    "Restart Docker and try again.",
                     failure);
     try {
       close();
@@ -259,7 +250,9 @@ final class DockerInfrastructure implements Closeable {
     } catch (CompletionException e) {
       ledger.keep();
       throw new IOException(
-          "what run " + ledger.id() + " had in the container engine could not be taken away",
+          "cannot remove the Docker resources of run "
+              + ledger.id()
+              + "; the next run will try again",
           e.getCause());
     }
   }

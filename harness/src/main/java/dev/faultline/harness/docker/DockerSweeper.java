@@ -73,7 +73,7 @@ public final class DockerSweeper implements Sweeper {
       return sweep(client, run);
     } catch (EnvironmentException e) {
       throw new SweepPostponedException(
-          "containers of " + run + ": no container engine answers", e);
+          "containers of " + run + ": cannot connect to a container engine", e);
     } catch (IOException | RuntimeException e) {
       throw new SweepPostponedException("containers of " + run + ": " + e.getMessage(), e);
     }
@@ -145,7 +145,8 @@ public final class DockerSweeper implements Sweeper {
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MILLIS));
     }
-    throw new IOException("container " + container.getId() + " does not go away");
+    throw new IOException(
+        "container " + container.getId() + " was not removed within " + GONE_SECONDS + " s");
   }
 
   /**
@@ -165,7 +166,7 @@ public final class DockerSweeper implements Sweeper {
       Integer code =
           client.waitContainerCmd(id).start().awaitStatusCode(FILTER_SECONDS, TimeUnit.SECONDS);
       if (code != 0) {
-        throw new IOException("the packet filter " + table + " could not be taken away");
+        throw new IOException("cannot delete the nftables table " + table);
       }
     } finally {
       remove(client, id);

@@ -32,8 +32,8 @@ public final class Engine {
   private static final long PING_SECONDS = 5;
 
   private static final String REMEDY =
-      "Install one (Debian: apt-get install docker.io) and start it (systemctl start docker, or"
-          + " dockerd), or leave out --cluster docker.";
+      "Install Docker (Debian: apt-get install docker.io) and start it (systemctl start docker),"
+          + " or use another --cluster.";
 
   /** A call that never ends must keep neither another one nor the JVM. */
   private static final Executor CALLER =
@@ -61,14 +61,14 @@ public final class Engine {
     } catch (CompletionException e) {
       throw e.getCause() instanceof TimeoutException
           ? new EnvironmentException(
-              "the container engine did not answer within " + CONNECT_SECONDS + " s",
-              "If it wanted to pull an image that cannot be had: set "
+              "the container engine did not respond within " + CONNECT_SECONDS + " s",
+              "Testcontainers may be trying to pull a helper image. To prevent that, set "
                   + RYUK_DISABLED
-                  + "=true, and TESTCONTAINERS_HOST_OVERRIDE=localhost inside of containers.",
+                  + "=true and, inside a container, TESTCONTAINERS_HOST_OVERRIDE=localhost.",
               e)
           : new EnvironmentException(
-              "no container engine answers",
-              REMEDY + " FAULTLINE_LOG=error tells where it was looked for.",
+              "cannot connect to a container engine",
+              REMEDY + " Set FAULTLINE_LOG=error to see which sockets were tried.",
               e);
     }
   }
@@ -80,8 +80,8 @@ public final class Engine {
         String.valueOf(DockerClientFactory.instance().getTransportConfig().getDockerHost());
     if (asked != null && !asked.isBlank() && !asked.equals(found)) {
       throw new EnvironmentException(
-          "no container engine answers at DOCKER_HOST=" + asked,
-          "Start it, or unset DOCKER_HOST: one answers at " + found + ".");
+          "cannot connect to a container engine at DOCKER_HOST=" + asked,
+          "Start it, or unset DOCKER_HOST to use the engine at " + found + ".");
     }
   }
 

@@ -3,12 +3,14 @@ package dev.faultline.harness.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.PullResponseItem;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.process.ParentDeath;
 import dev.faultline.harness.process.ProcessTree;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,9 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
   private static final Duration BUILD_WITHIN = Duration.ofMinutes(15);
   private static final int LINES_SHOWN = 15;
 
+  /** The label in which {@code docker/build-images} records the checksum of an image's sources. */
+  private static final String SOURCES_LABEL = "dev.faultline.sources";
+
   @Override
   public boolean isLocal(String reference) throws EnvironmentException {
     try {
@@ -34,8 +39,8 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
       return false;
     } catch (RuntimeException e) { // The client's own, or one of its connection.
       throw new EnvironmentException(
-          "whether the image " + reference + " is there cannot be told: " + e.getMessage(),
-          "'" + ShellCommand.of(List.of("doctor")) + "' tells what is missing.",
+          "cannot inspect the image " + reference + ": " + e.getMessage(),
+          "Run '" + ShellCommand.of(List.of("doctor")) + "' to check this machine.",
           e);
     }
   }
@@ -45,12 +50,12 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
     progress.accept("pulling " + reference);
     String why;
     try (ResultCallback.Adapter<PullResponseItem> pulling =
-        client.pullImageCmd(reference).start()) {
+        client.pullImageCmd(withTag(reference)).start()) {
       if (pulling.awaitCompletion(PULL_WITHIN.toSeconds(), TimeUnit.SECONDS)
           && isLocal(reference)) {
         return;
       }
-      why = "it could not be pulled within " + PULL_WITHIN.toSeconds() + " s";
+      why = "timed out after " + PULL_WITHIN.toSeconds() + " s";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       why = "interrupted";
@@ -58,8 +63,15 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
       why = String.valueOf(e.getMessage()).strip();
     }
     throw new EnvironmentException(
-        "the image " + reference + " is not there: " + why,
-        "Pull or build it by hand, or name another one with --image.");
+        "cannot pull the image " + reference + ": " + why,
+        "Pull or build it yourself, or choose another image with --image.");
+  }
+
+  /** Given a name without a tag, the engine would pull every tag and replace the local ones. */
+  private static String withTag(String reference) {
+    return reference.lastIndexOf(':') > reference.lastIndexOf('/')
+        ? reference
+        : reference + ":latest";
   }
 
   /** The script is beside the sources; an installation without them pulls. */
@@ -74,15 +86,39 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
     return builder().isPresent();
   }
 
-  /** The script looks by itself whether there is anything to do. */
+  @Override
+  public boolean isCurrent(String recipe, String reference) throws EnvironmentException {
+    try {
+      Process process =
+          new ProcessBuilder(builder().orElseThrow().toString(), "--checksum", recipe)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      String checksum;
+      try (InputStream output = process.getInputStream()) {
+        checksum = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      }
+      return checksum.isEmpty() // The image contains none of our sources, like that of etcd.
+          || Optional.ofNullable(client.inspectImageCmd(reference).exec().getConfig())
+              .map(ContainerConfig::getLabels)
+              .filter(labels -> checksum.equals(labels.get(SOURCES_LABEL)))
+              .isPresent();
+    } catch (IOException | RuntimeException e) {
+      throw new EnvironmentException(
+          "cannot compare the image " + reference + " with its sources: " + e.getMessage(),
+          "Run docker/build-images " + recipe + " to rebuild it.",
+          e);
+    }
+  }
+
   @Override
   public void build(String recipe, String reference) throws EnvironmentException {
-    Path builder =
-        builder().orElseThrow(() -> new IllegalStateException("there is nothing to build with"));
+    Path builder = builder().orElseThrow();
     progress.accept(
-        isLocal(reference)
-            ? "bringing the image " + reference + " up to date"
-            : "building the image " + reference + ", once");
+        "%s: running %s %s"
+            .formatted(
+                "the image " + reference + (isLocal(reference) ? " is out of date" : " is missing"),
+                builder,
+                recipe));
     try {
       Path log = Files.createTempFile("faultline-image", ".log");
       Process process =
@@ -93,7 +129,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
       process.getOutputStream().close();
       try {
         if (!ProcessTree.exitsWithin(process.onExit(), BUILD_WITHIN.toSeconds())) {
-          throw notBuilt(reference, "not within " + BUILD_WITHIN.toMinutes() + " min", log);
+          throw notBuilt(reference, "timed out after " + BUILD_WITHIN.toMinutes() + " min", log);
         }
         if (process.exitValue() != 0) {
           throw notBuilt(reference, "exit code " + process.exitValue(), log);
@@ -105,8 +141,8 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
       }
     } catch (IOException e) {
       throw new EnvironmentException(
-          "the image " + reference + " cannot be built: " + e.getMessage(),
-          "Run " + builder + " " + recipe + " by hand.",
+          "cannot build the image " + reference + ": " + e.getMessage(),
+          "Run " + builder + " " + recipe + " to see why.",
           e);
     }
   }
@@ -115,8 +151,8 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
       throws IOException {
     List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
     return new EnvironmentException(
-        "the image " + reference + " could not be built: " + why,
-        "The end of %s:\n    %s"
+        "cannot build the image " + reference + ": " + why,
+        "Last lines of %s:\n    %s"
             .formatted(
                 log,
                 String.join(

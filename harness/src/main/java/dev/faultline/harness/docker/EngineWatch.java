@@ -40,7 +40,7 @@ final class EngineWatch implements AutoCloseable {
   private void look() {
     unanswered = engine.answers() ? 0 : unanswered + 1;
     if (unanswered == UNANSWERED_WHEN_GONE) {
-      events.lost("the container engine does not answer any more");
+      events.lost("the container engine stopped responding");
     }
   }
 
@@ -59,7 +59,7 @@ final class EngineWatch implements AutoCloseable {
     if (engineStays) {
       events.exited(exit);
     } else {
-      events.lost("the container engine was stopped, and node " + exit.node() + " with it");
+      events.lost("the container engine shut down, which also stopped node " + exit.node());
     }
     return engineStays;
   }
@@ -67,8 +67,8 @@ final class EngineWatch implements AutoCloseable {
   void lostSight(Throwable failure) {
     events.lost(
         engine.answers()
-            ? "the container engine stopped telling of a node: " + failure
-            : "the container engine does not answer any more");
+            ? "lost track of a node in the container engine: " + failure
+            : "the container engine stopped responding");
   }
 
   @Override

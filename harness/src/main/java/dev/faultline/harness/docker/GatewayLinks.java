@@ -61,9 +61,8 @@ record GatewayLinks(
       throw new EnvironmentException(
           "the containers cannot reach the link proxies on this machine, at "
               + harness.getHostAddress()
-              + ": the container engine keeps them apart, as rootless ones do",
-          "Leave out --links proxies, and the faults that need them; or use an engine that is not"
-              + " rootless.");
+              + " (rootless container engines block this)",
+          "Remove --links proxies and the faults that require it, or use an engine that runs as root.");
     }
     return links;
   }

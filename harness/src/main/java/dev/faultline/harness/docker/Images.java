@@ -1,26 +1,28 @@
 package dev.faultline.harness.docker;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.compose.Service;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Sees to it that an image is there: the one that the engine has, else what our own recipe makes,
- * else a pull, else a clear error.
+ * Makes sure that the engine has an image. A missing image is built if it is one of Faultline's and
+ * the sources are at hand, and is pulled otherwise.
  *
- * <p>The image of the bundled server holds code that changes with ours, so that one is brought up
- * to date first. Where that fails, the one that the engine has does, and the user is told.
+ * <p>An image that exists is left alone, unless it is one of Faultline's and was built from other
+ * sources than those of this checkout. If the rebuild fails, the old image is used with a warning.
  */
 record Images(Sources sources, Consumer<String> progress) {
-
-  private static final String OUR_SERVER = "raft";
 
   interface Sources {
 
     boolean isLocal(String reference) throws EnvironmentException;
 
-    /** Tells whether recipes can be followed here. */
+    /** Returns whether this installation has the sources of Faultline's images. */
     boolean canBuild();
+
+    /** Returns whether the local image was built from today's sources. Changes nothing. */
+    boolean isCurrent(String recipe, String reference) throws EnvironmentException;
 
     void build(String recipe, String reference) throws EnvironmentException;
 
@@ -28,16 +30,33 @@ record Images(Sources sources, Consumer<String> progress) {
   }
 
   /**
+   * Makes sure that the engine has the image of {@code service}.
+   *
+   * @throws EnvironmentException if it is missing and cannot be built or pulled
+   */
+  void ensure(Service service) throws EnvironmentException {
+    String reference = service.image().reference();
+    if (service.mayPull()) {
+      ensure(reference, service.image().recipe());
+    } else if (!sources.isLocal(reference)) {
+      throw new EnvironmentException(
+          "the image %s of service %s does not exist locally".formatted(reference, service.name()),
+          "Build it first, for example with 'docker compose build'. Faultline does not build the"
+              + " images of a Compose file.");
+    }
+  }
+
+  /**
    * Makes sure that the engine has {@code reference}.
    *
-   * @param recipe what {@code docker/build-images} calls it, if it is ours
-   * @throws EnvironmentException if it cannot be had
+   * @param recipe its name in {@code docker/build-images}, if it is one of Faultline's images
+   * @throws EnvironmentException if it is missing and cannot be built or pulled
    */
   void ensure(String reference, Optional<String> recipe) throws EnvironmentException {
     boolean builds = recipe.isPresent() && sources.canBuild();
     boolean local = sources.isLocal(reference);
-    if (local && builds && recipe.get().equals(OUR_SERVER)) {
-      bringUpToDate(reference, recipe.get());
+    if (local && builds) {
+      rebuildIfStale(reference, recipe.get());
     } else if (!local && builds) {
       sources.build(recipe.get(), reference);
     } else if (!local) {
@@ -45,12 +64,14 @@ record Images(Sources sources, Consumer<String> progress) {
     }
   }
 
-  private void bringUpToDate(String reference, String recipe) throws EnvironmentException {
+  private void rebuildIfStale(String reference, String recipe) {
     try {
-      sources.build(recipe, reference);
+      if (!sources.isCurrent(recipe, reference)) {
+        sources.build(recipe, reference);
+      }
     } catch (EnvironmentException e) {
       progress.accept(
-          "going on with the image %s that is there, which may be old: %s"
+          "using the existing image %s, which may be out of date: %s"
               .formatted(reference, e.getMessage()));
     }
   }

@@ -42,11 +42,10 @@ record LinkAgent(InetSocketAddress address) {
       case "no refused" -> System.nanoTime() - begunNanos;
       case "no timeout" ->
           throw new SocketTimeoutException(
-              NodeAddresses.text(target) + " does not answer: " + answer);
+              NodeAddresses.text(target) + " is unreachable (link agent: " + answer + ")");
       default ->
           throw new IOException(
-              "whether %s answers cannot be told: %s"
-                  .formatted(NodeAddresses.text(target), answer));
+              "cannot probe %s (link agent: %s)".formatted(NodeAddresses.text(target), answer));
     };
   }
 
@@ -71,7 +70,7 @@ record LinkAgent(InetSocketAddress address) {
   private void cleanse(String question, Duration timeout) throws IOException {
     String answer = ask(question, timeout);
     if (!answer.startsWith(DONE)) {
-      throw new IOException("stale connections could not be reset: " + answer);
+      throw new IOException("cannot reset stale connections (link agent: " + answer + ")");
     }
   }
 
@@ -87,12 +86,12 @@ record LinkAgent(InetSocketAddress address) {
                   new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII))
               .readLine();
       if (answer == null) {
-        throw new IOException("the link agent closed the connection instead of answering");
+        throw new IOException("the link agent closed the connection without a response");
       }
       return answer.strip();
     } catch (SocketTimeoutException e) {
       // Of the agent's silence, which must not be taken for that of a probe's target.
-      throw new IOException("the link agent at " + NodeAddresses.text(address) + " is silent", e);
+      throw new IOException("the link agent at " + NodeAddresses.text(address) + " timed out", e);
     }
   }
 

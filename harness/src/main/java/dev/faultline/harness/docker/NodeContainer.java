@@ -100,8 +100,7 @@ final class NodeContainer implements ClusterNode {
       this.id = make(command);
       client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
     } catch (DockerException e) {
-      throw new IOException(
-          "the container of " + node + " could not be made: " + e.getMessage(), e);
+      throw new IOException("cannot create the container of " + node + ": " + e.getMessage(), e);
     }
   }
 
@@ -121,12 +120,7 @@ final class NodeContainer implements ClusterNode {
             .withEnv(environment)
             .withAttachStdout(true)
             .withAttachStderr(true)
-            .withHostConfig(
-                HostConfig.newHostConfig()
-                    .withNetworkMode("container:" + pod.id())
-                    // Unlike a mount, this one does no harm where the engine is another machine's.
-                    .withBinds(new Bind(output.directory().toString(), new Volume(OUTPUT)))
-                    .withMounts(mounts()));
+            .withHostConfig(hostConfig(output.directory().toString()));
     if (!image.entryPoint().isEmpty()) {
       create.withEntrypoint(image.entryPoint());
     }
@@ -145,9 +139,25 @@ final class NodeContainer implements ClusterNode {
     return made;
   }
 
+  /**
+   * Unlike a mount, a bind also works if the engine is on another machine, where the directory does
+   * not exist. But a bind is sent as {@code SOURCE:TARGET}, so its source cannot have a colon.
+   */
+  private HostConfig hostConfig(String outputDirectory) {
+    HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.id());
+    List<Mount> mounts = mounts();
+    if (outputDirectory.contains(":")) {
+      mounts.add(
+          new Mount().withType(MountType.BIND).withSource(outputDirectory).withTarget(OUTPUT));
+    } else {
+      host.withBinds(new Bind(outputDirectory, new Volume(OUTPUT)));
+    }
+    return host.withMounts(mounts);
+  }
+
   private List<Mount> mounts() {
     List<Mount> mounts = new ArrayList<>();
-    service.mounts().forEach(mount -> mounts.add(infrastructure.ofThisRun(mount)));
+    service.mounts().forEach(mount -> mounts.add(infrastructure.mounts.resolve(mount)));
     if (disk.canFail()) {
       mounts.add(
           new Mount()
@@ -171,13 +181,15 @@ final class NodeContainer implements ClusterNode {
       case STARTED -> true;
       case HEALTHY -> {
         if (state.getHealth() == null) {
-          throw new IOException(node + " has no health check, but another service waits for it");
+          throw new IOException(
+              node
+                  + " has no health check, but another service depends on it with service_healthy; add a 'healthcheck'");
         }
         yield HEALTHY.equals(state.getHealth().getStatus());
       }
       case COMPLETED -> {
         if (!runs && !Long.valueOf(0).equals(state.getExitCodeLong())) {
-          throw new IOException(node + " ended with exit code " + state.getExitCodeLong());
+          throw new IOException(node + " exited with code " + state.getExitCodeLong());
         }
         yield !runs;
       }
@@ -198,7 +210,7 @@ final class NodeContainer implements ClusterNode {
     if (!health.getStatus().equals(HEALTHY)) {
       List<HealthStateLog> checks = Objects.requireNonNullElse(health.getLog(), List.of());
       throw new IOException(
-          "its health check says '%s'%s"
+          "its health check status is '%s'%s"
               .formatted(
                   health.getStatus(),
                   checks.isEmpty() ? "" : ": " + checks.getLast().getOutput().strip()));
@@ -249,7 +261,7 @@ final class NodeContainer implements ClusterNode {
       // It runs already.
     } catch (DockerException e) {
       next.close();
-      throw new IOException(node + " could not be started: " + e.getMessage(), e);
+      throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
     }
     life = next;
     next.awaitEnd();
@@ -272,7 +284,7 @@ final class NodeContainer implements ClusterNode {
     long giveUp = System.nanoTime() + GONE_WITHIN_NANOS;
     while (isRunning()) {
       if (System.nanoTime() - giveUp > 0) {
-        throw new IOException("the container of " + node + " survived SIGKILL");
+        throw new IOException("the container of " + node + " is still running after SIGKILL");
       }
       LockSupport.parkNanos(LOOK_AGAIN_NANOS);
     }
@@ -328,7 +340,7 @@ final class NodeContainer implements ClusterNode {
       command = next;
       client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
     } catch (DockerException e) {
-      throw new IOException(node + " could not be replaced: " + e.getMessage(), e);
+      throw new IOException("cannot recreate the container of " + node + ": " + e.getMessage(), e);
     }
   }
 
@@ -365,7 +377,7 @@ final class NodeContainer implements ClusterNode {
           return;
         }
         if (attempt == PAUSE_ATTEMPTS || !Boolean.TRUE.equals(state.getRunning())) {
-          throw new IOException(node + " could not be paused: " + e.getMessage(), e);
+          throw new IOException("cannot pause " + node + ": " + e.getMessage(), e);
         }
         LockSupport.parkNanos(PAUSE_AGAIN_NANOS);
       }
@@ -378,7 +390,7 @@ final class NodeContainer implements ClusterNode {
       client.unpauseContainerCmd(id).exec();
     } catch (DockerException e) {
       if (Boolean.TRUE.equals(state().getPaused())) {
-        throw new IOException(node + " could not be resumed: " + e.getMessage(), e);
+        throw new IOException("cannot resume " + node + ": " + e.getMessage(), e);
       }
     }
   }
@@ -398,7 +410,8 @@ final class NodeContainer implements ClusterNode {
       return NodeCondition.DOWN;
     }
     if (!current.isEndBelieved()) {
-      throw new IOException(node + " has ended; by itself or not is being found out");
+      throw new IOException(
+          node + " has exited; still checking whether it crashed or Docker shut down");
     }
     return NodeCondition.EXITED;
   }

@@ -117,7 +117,7 @@ record PacketFilter(
     try {
       new ContainerCommand(List.of("nft", commands)).run(client, sidecar);
     } catch (IOException e) {
-      throw new IOException("the packet filter could not be edited: " + e.getMessage(), e);
+      throw new IOException("cannot update the nftables rules: " + e.getMessage(), e);
     }
   }
 }

@@ -129,7 +129,7 @@ record Pod(
           DockerSweeper.remove(client, id);
         }
         if (attempt == PORT_TRIES || !tellsOfATakenPort(e)) {
-          throw new IOException(name + " could not be started: " + e.getMessage(), e);
+          throw new IOException("cannot start the container " + name + ": " + e.getMessage(), e);
         }
       }
     }
@@ -169,14 +169,13 @@ record Pod(
       } catch (IOException e) {
         if (System.nanoTime() - giveUp > 0) {
           throw new IOException(
-              "%s does not answer at %s%s"
+              "the container %s does not respond at %s%s"
                   .formatted(
                       name,
                       NodeAddresses.text(agent().address()),
                       published.isEmpty()
                           ? ""
-                          : ", a port that the container engine publishes: is it on another"
-                              + " machine?"),
+                          : ", a published port. Check that the container engine runs on this machine"),
               e);
         }
         LockSupport.parkNanos(LOOK_AGAIN_NANOS);
@@ -250,7 +249,8 @@ record Pod(
         .filter(host -> host.contains(".")) // Desktop's engine also has one of IPv6.
         .findFirst()
         .map(InetAddresses::forString)
-        .orElseThrow(() -> new IOException("the engine does not say where " + HARNESS + " is"));
+        .orElseThrow(
+            () -> new IOException("the container engine provides no IPv4 address for " + HARNESS));
   }
 
   void unplug() {

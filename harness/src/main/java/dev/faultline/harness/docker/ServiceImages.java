@@ -4,10 +4,13 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerConfig;
+import com.google.common.primitives.Longs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.Service;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,8 @@ public final class ServiceImages implements ComposeFile.Images {
 
   /** On containers that are made for a look: the process that removes them after it. */
   private static final String LABEL = "dev.faultline.look";
+
+  private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
   private static final String SELF = Long.toString(ProcessHandle.current().pid());
 
@@ -42,22 +47,28 @@ public final class ServiceImages implements ComposeFile.Images {
     return client;
   }
 
-  /** Takes away what harnesses have left that were killed while they looked. */
+  /**
+   * Removes containers that a killed Faultline process left here. The process id alone proves
+   * nothing, because the owner may be in another PID namespace, so the container must be old too.
+   */
   private static void removeOthers(DockerClient engine) {
+    long oldBefore = Instant.now().minus(ABANDONED_AFTER).getEpochSecond();
     for (Container left :
         engine.listContainersCmd().withShowAll(true).withLabelFilter(List.of(LABEL)).exec()) {
-      long maker = Long.parseLong(left.getLabels().get(LABEL));
-      if (ProcessHandle.of(maker).isEmpty()) {
+      Long owner = Longs.tryParse(left.getLabels().getOrDefault(LABEL, ""));
+      if (owner != null
+          && "created".equals(left.getState())
+          && left.getCreated() < oldBefore
+          && ProcessHandle.of(owner).isEmpty()) {
         DockerSweeper.remove(engine, left.getId());
       }
     }
   }
 
-  private Optional<DockerClient> clientThatHas(String image) {
+  private Optional<DockerClient> clientThatHas(Service service) {
     if (client().isPresent()) {
       try {
-        new Images(new EngineImages(client().get(), unused -> {}), unused -> {})
-            .ensure(image, Optional.empty());
+        new Images(new EngineImages(client().get(), unused -> {}), unused -> {}).ensure(service);
         return client();
       } catch (EnvironmentException unused) {
         return Optional.empty();
@@ -69,7 +80,7 @@ public final class ServiceImages implements ComposeFile.Images {
   @Override
   public boolean openPorts(Service service) {
     String image = service.image().reference();
-    return clientThatHas(image)
+    return clientThatHas(service)
         .map(engine -> engine.inspectImageCmd(image).exec().getConfig())
         .map(ContainerConfig::getExposedPorts)
         .filter(ports -> ports.length > 0)
@@ -81,7 +92,7 @@ public final class ServiceImages implements ComposeFile.Images {
     return haveCommands.computeIfAbsent(
         service.image().reference(),
         image ->
-            clientThatHas(image)
+            clientThatHas(service)
                 .filter(engine -> has(engine, image, ComposeFile.COMMANDS))
                 .isPresent());
   }

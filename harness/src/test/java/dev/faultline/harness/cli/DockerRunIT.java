@@ -138,7 +138,7 @@ class DockerRunIT {
       String image = "127.0.0.1:" + registry.getAddress().getPort() + "/no/such:tag";
       HarnessProcess harness = onDocker("--image", image, "--duration", "5s");
       assertThat(harness.status()).as(harness.said()).isEqualTo(4);
-      assertThat(harness.err()).contains("the image " + image + " is not there", "--image");
+      assertThat(harness.err()).contains("cannot pull the image " + image, "--image");
     } finally {
       registry.stop(0);
     }

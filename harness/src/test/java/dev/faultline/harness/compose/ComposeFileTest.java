@@ -3,11 +3,13 @@ package dev.faultline.harness.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.github.dockerjava.api.model.MountType;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.SystemOptions;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,11 +77,11 @@ class ComposeFileTest {
         .containsExactly(Map.entry("NAME", "one"), Map.entry("SIZE", "3"));
     assertThat(first.startsAfter()).containsExactly(Map.entry("init", Milestone.COMPLETED));
     assertThat(first.mounts())
-        .extracting(mount -> mount.getType() + " " + mount.getSource() + " " + mount.getReadOnly())
+        .extracting(mount -> mount.kind() + " " + mount.source() + " " + mount.readOnly())
         .containsExactly(
-            MountType.VOLUME + " data false",
-            MountType.BIND + " " + directory.resolve("conf") + " true",
-            MountType.VOLUME + " folder-tmp-no-such-folder-1 false");
+            "VOLUME data false",
+            "HOST_PATH " + directory.toRealPath().resolve("conf") + " true",
+            "HOST_PATH " + Path.of("/tmp").toRealPath() + "/no-such-folder/1 false");
     Service second = service(file, "store2");
     assertThat(second.launch().environment())
         .containsExactly(Map.entry("NAME", "two"), Map.entry("TAG", "v2"));
@@ -123,21 +125,28 @@ class ComposeFileTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "{image: a, network_mode: host} | 1:26: 'network_mode' cannot be kept to",
-        "{image: a, comand: run} | 1:26: the key 'comand' of a service is not known here",
+        "{image: a, network_mode: host} | 1:26: 'network_mode' is not supported",
+        "{image: a, comand: run} | 1:26: unsupported service key 'comand'",
         "{command: run} | 'image' is missing",
-        "{image: a, volumes: ['data:/data']} | no volume 'data' is described",
-        "{image: a, volumes: ['./my.conf:/etc/my.conf']} | there is no file",
-        "{image: a, networks: [back]} | no network 'back' is described",
-        "{image: a, depends_on: [b]} | s waits for 'b', which is no service",
-        "{image: a, depends_on: [s]} | s waits for itself",
-        "{image: a, deploy: {replicas: 3}} | a service is one container here",
-        "{image: a, ports: [http]} | 'http' is no port",
-        "{image: a, ulimits: {nofile: many}} | 'many' is no number",
-        "{image: a, cap_add: [FLY]} | 'FLY' is no capability",
-        "{image: a, healthcheck: {test: x, interval: soon}} | 'soon' is no time",
+        "{image: a, volumes: ['data:/data']} | the volume 'data' is not declared",
+        "{image: a, volumes: ['./my.conf:/etc/my.conf']} | my.conf does not exist",
+        "{image: a, networks: [back]} | the network 'back' is not declared",
+        "{image: a, depends_on: [b]} | s depends on 'b', which is not a service",
+        "{image: a, depends_on: [s]} | s depends on itself",
+        "{image: a, deploy: {replicas: 3}} | replicas are not supported",
+        "{image: a, ports: [http]} | 'http' is not a valid port",
+        "{image: a, ulimits: {nofile: many}} | 'many' is not a number",
+        "{image: a, cap_add: [FLY]} | 'FLY' is not a known Linux capability",
+        "{image: a, healthcheck: {test: x, interval: soon}} | 'soon' is not a valid duration",
         "{image: a, restart: never} | 'never' is none of",
-        "{image: a, command: 'say \"so'} | a quote is never closed",
+        "{image: a, command: 'say \"so'} | unclosed quote",
+        "{image: a, privileged: true} | a privileged container can change the host",
+        "{image: a, cap_add: [NET_ADMIN, cap_sys_time]} | capability SYS_TIME can change the host",
+        "{image: a, cap_add: [ALL]} | host-access: true",
+        "{image: a, volumes: ['/dev/null:/null:ro']} | /dev/null (a socket, pipe or device)",
+        "{image: a, volumes: ['/:/host:ro']} | the system path /",
+        "{image: a, volumes: ['./data:data']} | is not a valid mount",
+        "{image: a, x-faultline: {host-acess: true}} | host-acess",
         "{image: a, env_file: no.env} | no.env"
       })
   void whatCannotBeKeptToIsRefusedWithItsPlace(String service, String told) {
@@ -155,8 +164,42 @@ class ComposeFileTest {
         .containsExactly("tools", "store:v3", "store:v3", "tests");
     assertThatThrownBy(() -> system.services(withImage("shop:v3")))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("called 'shop'")
+        .hasMessageContaining("the image 'shop'")
         .hasMessageContaining("tools, store, tests");
+  }
+
+  @Test
+  void aSocketIsMountedOnlyWithHostAccess() throws Exception {
+    Path socket = Files.createDirectory(directory.resolve("run")).resolve("s");
+    try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      for (String mount : List.of("./run/s:/s", "./run/s:/s:ro", "./run:/run:ro")) {
+        String file = "services: {s: {image: a, volumes: ['" + mount + "', './data:/data']%s}}";
+        assertThatThrownBy(() -> read(file.formatted(""))).hasMessageContaining("host-access");
+        String allowed = ", privileged: true, x-faultline: {host-access: true}";
+        assertThat(service(read(file.formatted(allowed)), "s").mounts())
+            .extracting(ServiceMount::kind)
+            .containsExactly(ServiceMount.Kind.HOST_RESOURCE, ServiceMount.Kind.HOST_PATH);
+      }
+    }
+  }
+
+  @Test
+  void aVolumeOnAFileServerIsRefused() {
+    String file =
+        """
+        services: {s: {image: a, volumes: ['data:/data']}}
+        volumes: {data: {driver_opts: {type: nfs, o: addr=127.0.0.1, device: ':/data'}}}
+        """;
+    assertThatThrownBy(() -> read(file)).hasMessageContaining("only for bind mounts");
+  }
+
+  @Test
+  void anImageThatTheUserBuildsIsNeverPulled() throws Exception {
+    String file = "services: {a: {build: .}, b: {image: b, pull_policy: never}, c: {image: c}}";
+    assertThat(read(file).services().values())
+        .extracting(Service::mayPull)
+        .containsExactly(false, false, true);
   }
 
   @Test

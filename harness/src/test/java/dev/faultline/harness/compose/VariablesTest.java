@@ -39,10 +39,10 @@ class VariablesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "${OTHER:?name a release}, here: the variable OTHER has to be set: name a release",
-    "${TAG, here: the brace of '${TAG' is never closed",
-    "${1}, here: '${1}' is no variable",
-    "costs 5$, here: a '$' begins a variable here; write '$$' for a dollar"
+    "${OTHER:?name a release}, here: the variable OTHER is required but not set: name a release",
+    "${TAG, here: missing '}' in '${TAG'",
+    "${1}, here: '${1}' is not a valid variable reference",
+    "costs 5$, here: '$' must be followed by a variable name; write '$$' for a literal '$'"
   })
   void whatIsWrongIsToldWithItsPlace(String written, String told) {
     assertThatThrownBy(() -> variables.fillIn(written, "here"))

@@ -3,11 +3,20 @@ package dev.faultline.harness.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.dockerjava.api.DockerClient;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.compose.ComposeFile;
+import dev.faultline.harness.compose.Service;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ImagesTest {
 
@@ -19,8 +28,10 @@ class ImagesTest {
   private final Images images = new Images(sources, remarks::add);
 
   @Test
-  void whatTheEngineHasIsEnough() throws Exception {
+  void aCurrentImageIsNotRebuilt() throws Exception {
     sources.local = true;
+    sources.current = true;
+    images.ensure("x/raft", OURS);
     images.ensure("x/etcd", ETCD);
     images.ensure("somebody/else", Optional.empty());
     assertThat(sources.done).isEmpty();
@@ -39,10 +50,11 @@ class ImagesTest {
   }
 
   @Test
-  void ourServerIsBroughtUpToDate() throws Exception {
+  void aStaleImageIsRebuilt() throws Exception {
     sources.local = true;
     images.ensure("x/raft", OURS);
-    assertThat(sources.done).containsExactly("build raft: x/raft");
+    images.ensure("x/net", Optional.of("net"));
+    assertThat(sources.done).containsExactly("build raft: x/raft", "build net: x/net");
     assertThat(remarks).isEmpty();
   }
 
@@ -51,7 +63,10 @@ class ImagesTest {
     sources.local = true;
     sources.fails = true;
     images.ensure("x/raft", OURS);
-    assertThat(remarks).singleElement().asString().contains("x/raft", "may be old", "no compiler");
+    assertThat(remarks)
+        .singleElement()
+        .asString()
+        .contains("x/raft", "may be out of date", "no compiler");
   }
 
   @Test
@@ -63,12 +78,41 @@ class ImagesTest {
     assertThat(sources.done).as("a pull would hide why").containsExactly("build raft: x/raft");
   }
 
+  @Test
+  void theImageOfABuiltServiceIsNotPulled(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("c.yaml"), "services: {app: {build: .}}");
+    Service service = ComposeFile.read(file, List.of()).services().values().iterator().next();
+    assertThatThrownBy(() -> images.ensure(service)).hasMessageContaining("docker compose build");
+    assertThat(sources.done).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"store, store:latest", "host:5000/store, host:5000/store:latest", "store:7, store:7"})
+  void aPullNamesOneTag(String written, String pulled) {
+    DockerClient engine =
+        (DockerClient)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {DockerClient.class},
+                (_, method, arguments) -> {
+                  throw new IllegalStateException(method.getName() + "(" + arguments[0] + ")");
+                });
+    assertThatThrownBy(() -> new EngineImages(engine, _ -> {}).pull(written))
+        .hasMessageContaining("pullImageCmd(" + pulled + ")");
+  }
+
   private static final class Fake implements Images.Sources {
 
     private final List<String> done = new ArrayList<>();
     private boolean local;
     private boolean builds = true;
     private boolean fails;
+    private boolean current;
+
+    @Override
+    public boolean isCurrent(String recipe, String reference) {
+      return current;
+    }
 
     @Override
     public boolean isLocal(String reference) {

@@ -53,7 +53,7 @@ class LinkAgentTest {
     answer("no timeout");
     assertThatThrownBy(() -> agent.probe(TARGET, PATIENCE))
         .isInstanceOf(SocketTimeoutException.class)
-        .hasMessageContaining("10.1.2.3:2380 does not answer: no timeout");
+        .hasMessageContaining("10.1.2.3:2380 is unreachable (link agent: no timeout)");
   }
 
   @Test
@@ -88,7 +88,7 @@ class LinkAgentTest {
         .isInstanceOf(IOException.class)
         .isNotInstanceOf(SocketTimeoutException.class)
         .hasMessageContaining("the link agent at")
-        .hasMessageContaining("is silent");
+        .hasMessageContaining("timed out");
   }
 
   @Test

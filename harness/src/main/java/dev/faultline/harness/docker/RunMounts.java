@@ -1,0 +1,225 @@
+package dev.faultline.harness.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Mount;
+import com.github.dockerjava.api.model.MountType;
+import com.github.dockerjava.api.model.VolumeOptions;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.compose.ServiceMount;
+import dev.faultline.harness.compose.ServiceMount.Kind;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Maps the mounts of a Compose file to mounts through which a run cannot change the user's data.
+ *
+ * <p>Writable host paths and external volumes are copied into volumes that carry the run's label.
+ * {@link DockerSweeper} therefore removes them like any other volume, whoever owns the files in
+ * them. Mounts whose paths overlap share one copy, so that services still see each other's writes.
+ *
+ * <p>Thread-safe after {@link #copy} has returned.
+ */
+final class RunMounts {
+
+  private static final Pattern OCTAL_ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+
+  private final DockerClient client;
+  private final String volumePrefix;
+  private final Map<String, String> labels;
+  private final Map<ServiceMount, Mount> copied = new HashMap<>();
+
+  RunMounts(DockerClient client, String run) {
+    this.client = client;
+    this.volumePrefix = "faultline-" + run;
+    this.labels = Engine.labels(run);
+  }
+
+  /**
+   * Makes the copies that {@code mounts} need. Blocks.
+   *
+   * @param mounts those of all services
+   * @throws EnvironmentException if a source cannot be copied
+   */
+  void copy(List<ServiceMount> mounts, Consumer<String> progress) throws EnvironmentException {
+    for (Map.Entry<Path, List<ServiceMount>> tree :
+        treesToCopy(mounts, writableMountPoints()).entrySet()) {
+      copyTree(tree.getKey(), tree.getValue(), progress);
+    }
+    for (ServiceMount mount : mounts) {
+      if (mount.kind() == Kind.EXTERNAL_VOLUME && !copied.containsKey(mount)) {
+        copyVolume(
+            mount.source(),
+            mounts.stream()
+                .filter(
+                    other -> other.kind() == mount.kind() && other.source().equals(mount.source()))
+                .toList(),
+            progress);
+      }
+    }
+  }
+
+  /** Returns what the container really mounts in place of {@code mount}. */
+  Mount resolve(ServiceMount mount) {
+    Mount copy = copied.get(mount);
+    if (copy != null) {
+      return copy;
+    }
+    return switch (mount.kind()) {
+      case TMPFS -> at(mount, MountType.TMPFS);
+      case ANONYMOUS_VOLUME -> at(mount, MountType.VOLUME);
+      case VOLUME -> volume(mount, volumePrefix + "-" + mount.source());
+      case HOST_RESOURCE -> at(mount, MountType.BIND).withSource(mount.source());
+      case HOST_PATH, BOUND_VOLUME, EXTERNAL_VOLUME -> {
+        if (!mount.readOnly() || !mount.isHostData()) {
+          throw new IllegalStateException(mount.source() + " was not copied");
+        }
+        yield at(mount, MountType.BIND).withSource(mount.source());
+      }
+    };
+  }
+
+  /**
+   * Groups the host paths that need a copy by the outermost of them.
+   *
+   * <p>A read-only mount needs one in three cases: it overlaps a writable mount, whose writes it
+   * must show; it does not exist; or it contains a writable file system, which Docker before
+   * version 25 leaves writable.
+   */
+  static Map<Path, List<ServiceMount>> treesToCopy(
+      List<ServiceMount> mounts, List<Path> writableMountPoints) {
+    List<ServiceMount> onHost = mounts.stream().filter(ServiceMount::isHostData).toList();
+    List<Path> written =
+        onHost.stream().filter(mount -> !mount.readOnly()).map(RunMounts::path).toList();
+    List<ServiceMount> needed = new ArrayList<>();
+    for (ServiceMount mount : onHost) {
+      Path path = path(mount);
+      if (Files.notExists(path)
+          || written.stream().anyMatch(other -> other.startsWith(path) || path.startsWith(other))
+          || writableMountPoints.stream()
+              .anyMatch(point -> point.startsWith(path) && !point.equals(path))) {
+        needed.add(mount);
+      }
+    }
+    Map<Path, List<ServiceMount>> trees = new LinkedHashMap<>();
+    for (ServiceMount mount : needed) {
+      Path root = path(mount);
+      for (ServiceMount other : needed) {
+        root = root.startsWith(path(other)) ? path(other) : root;
+      }
+      trees.computeIfAbsent(root, unused -> new ArrayList<>()).add(mount);
+    }
+    return trees;
+  }
+
+  private void copyTree(Path root, List<ServiceMount> mounts, Consumer<String> progress)
+      throws EnvironmentException {
+    Optional<Mount> source = Optional.empty();
+    if (!Files.notExists(root)) { // A path that we may not look at is assumed to exist.
+      progress.accept("copying " + root + " for this run");
+      source = Optional.of(new Mount().withType(MountType.BIND).withSource(root.toString()));
+    }
+    List<String> subpaths =
+        mounts.stream()
+            .map(mount -> root.relativize(path(mount)).toString())
+            .filter(subpath -> !subpath.isEmpty())
+            .toList();
+    String volume = createVolume();
+    if (source.isPresent() || !subpaths.isEmpty()) {
+      new MountCopier(client, labels)
+          .copy(root.toString(), source, volume, subpaths, maxCopyBytes(mounts));
+    }
+    // Docker before version 26 cannot mount a part of a volume, except by its path on the engine.
+    String mountPoint = client.inspectVolumeCmd(volume).exec().getMountpoint();
+    for (ServiceMount mount : mounts) {
+      String subpath =
+          Files.isRegularFile(root) ? MountCopier.FILE : root.relativize(path(mount)).toString();
+      copied.put(
+          mount,
+          subpath.isEmpty()
+              ? volume(mount, volume)
+              : at(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
+    }
+  }
+
+  private void copyVolume(String name, List<ServiceMount> mounts, Consumer<String> progress)
+      throws EnvironmentException {
+    try {
+      client.inspectVolumeCmd(name).exec(); // Mounting a missing volume would create it.
+    } catch (NotFoundException e) {
+      throw new EnvironmentException(
+          "the external volume " + name + " does not exist",
+          "Create it with 'docker volume create', or remove 'external' from the Compose file.",
+          e);
+    }
+    progress.accept("copying the volume " + name + " for this run");
+    Mount source =
+        new Mount()
+            .withType(MountType.VOLUME)
+            .withSource(name)
+            .withVolumeOptions(new VolumeOptions().withNoCopy(true));
+    String volume = createVolume();
+    new MountCopier(client, labels)
+        .copy("the volume " + name, Optional.of(source), volume, List.of(), maxCopyBytes(mounts));
+    mounts.forEach(mount -> copied.put(mount, volume(mount, volume)));
+  }
+
+  /** The dot keeps these names apart from those of the file's own volumes. */
+  private String createVolume() {
+    String name = volumePrefix + ".copy" + copied.size();
+    client.createVolumeCmd().withName(name).withLabels(labels).exec();
+    return name;
+  }
+
+  /** Docker fills an empty volume from the image, but never a bind mount. */
+  private Mount volume(ServiceMount mount, String name) {
+    return at(mount, MountType.VOLUME)
+        .withSource(name)
+        .withVolumeOptions(
+            new VolumeOptions().withLabels(labels).withNoCopy(mount.kind() == Kind.HOST_PATH));
+  }
+
+  private static Mount at(ServiceMount mount, MountType type) {
+    return new Mount().withType(type).withTarget(mount.target()).withReadOnly(mount.readOnly());
+  }
+
+  private static long maxCopyBytes(List<ServiceMount> mounts) {
+    return mounts.stream().mapToLong(ServiceMount::maxCopyBytes).max().orElseThrow();
+  }
+
+  private static Path path(ServiceMount mount) {
+    return Path.of(mount.source());
+  }
+
+  /** Reads them from /proc/self/mounts; see fstab(5). Other systems have no such file. */
+  private static List<Path> writableMountPoints() {
+    try {
+      return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8)
+          .lines()
+          .map(line -> line.split(" "))
+          .filter(fields -> fields.length > 3 && fields[3].startsWith("rw"))
+          .map(fields ->
+              OCTAL_ESCAPE
+                  .matcher(fields[1])
+                  .replaceAll(escape ->
+                      Matcher.quoteReplacement(
+                          Character.toString(Integer.parseInt(escape.group(1), 8)))))
+          .map(Path::of)
+          .toList();
+    } catch (IOException | InvalidPathException unused) {
+      return List.of();
+    }
+  }
+}
