@@ -141,7 +141,7 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
   }
 
   private String output(String container) {
-    StringBuffer output = new StringBuffer();
+    StringBuilder output = new StringBuilder();
     try {
       client
           .logContainerCmd(container)
