@@ -1,6 +1,7 @@
-# GitHub Actions: .github/workflows/nightly.yml of a repository that has Faultline's image in a registry.
-# Eight machines make a part each; a ninth puts them together and fails if a promise was broken.
-name: nightly
+# GitHub Actions: builds your system at this commit and runs chaos/nightly.yaml against it every night.
+# Faultline is built from source. Set the repository variable FAULTLINE_REPOSITORY to the OWNER/NAME of a copy of it on
+# GitHub. Optionally, FAULTLINE_REF pins a commit, and the secret FAULTLINE_TOKEN gives access to a private copy.
+name: faultline
 
 on:
   schedule:
@@ -9,66 +10,46 @@ on:
 
 permissions:
   contents: read
-  packages: read
+  checks: write # For the JUnit report.
 
-env:
-  IMAGE: ghcr.io/${{ github.repository_owner }}/faultline # where you pushed it; ${IMAGE,,} has it in small letters, as Docker wants it
+concurrency: faultline # Each campaign reads the cache that the previous one saved.
 
 jobs:
-  part:
+  campaign:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
-    strategy:
-      fail-fast: false # A violation in one part must not end the others.
-      matrix:
-        part: [1, 2, 3, 4, 5, 6, 7, 8]
+    timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4 # For accepted.yaml.
-      - run: echo "$TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-        env:
-          TOKEN: ${{ github.token }}
-      - run: |
-          code=0
-          docker run --rm --user "$(id -u):$(id -g)" --volume "$PWD:/work" "${IMAGE,,}" \
-            campaign nightly --shard ${{ matrix.part }}/8 --label "$GITHUB_SHA" --out part || code=$?
-          [ $code -le 2 ] # Verdicts are told by the merge; anything else means that the part was not made.
-      - uses: actions/upload-artifact@v4
-        if: always()
+      - uses: actions/checkout@v5
+      - name: Check the configuration
+        if: ${{ vars.FAULTLINE_REPOSITORY == '' }}
+        run: echo "::error::Set the repository variable FAULTLINE_REPOSITORY to OWNER/NAME." && exit 1
+      - name: Build the system under test
+        run: chaos/build.sh
+      - name: Check out Faultline
+        uses: actions/checkout@v5
         with:
-          name: part-${{ matrix.part }}
-          path: part/2* # Without `latest`, a link that would become a copy.
-
-  merge:
-    needs: part
-    if: always()
-    runs-on: ubuntu-latest
-    steps:
-      - run: echo "$TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-        env:
-          TOKEN: ${{ github.token }}
-      - uses: actions/download-artifact@v4
-        with:
-          pattern: part-*
-          path: parts
-      # Campaigns of earlier nights tell what is new. They are kept also after a night that failed. GitHub keeps 10 GB of caches for a
-      # repository, and each night adds one; the limits of the merge leave room for several.
+          repository: ${{ vars.FAULTLINE_REPOSITORY }}
+          ref: ${{ vars.FAULTLINE_REF }}
+          token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
+          path: .faultline
+      # Earlier campaigns determine which findings are new. GitHub keeps 10 GB of caches per repository, and each night
+      # adds one, so --keep-size leaves room for several.
       - uses: actions/cache/restore@v4
         with:
-          path: campaigns
-          key: campaigns-${{ github.run_id }}
-          restore-keys: campaigns-
-      - run: docker run --rm --user "$(id -u):$(id -g)" --volume "$PWD:/work" "${IMAGE,,}" campaign merge parts/* --out campaigns --keep 14 --keep-size 2GB
-      - if: always()
-        run: |
-          cp -rL campaigns/latest campaign
-          cat campaign/summary.md >>"$GITHUB_STEP_SUMMARY"
+          path: faultline-results
+          key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: faultline-results-
+      - id: faultline
+        uses: ./.faultline/.github/actions/faultline
+        with:
+          command: campaign chaos/nightly.yaml --label ${{ github.sha }} --keep 14 --keep-size 2GB
+      - name: Publish the JUnit XML
+        uses: mikepenz/action-junit-report@v5
+        if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        with:
+          report_paths: ${{ steps.faultline.outputs.results }}/junit.xml
       - uses: actions/cache/save@v4
-        if: always()
+        if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
         with:
-          path: campaigns
-          key: campaigns-${{ github.run_id }}
-      - uses: actions/upload-artifact@v4
-        if: always()
-        with:
-          name: campaign
-          path: campaign
+          path: faultline-results
+          key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}

@@ -1,34 +1,46 @@
-# GitLab: .gitlab-ci.yml, for a scheduled pipeline. Eight jobs make a part each; the last one puts them together.
-default:
-  image:
-    name: $CI_REGISTRY_IMAGE/faultline # where you pushed it; runners log in to the project's own registry by themselves
-    entrypoint: [""] # GitLab starts a shell.
+# GitLab CI, for a scheduled pipeline: four jobs build your system at this commit and each run one shard of
+# chaos/nightly.yaml. A last job merges the results.
+# Faultline is built from source. Set the CI/CD variable FAULTLINE_REPOSITORY to the Git URL of a copy of it.
+# Optionally, FAULTLINE_REF pins a commit.
+stages: [shards, merge]
 
-stages: [parts, merge]
+.faultline:
+  image: maven:3-eclipse-temurin-25 # Any image with Git and JDK 25.0.3 or later. chaos/build.sh installs the rest.
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+  before_script:
+    - git clone "${FAULTLINE_REPOSITORY:?set it to the Git URL of Faultline}" /tmp/faultline
+    - git -C /tmp/faultline checkout "${FAULTLINE_REF:-HEAD}"
 
-part:
-  stage: parts
-  parallel: 8
+faultline-shard:
+  extends: .faultline
+  stage: shards
+  parallel: 4
   timeout: 5h
   script:
-    - faultline campaign nightly --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --label "$CI_COMMIT_SHORT_SHA" --out "parts/$CI_NODE_INDEX"
-  allow_failure:
-    exit_codes: [1, 2] # Verdicts are told by the merge.
+    - chaos/build.sh
+    # Exit codes 1 and 2 are verdicts, which the merge reports.
+    - >
+      /tmp/faultline/faultline campaign chaos/nightly.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+      --label "$CI_COMMIT_SHORT_SHA" --out "shards/$CI_NODE_INDEX" || [ $? -le 2 ]
   artifacts:
     when: always
-    paths: ["parts/*/2*"]
+    paths: ["shards/*/2*"] # Without `latest`, a symbolic link.
 
-merge:
+faultline-merge:
+  extends: .faultline
   stage: merge
-  # Campaigns of earlier nights tell what is new.
-  cache:
-    key: campaigns
-    paths: [campaigns/]
+  timeout: 30m
+  resource_group: faultline # Each merge reads the cache that the previous one saved.
+  cache: # Earlier campaigns determine which findings are new.
+    key: faultline-results
+    paths: [faultline-results/]
     when: always
   script:
-    - faultline campaign merge parts/* --out campaigns --keep 14 --keep-size 2GB
-  after_script:
-    - cp -rL campaigns/latest campaign
+    - code=0
+    - /tmp/faultline/faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 2GB || code=$?
+    - if [ "$code" -le 2 ]; then cp -rL faultline-results/latest campaign; fi
+    - exit "$code"
   artifacts:
     when: always
     paths: [campaign/]

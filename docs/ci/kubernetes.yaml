@@ -1,44 +1,63 @@
-# Kubernetes: an Indexed Job makes the parts of a campaign, each pod one. It is complete also if a promise was broken, and failed if a part
-# could not be made. Then merge the parts, from the same volume, and remove them, since the next night makes others:
-#   faultline campaign merge parts/* --out campaigns --keep 14 --keep-size 20GB; [ $? -gt 2 ] || rm -r parts
+# Kubernetes: each pod of an Indexed Job builds your system at one commit and runs one shard of chaos/nightly.yaml.
+# The Job completes whatever the verdict, and fails only if a shard could not run.
+#
+#   kubectl create configmap faultline --from-literal=REPOSITORY=URL --from-literal=COMMIT=SHA \
+#     --from-literal=FAULTLINE_REPOSITORY=URL --from-literal=FAULTLINE_REF=SHA
+#   kubectl create -f kubernetes.yaml
+#
+# When the Job is complete, merge the shards on a machine that mounts the same volume. The merge reports the verdict and
+# writes faultline-results/latest/junit.xml for your CI server. Remove the shards before the next night:
+#
+#   faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 20GB; [ $? -gt 2 ] || rm -r shards
 apiVersion: batch/v1
 kind: Job
 metadata:
-  generateName: faultline-nightly- # kubectl create -f, not apply
+  generateName: faultline-nightly-
 spec:
   completionMode: Indexed
-  completions: 8
-  parallelism: 8
-  backoffLimitPerIndex: 0 # The other parts go on.
+  completions: 4
+  parallelism: 4
+  backoffLimitPerIndex: 0 # A failed shard is not retried, and the others continue.
+  activeDeadlineSeconds: 18000
   template:
     spec:
       restartPolicy: Never
-      # kubectl create secret docker-registry faultline-registry --docker-server=… --docker-username=… --docker-password=…
-      imagePullSecrets:
-        - name: faultline-registry
-      # Lets the user write to the volume. `fsGroup` does not: by default it is not applied to volumes that several machines write to.
+      # Makes the volume writable. By default, `fsGroup` is not applied to ReadWriteMany volumes.
       initContainers:
         - name: owner
-          image: registry.example.com/faultline # where you pushed it
-          command: [chown, "1000:1000", /work]
+          image: maven:3-eclipse-temurin-25
+          command: [chown, "1000:1000", /results]
           securityContext: {runAsUser: 0}
           volumeMounts:
             - name: results
-              mountPath: /work
+              mountPath: /results
       containers:
         - name: faultline
-          image: registry.example.com/faultline
+          image: maven:3-eclipse-temurin-25 # Any image with Git, JDK 25.0.3 or later, and your build tools.
           securityContext: {runAsNonRoot: true, runAsUser: 1000}
-          command: [sh, -c]
-          # JOB_COMPLETION_INDEX counts from 0. Verdicts, up to 2, are told by the merge.
+          envFrom:
+            - configMapRef: {name: faultline}
+          env:
+            - {name: HOME, value: /tmp}
+            - {name: MAVEN_OPTS, value: -Duser.home=/tmp}
+          command: [sh, -euc]
+          # JOB_COMPLETION_INDEX counts from 0. Exit codes 1 and 2 are verdicts, which the merge reports.
           args:
-            - faultline campaign nightly --shard-index "$JOB_COMPLETION_INDEX/8" --out "parts/$JOB_COMPLETION_INDEX" || [ $? -le 2 ]
+            - |
+              git clone "$FAULTLINE_REPOSITORY" /tmp/faultline
+              git -C /tmp/faultline checkout "${FAULTLINE_REF:-HEAD}"
+              git clone "$REPOSITORY" /tmp/project
+              cd /tmp/project
+              git checkout "$COMMIT"
+              chaos/build.sh
+              /tmp/faultline/faultline campaign chaos/nightly.yaml --shard-index "$JOB_COMPLETION_INDEX/4" \
+                --label "$COMMIT" --out "/results/shards/$JOB_COMPLETION_INDEX" || [ $? -le 2 ]
           resources:
-            requests: {cpu: "2", memory: 4Gi} # Nodes that share a processor look slow.
+            requests: {cpu: "2", memory: 4Gi} # Nodes that share a processor time out more often.
           volumeMounts:
             - name: results
-              mountPath: /work
+              mountPath: /results
       volumes:
         - name: results
           persistentVolumeClaim:
-            claimName: faultline # ReadWriteMany, if the pods run on several machines
+            claimName: faultline # Must be ReadWriteMany if the pods run on several machines.

@@ -1,0 +1,53 @@
+name: Faultline
+description: Runs a Faultline command, adds its summary to the job's page, and uploads its reports.
+
+inputs:
+  command:
+    description: >
+      The command and its options, such as "campaign chaos/nightly.yaml". It is split at white space and wildcards are
+      expanded; quotes and other shell syntax have no meaning. Do not pass --out.
+    required: true
+  out:
+    description: Directory for the results, passed as --out. Cache it to compare a campaign with earlier ones.
+    default: faultline-results
+  artifact:
+    description: Name of the uploaded artifact. It must be unique within the workflow run.
+    default: faultline
+  fail-on-verdict:
+    description: Whether INVALID and UNKNOWN fail the step. Set it to false for shards that a later job merges.
+    default: "true"
+
+outputs:
+  exit-code:
+    description: 0 for VALID, 1 for INVALID, 2 for UNKNOWN. Any other code means that there is no verdict.
+    value: ${{ steps.run.outputs.exit-code }}
+  results:
+    description: Directory with the summary.md, junit.xml and HTML report of this command; empty if there is no verdict.
+    value: ${{ steps.run.outputs.results }}
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: "25"
+        check-latest: true
+    # Faultline is built from the checkout that contains this action. Its dependencies are cached.
+    - uses: actions/cache@v4
+      with:
+        path: ~/.m2
+        key: faultline-maven-${{ runner.os }}-${{ hashFiles('**/pom.xml') }}
+        restore-keys: faultline-maven-${{ runner.os }}-
+    - id: run
+      shell: bash
+      env:
+        COMMAND: ${{ inputs.command }}
+        OUT: ${{ inputs.out }}
+        FAIL_ON_VERDICT: ${{ inputs.fail-on-verdict }}
+      run: bash "$GITHUB_ACTION_PATH/run.sh" "$GITHUB_ACTION_PATH/../../../faultline"
+    - uses: actions/upload-artifact@v4
+      if: ${{ !cancelled() && steps.run.outputs.results != '' }}
+      with:
+        name: ${{ inputs.artifact }}
+        path: ${{ steps.run.outputs.results }}

@@ -1,0 +1,82 @@
+# GitHub Actions: like github.yml, but four machines each run one shard of the campaign, and a fifth merges the results.
+# Faultline is built from source. Set the repository variable FAULTLINE_REPOSITORY to the OWNER/NAME of a copy of it on
+# GitHub. Optionally, FAULTLINE_REF pins a commit, and the secret FAULTLINE_TOKEN gives access to a private copy.
+name: faultline
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+  checks: write # For the JUnit report.
+
+concurrency: faultline # Each campaign reads the cache that the previous one saved.
+
+jobs:
+  shard:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v5
+      - name: Check the configuration
+        if: ${{ vars.FAULTLINE_REPOSITORY == '' }}
+        run: echo "::error::Set the repository variable FAULTLINE_REPOSITORY to OWNER/NAME." && exit 1
+      - name: Build the system under test
+        run: chaos/build.sh
+      - name: Check out Faultline
+        uses: actions/checkout@v5
+        with:
+          repository: ${{ vars.FAULTLINE_REPOSITORY }}
+          ref: ${{ vars.FAULTLINE_REF }}
+          token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
+          path: .faultline
+      - uses: ./.faultline/.github/actions/faultline
+        with:
+          command: campaign chaos/nightly.yaml --shard ${{ matrix.shard }}/4 --label ${{ github.sha }}
+          artifact: shard-${{ matrix.shard }}
+          fail-on-verdict: false # The merge reports the verdict.
+
+  merge:
+    needs: shard
+    if: ${{ !cancelled() }} # A missing shard makes the campaign UNKNOWN.
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - name: Check out Faultline
+        uses: actions/checkout@v5
+        with:
+          repository: ${{ vars.FAULTLINE_REPOSITORY }}
+          ref: ${{ vars.FAULTLINE_REF }}
+          token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
+          path: .faultline
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: shard-*
+          path: shards
+      # Earlier campaigns determine which findings are new. GitHub keeps 10 GB of caches per repository, and each night
+      # adds one, so --keep-size leaves room for several.
+      - uses: actions/cache/restore@v4
+        with:
+          path: faultline-results
+          key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: faultline-results-
+      - id: faultline
+        uses: ./.faultline/.github/actions/faultline
+        with:
+          command: campaign merge shards/* --keep 14 --keep-size 2GB
+      - name: Publish the JUnit XML
+        uses: mikepenz/action-junit-report@v5
+        if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        with:
+          report_paths: ${{ steps.faultline.outputs.results }}/junit.xml
+      - uses: actions/cache/save@v4
+        if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        with:
+          path: faultline-results
+          key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
