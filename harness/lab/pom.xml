@@ -26,6 +26,11 @@
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
