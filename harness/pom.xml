@@ -108,6 +108,35 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- `faultline init` copies these files into a user's project. -->
+      <resource>
+        <directory>../docs/ci</directory>
+        <includes>
+          <include>github.yml</include>
+          <include>gitlab-ci.yml</include>
+          <include>Jenkinsfile</include>
+        </includes>
+        <targetPath>dev/faultline/harness/cli/init/ci</targetPath>
+      </resource>
+      <resource>
+        <directory>../docs/schemas</directory>
+        <includes>
+          <include>*.schema.json</include>
+        </includes>
+        <targetPath>dev/faultline/harness/cli/init/schemas</targetPath>
+      </resource>
+      <resource>
+        <directory>systems/postgresql</directory>
+        <includes>
+          <include>node.sh</include>
+        </includes>
+        <targetPath>dev/faultline/harness/cli/init/sql</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <!-- The help of a command that is a method names its options' values like the parameters. -->
       <plugin>

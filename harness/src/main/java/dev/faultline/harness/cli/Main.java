@@ -36,6 +36,7 @@ public final class Main {
       footer = {"", "'faultline COMMAND --help' tells what a command takes."},
       subcommands = { // In the order in which a new user comes to need them.
         RunCommand.class,
+        InitCommand.class,
         HuntCommand.class,
         ShrinkCommand.class,
         CheckCommand.class,
@@ -46,7 +47,8 @@ public final class Main {
         CompareCommand.class,
         ListCommand.class,
         JarCommand.class,
-        DoctorCommand.class
+        DoctorCommand.class,
+        CompletionCommand.class
       })
   static final class Root extends FaultlineCommand {
 

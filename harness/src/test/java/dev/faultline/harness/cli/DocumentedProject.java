@@ -55,6 +55,12 @@ record DocumentedProject(List<String> files, List<String> scripts, Path director
     return new DocumentedProject(names, scripts, project);
   }
 
+  /** Returns a project that has only the launcher. */
+  static DocumentedProject empty(Path project) throws IOException {
+    makeLauncher(project.resolve("faultline"));
+    return new DocumentedProject(List.of(), List.of(), project);
+  }
+
   /** The launcher would build the checkout that these tests belong to; so it is only a JVM here. */
   private static void makeLauncher(Path launcher) throws IOException {
     String words =

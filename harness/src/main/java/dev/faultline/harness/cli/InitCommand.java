@@ -1,0 +1,157 @@
+package dev.faultline.harness.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.Resources;
+import dev.faultline.harness.UserError;
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.text.ShellCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code faultline init}: adds a working test setup to a project. It never overwrites a file. */
+@Command(
+    name = "init",
+    header = "Add a working system file and a CI job to a project.",
+    description = {
+      "Writes the directory chaos/ with a commented system file, an example to replace with your"
+          + " system, a nightly campaign and JSON Schemas for your editor. Never overwrites a file."
+    },
+    footer = {"Examples:", "  faultline init http", "  faultline init sql --ci gitlab"})
+final class InitCommand extends FaultlineCommand {
+
+  /** The CI recipes in {@code docs/ci} expect the files in this directory. */
+  private static final String DIRECTORY = "chaos";
+
+  /** A file that identifies a build tool, and the command that builds such a project. */
+  private static final List<Map.Entry<String, String>> BUILD_COMMANDS =
+      List.of(
+          Map.entry("mvnw", "./mvnw -B -DskipTests package"),
+          Map.entry("pom.xml", "mvn -B -DskipTests package"),
+          Map.entry("gradlew", "./gradlew assemble"),
+          Map.entry("Cargo.toml", "cargo build --release"),
+          Map.entry("go.mod", "go build -o build/ ./..."),
+          Map.entry("package-lock.json", "npm ci\nnpm run build --if-present"),
+          Map.entry("requirements.txt", "python3 -m pip install -r requirements.txt"),
+          Map.entry("Makefile", "make"));
+
+  /** How Faultline's clients reach the system. */
+  enum Api {
+    HTTP,
+    SQL,
+    JAVA;
+
+    List<String> exampleFiles() {
+      return switch (this) {
+        case HTTP -> List.of("Server.java");
+        case SQL -> List.of("node.sh");
+        case JAVA -> List.of("Driver.java", "Server.java");
+      };
+    }
+  }
+
+  /** The CI service to write a job for. */
+  enum Ci {
+    GITHUB,
+    GITLAB,
+    JENKINS,
+    NONE
+  }
+
+  @Parameters(
+      paramLabel = "http|sql|java",
+      arity = "0..1",
+      description =
+          "How clients reach the system: by HTTP, by SQL over JDBC, or through a driver that you"
+              + " write in Java. Default: http")
+  Api api = Api.HTTP;
+
+  @Option(
+      names = "--ci",
+      paramLabel = "SERVICE",
+      description =
+          "CI service to write a job for: github, gitlab, jenkins or none. Default: github")
+  Ci ci = Ci.GITHUB;
+
+  @Option(
+      names = "--project",
+      paramLabel = "DIR",
+      description = "Root directory of the project. Default: the current directory")
+  Path project = Path.of("");
+
+  @Override
+  public Integer call() throws IOException {
+    Map<Path, String> files = files();
+    for (Path file : files.keySet()) {
+      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw new UserError(
+            file.toString(),
+            "the file already exists, so nothing was written. Move it away, or use "
+                + (file.startsWith(project.resolve(DIRECTORY)) ? "--project DIR" : "--ci none"));
+      }
+    }
+    for (Map.Entry<Path, String> file : files.entrySet()) {
+      Path path = file.getKey();
+      Files.createDirectories(path.toAbsolutePath().getParent());
+      Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
+      if (file.getValue().startsWith("#!") && !path.toFile().setExecutable(true, false)) {
+        throw new IOException("cannot make " + path + " executable");
+      }
+      out().println("created " + path);
+    }
+    String system = project.resolve(DIRECTORY).resolve("system.yaml").toString();
+    out().println("\nRun the example, then edit the system file to test your system:");
+    out().println("  " + ShellCommand.of(List.of("run", "--system", system)));
+    if (ci != Ci.NONE) {
+      out().println("The CI job needs the variable FAULTLINE_REPOSITORY; see its first lines.");
+    }
+    return ExitCode.VALID.status();
+  }
+
+  /** Returns the content of each file to create. */
+  private Map<Path, String> files() throws IOException {
+    Path directory = project.resolve(DIRECTORY);
+    String templates = api.name().toLowerCase(Locale.ROOT) + "/";
+    Map<Path, String> files = new LinkedHashMap<>();
+    files.put(directory.resolve("system.yaml"), template(templates + "system.yaml"));
+    for (String name : api.exampleFiles()) {
+      files.put(directory.resolve(name), template(templates + name));
+    }
+    files.put(directory.resolve("nightly.yaml"), template("nightly.yaml"));
+    files.put(directory.resolve("build.sh"), template("build.sh") + buildCommand() + "\n");
+    for (String kind : List.of("system", "scenario", "campaign")) {
+      String schema = "schemas/" + kind + ".schema.json";
+      files.put(directory.resolve(schema), template(schema));
+    }
+    switch (ci) {
+      case GITHUB ->
+          files.put(project.resolve(".github/workflows/faultline.yml"), template("ci/github.yml"));
+      case GITLAB -> files.put(project.resolve(".gitlab-ci.yml"), template("ci/gitlab-ci.yml"));
+      case JENKINS -> files.put(project.resolve("Jenkinsfile"), template("ci/Jenkinsfile"));
+      case NONE -> {}
+    }
+    return files;
+  }
+
+  private String buildCommand() {
+    return BUILD_COMMANDS.stream()
+        .filter(tool -> Files.isRegularFile(project.resolve(tool.getKey())))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse("# Add your build command here, such as `make`. The example needs none.");
+  }
+
+  private static String template(String name) throws IOException {
+    return Resources.toString(Resources.getResource(InitCommand.class, "init/" + name), UTF_8);
+  }
+}
