@@ -51,6 +51,11 @@ public final class ComparisonReport {
     return comparison.verdict().word();
   }
 
+  /** Returns the first sentences, which explain the verdict. */
+  public String headline() {
+    return sentences.stream().limit(HEADLINE_SENTENCES).collect(joining(" "));
+  }
+
   public List<String> sentences() {
     return sentences;
   }
@@ -61,10 +66,10 @@ public final class ComparisonReport {
 
   /** Returns the last screen, ending in a line end. */
   public String screen(ScreenStyle style, Path directory) {
-    int headline = Math.min(HEADLINE_SENTENCES, sentences.size());
-    ResultScreen screen =
-        new ResultScreen(style, verdict(), String.join(" ", sentences.subList(0, headline)));
-    sentences.stream().skip(headline).forEach(sentence -> screen.lines(style.wrap("  ", sentence)));
+    ResultScreen screen = new ResultScreen(style, verdict(), headline());
+    sentences.stream()
+        .skip(HEADLINE_SENTENCES)
+        .forEach(sentence -> screen.lines(style.wrap("  ", sentence)));
     screen.lines(table.lines(style.width()).stream().map(style::paint).toList());
     return screen.endWith("report", ShellCommand.portable(directory.resolve("compare.html")));
   }

@@ -15,18 +15,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of a run logged, by the run's clock. A line needs a time of day in UTC near its
- * beginning, as most systems write it; lines without one belong to the line before.
+ * Reads the node logs of a run and merges them on the run's clock. A line is placed by the UTC time
+ * of day near its start. A line without one takes the time of the previous line.
  *
  * @param clock relates the clock on the wall, by which nodes log, to the run's
  */
@@ -43,8 +44,7 @@ record NodeLogs(Path directory, WallReading clock) {
   private static final Pattern AFTER_TIME =
       Pattern.compile(" ?(Z|UTC|GMT|[+-]\\d\\d:?\\d\\d)?[\\])]*(?=\\s|$)");
 
-  /** How much later than it says a line may be that counts in whole seconds. */
-  private static final long ONE_SECOND = Duration.ofSeconds(1).toNanos();
+  private static final long UNTIMED = Long.MIN_VALUE;
 
   /** A time further inside a line is something that the line is about. */
   private static final int TIME_WITHIN = 60;
@@ -58,50 +58,76 @@ record NodeLogs(Path directory, WallReading clock) {
   /** No sentence is as long; what is may be a dump of memory. */
   private static final int LONGEST = 4_000;
 
-  /** One line, at a time in microseconds. */
-  record Line(String node, long at, String text) {}
+  /**
+   * One log line.
+   *
+   * @param at microseconds on the run's clock; null if the log has no timestamp up to this line
+   */
+  record Line(String node, @Nullable Long at, String text) {}
 
-  /** Returns the lines between two moments of the run, by time; at most {@code most}. */
-  List<Line> between(List<String> nodes, long fromNanos, long toNanos, int most)
-      throws IOException {
-    List<Line> lines = new ArrayList<>();
-    for (String node : nodes) {
-      Path logs = directory.resolve(node).normalize();
-      if (logs.startsWith(directory)) {
-        for (Path file : LogFiles.in(logs, "*.log")) {
-          read(node, file, fromNanos, toNanos, most, lines);
-        }
-      }
-    }
-    return lines.stream().sorted(Comparator.comparingLong(Line::at)).limit(most).toList();
+  /**
+   * The log lines that a page includes, in time order.
+   *
+   * @param omitted how many more lines the logs have
+   */
+  record Excerpt(List<Line> lines, long omitted) {
+
+    static final Excerpt EMPTY = new Excerpt(List.of(), 0);
   }
 
-  private void read(
-      String node, Path file, long fromNanos, long toNanos, int most, List<Line> lines)
-      throws IOException {
-    long nanos = Long.MIN_VALUE;
-    long roughly = 0;
-    int taken = 0;
-    // What is not UTF-8 is replaced: a crash may write anything.
-    try (BufferedReader reader =
-        new BufferedReader(
-            new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-      for (String line = reader.readLine();
-          line != null && taken < most;
-          line = reader.readLine()) {
-        Matcher time = TIME.matcher(line).region(0, Math.min(TIME_WITHIN, line.length()));
-        String text = line;
-        if (time.find()) {
-          nanos = runNanos(LocalTime.parse(time.group().replace(',', '.')), fromNanos);
-          roughly = time.group(2) == null ? ONE_SECOND : 0;
-          text = withoutTime(line, time);
-        }
-        if (nanos + roughly >= fromNanos && nanos <= toNanos) {
-          lines.add(new Line(node, nanos / 1_000, words(text)));
-          taken++;
+  /** A line as it was read. {@code number} preserves the order of lines with the same time. */
+  private record RawLine(String node, long nanos, long number, String text) {
+
+    long distanceTo(long otherNanos) {
+      return nanos == UNTIMED ? Long.MAX_VALUE : Math.abs(nanos - otherNanos);
+    }
+
+    Line parsed() {
+      Matcher time = timeIn(text);
+      String message = words(time.find() ? withoutTime(text, time) : text);
+      return new Line(node, nanos == UNTIMED ? null : nanos / 1_000, message);
+    }
+  }
+
+  /** Returns up to {@code maxLines} lines of {@code nodes}, those closest to {@code focusNanos}. */
+  Excerpt around(List<String> nodes, long focusNanos, int maxLines) throws IOException {
+    PriorityQueue<RawLine> furthestFirst =
+        new PriorityQueue<>(
+            Comparator.<RawLine>comparingLong(line -> -line.distanceTo(focusNanos))
+                .thenComparingLong(RawLine::number));
+    long count = 0;
+    for (String node : nodes) {
+      Path logs = directory.resolve(node).normalize();
+      for (Path file : LogFiles.in(logs.startsWith(directory.normalize()) ? logs : null, "*.log")) {
+        // Malformed UTF-8 is replaced, because a crashing node may write anything.
+        try (BufferedReader reader =
+            new BufferedReader(
+                new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+          long nanos = UNTIMED;
+          for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+            Matcher time = timeIn(line);
+            if (time.find()) {
+              nanos = runNanos(LocalTime.parse(time.group().replace(',', '.')), focusNanos);
+            }
+            String kept = line.substring(0, Math.min(line.length(), 2 * LONGEST));
+            furthestFirst.add(new RawLine(node, nanos, count++, kept));
+            if (furthestFirst.size() > maxLines) {
+              furthestFirst.remove();
+            }
+          }
         }
       }
     }
+    return new Excerpt(
+        furthestFirst.stream()
+            .sorted(Comparator.comparingLong(RawLine::nanos).thenComparingLong(RawLine::number))
+            .map(RawLine::parsed)
+            .toList(),
+        count - furthestFirst.size());
+  }
+
+  private static Matcher timeIn(String line) {
+    return TIME.matcher(line).region(0, Math.min(TIME_WITHIN, line.length()));
   }
 
   /**

@@ -30,12 +30,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The page {@code report.html}: the verdict, what proves it, then the whole run. */
 public final class RunPage {
 
   /** More violations than this repeat each other. */
   private static final int MOST_VIOLATIONS = 8;
+
+  private static final int MAX_LOG_LINES = 5_000;
+
+  /** Campaigns keep many reports of valid runs, whose logs are rarely read. */
+  private static final int MAX_LOG_LINES_IF_VALID = 1_000;
 
   /** A step of a story, {@code " 1.234 s n1 leads in term 2"}, which may go on in more lines. */
   private static final Pattern STEP =
@@ -47,6 +54,7 @@ public final class RunPage {
           "operations.js",
           "verdict.js",
           "proof.js",
+          "logs.js",
           "timeline.js",
           "tables.js",
           "browser.js",
@@ -110,7 +118,7 @@ public final class RunPage {
     History history = run.history();
     FaultWindows nemesis = FaultWindows.of(history);
     OperationColumns columns = new OperationColumns(history);
-    Violations violations = new Violations(history, columns, summary.nodes(), logs);
+    Violations violations = new Violations(history, columns);
     List<RunStory.Violation> told = new ArrayList<>();
     int found = 0;
     for (CheckResult result : run.results()) {
@@ -148,9 +156,22 @@ public final class RunPage {
             found - told.size(),
             ErrorGroup.allIn(history),
             steps,
+            logs.isEmpty() ? NodeLogs.Excerpt.EMPTY : excerpt(logs.get(), run, told),
             columns.names());
     String title = summary.verdict() + " " + summary.name();
     new PageFile(title, words, SCRIPTS, story, columns).write(file);
+  }
+
+  /** Returns the log lines around the first violation, or else those at the end of the run. */
+  private static NodeLogs.Excerpt excerpt(
+      NodeLogs logs, FinishedRun run, List<RunStory.Violation> violations) throws IOException {
+    History history = run.history();
+    Long at = violations.isEmpty() ? null : violations.getFirst().at();
+    long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
+    return logs.around(
+        run.summary().nodes(),
+        at == null ? endNanos : at * 1_000,
+        run.summary().verdict().equals("VALID") ? MAX_LOG_LINES_IF_VALID : MAX_LOG_LINES);
   }
 
   private static List<RunStory.Step> steps(Path story) throws IOException {
@@ -176,25 +197,20 @@ public final class RunPage {
   }
 
   /** Chooses what the page tells of broken promises. */
-  private record Violations(
-      History history, OperationColumns columns, List<String> nodes, Optional<NodeLogs> logs) {
+  private record Violations(History history, OperationColumns columns) {
 
     /** More operations than this are no picture any more. */
     private static final int MOST_PROOF = 16;
 
     private static final int MOST_LINES = 60;
-    private static final int MOST_LOGGED = 300;
-
-    /** Node logs tell what led to a violation shortly before it, and what came of it. */
-    private static final long AROUND_NANOS = 500_000_000;
 
     /** Returns what is told of {@code finding}, which is one of {@code result}. */
-    RunStory.Violation tell(CheckResult result, Finding finding) throws IOException {
+    RunStory.Violation tell(CheckResult result, Finding finding) {
       List<Integer> all =
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
-      List<Integer> proof = all.stream().limit(MOST_PROOF).toList();
-      Optional<Integer> last =
-          proof.stream().filter(i -> end(i) >= 0).max(Comparator.naturalOrder());
+      Optional<Integer> last = impossible(finding, all);
+      List<Integer> proof =
+          Stream.concat(last.stream(), all.stream()).distinct().limit(MOST_PROOF).sorted().toList();
       Optional<Integer> newest = last.flatMap(read -> missedBy(read, proof));
       return new RunStory.Violation(
           result.checker(),
@@ -206,7 +222,7 @@ public final class RunPage {
           last.map(columns::row).orElse(null),
           newest.map(columns::row).orElse(null),
           cycles(result, finding),
-          logged(proof));
+          markerMicros(finding, last));
     }
 
     /** Returns where an operation was answered; -1 if its outcome is not known. */
@@ -215,14 +231,19 @@ public final class RunPage {
       return end < 0 || history.type(end) == EventType.INFO ? -1 : end;
     }
 
-    private List<NodeLogs.Line> logged(List<Integer> proof) throws IOException {
-      if (logs.isEmpty() || proof.isEmpty() || !history.hasTimes()) {
-        return List.of();
-      }
-      long from = proof.stream().mapToLong(history::timeNanos).min().orElseThrow();
-      long to =
-          proof.stream().mapToLong(i -> history.timeNanos(Math.max(i, end(i)))).max().orElseThrow();
-      return logs.get().between(nodes, from - AROUND_NANOS, to + AROUND_NANOS, MOST_LOGGED);
+    /** Returns the invocation whose result is impossible: by default, the last one that has one. */
+    private Optional<Integer> impossible(Finding finding, List<Integer> invocations) {
+      return invocations.stream().filter(i -> end(i) >= 0).max(Comparator.naturalOrder());
+    }
+
+    /** Returns when the impossible result arrived, or else the time of the finding's last event. */
+    private @Nullable Long markerMicros(Finding finding, Optional<Integer> impossible) {
+      return impossible
+          .map(invocation -> Math.max(invocation, end(invocation)))
+          .or(() -> finding.events().stream().map(history::indexOf).max(Comparator.naturalOrder()))
+          .filter(event -> event >= 0 && history.hasTimes())
+          .map(event -> history.timeNanos(event) / 1_000)
+          .orElse(null);
     }
 
     private static List<String> cycles(CheckResult result, Finding finding) {

@@ -37,6 +37,7 @@ record RunStory(
     int violationsLeftOut,
     List<ErrorGroup> errors,
     List<Step> steps,
+    NodeLogs.Excerpt logs,
     OperationColumns.Names names) {
 
   record Check(String checker, String verdict, String summary) {}
@@ -45,6 +46,7 @@ record RunStory(
    * One fault.
    *
    * @param shape which of its kind, such as {@code isolate-leader}; may be empty
+   * @param ended describes its end, such as {@code n1 restarted}
    * @param to when it was removed; null if it was not
    * @param effect {@code effective}, {@code ineffective}, {@code skipped} or {@code pending}
    */
@@ -53,6 +55,7 @@ record RunStory(
       String kind,
       String shape,
       String words,
+      String ended,
       List<String> nodes,
       long from,
       @Nullable Long to,
@@ -64,6 +67,7 @@ record RunStory(
           fault.fault(),
           FaultDescription.shape(fault),
           FaultDescription.what(fault),
+          FaultDescription.end(fault),
           fault.targets(),
           (fault.startNanos() - zeroNanos) / 1_000,
           fault.isStopped() ? (fault.stopNanos() - zeroNanos) / 1_000 : null,
@@ -85,11 +89,11 @@ record RunStory(
    * A broken promise.
    *
    * @param key the key that it is about; null if it is about several or none
-   * @param last the one that cannot be, given the others: the last that began and was answered;
-   *     null if none was
+   * @param last the operation with the impossible result; null if there is none
    * @param newest the write after whose answer no read may return what {@code last} did; null if
    *     the proof is of another kind
    * @param cycles pictures of cycles of transactions, as SVG in Base64
+   * @param at where the timeline marks the violation; null if the history has no times
    */
   record Violation(
       String checker,
@@ -101,5 +105,5 @@ record RunStory(
       @Nullable Integer last,
       @Nullable Integer newest,
       List<String> cycles,
-      List<NodeLogs.Line> logs) {}
+      @Nullable Long at) {}
 }

@@ -26,10 +26,10 @@ final class ComparedRunsPage {
     page.open("p").link("All runs", "/").close();
     page.leaf("h1", "Runs side by side");
     if (runs.size() < 2) {
-      page.leaf("p", "Mark two runs or more in the list of all runs.");
+      page.leaf("p", "Select at least two runs in the list of all runs.");
       return page.document();
     }
-    page.remark("Where runs differ, the line is set in bold.");
+    page.remark("Rows in which the runs differ are bold.");
     page.open("div", "class", "wide").open("table", "class", "compared");
     page.open("tr").leaf("th", "");
     for (Entry run : runs) {
@@ -55,14 +55,14 @@ final class ComparedRunsPage {
 
   private void figures() {
     row("verdict", RunSummary::verdict);
-    row("why", run -> run.reason() == null ? "" : run.reason());
+    row("reason", run -> run.reason() == null ? "" : run.reason());
     row("system", RunSummary::describeSystem);
-    row("broken by", run -> run.deviation() == null ? "" : run.deviation());
+    row("injected bug", run -> run.deviation() == null ? "" : run.deviation());
     row("nodes", run -> Integer.toString(run.nodes().size()));
     row("workload", RunSummary::workload);
     row("faults", run -> String.join(", ", run.faults()));
     row("seed", RunSummary::seed);
-    row("took", run -> NumberText.duration(run.durationNanos()));
+    row("duration", run -> NumberText.duration(run.durationNanos()));
     row("operations ok", run -> NumberText.count(run.operations().ok()));
     row("failed", run -> NumberText.count(run.operations().fail()));
     row("unknown", run -> NumberText.count(run.operations().info()));
@@ -72,7 +72,7 @@ final class ComparedRunsPage {
     runs.forEach(run -> run.summary().availability().forEach(fault -> kinds.add(fault.fault())));
     for (String kind : kinds) {
       row(
-          "first ok after " + kind,
+          "first success after " + kind,
           run ->
               run.availability().stream()
                   .filter(fault -> fault.fault().equals(kind))
@@ -81,8 +81,8 @@ final class ComparedRunsPage {
                   .map(NumberText::duration)
                   .orElse("–"));
     }
-    row("harness late", run -> time(run.harness().loopLatenessMaxNanos()));
-    row("Faultline", RunSummary::faultline);
+    row("scheduling lag", run -> time(run.harness().loopLatenessMaxNanos()));
+    row("Faultline version", RunSummary::faultline);
   }
 
   private static String time(@Nullable Long nanos) {

@@ -7,7 +7,7 @@ import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import dev.faultline.results.web.RunIndex.Content;
 import dev.faultline.results.web.RunIndex.Entry;
-import dev.faultline.results.web.RunIndex.Night;
+import dev.faultline.results.web.RunIndex.Overview;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +21,7 @@ final class IndexPage {
   private final String words;
   private final String verdict;
   private final int number;
-  private final HtmlPage page = new HtmlPage("Runs");
+  private final HtmlPage page = new HtmlPage("Results");
 
   IndexPage(Content content, Query query) {
     this.content = content;
@@ -35,12 +35,13 @@ final class IndexPage {
 
   String render() {
     List<Entry> found = content.runs().stream().filter(this::isWanted).toList();
-    page.leaf("h1", "Runs");
-    campaigns();
-    page.open("section");
+    page.leaf("h1", "Results");
+    overviews("Campaigns", content.campaigns(), "campaign.html");
+    overviews("Comparisons", content.comparisons(), "compare.html");
+    page.open("section").leaf("h2", "Runs");
     filter(found.size());
     if (found.isEmpty()) {
-      page.remark("No run is like that.");
+      page.remark("No run matches.");
     } else {
       table(found);
       pages(found.size());
@@ -49,9 +50,8 @@ final class IndexPage {
       String analyze = ShellCommand.of(List.of("analyze", "DIRECTORY"));
       page.remark(
           NumberText.count(content.unreadable(), "run")
-              + " without a summary: under way, killed, or written by another release. '%s' judges"
-                  .formatted(analyze)
-              + " what was recorded.");
+              + " without a summary: still running, killed, or written by another version of"
+              + " Faultline. Use '%s' to check a recorded history.".formatted(analyze));
     }
     return page.close().document();
   }
@@ -74,26 +74,26 @@ final class IndexPage {
         String.valueOf(run.reason()));
   }
 
-  private void campaigns() {
-    if (content.campaigns().isEmpty()) {
+  private void overviews(String title, List<Overview> overviews, String file) {
+    if (overviews.isEmpty()) {
       return;
     }
-    page.open("section").leaf("h2", "Campaigns").open("div", "class", "wide").open("table");
-    for (Night night : content.campaigns()) {
+    page.open("section").leaf("h2", title).open("div", "class", "wide").open("table");
+    for (Overview overview : overviews) {
       page.open("tr").open("td");
-      page.verdict(night.verdict());
+      page.verdict(overview.verdict());
       page.close().open("td");
       page.link(
-          night.path().substring(night.path().lastIndexOf('/') + 1),
-          "/files/" + MarkupWriter.address(night.path()) + "/campaign.html");
-      page.close().leaf("td", night.sentence()).close();
+          overview.path().substring(overview.path().lastIndexOf('/') + 1),
+          "/files/" + MarkupWriter.address(overview.path()) + "/" + file);
+      page.close().leaf("td", overview.sentence()).close();
     }
     page.close().close().close();
   }
 
   private void filter(int found) {
     page.open("form", "class", "filter", "action", "/");
-    page.open("label").text("Find ");
+    page.open("label").text("Search ");
     page.empty("input", "name", "q", "value", words, "type", "search");
     page.attributes("placeholder", "system, workload, fault, seed, reason");
     page.close().open("label").text("Verdict ").open("select", "name", "verdict");
@@ -104,7 +104,7 @@ final class IndexPage {
       }
       page.text(word.isEmpty() ? "any" : word).close();
     }
-    page.close().close().leaf("button", "Show");
+    page.close().close().leaf("button", "Filter");
     String all = NumberText.count(content.runs().size(), "run");
     String shown = found == content.runs().size() ? all : NumberText.count(found) + " of " + all;
     page.leaf("span", shown, "class", "soft");
@@ -121,7 +121,7 @@ final class IndexPage {
     }
     page.close();
     found.subList(from, Math.min(found.size(), from + PER_PAGE)).forEach(this::row);
-    page.close().close().open("p").leaf("button", "Compare the marked runs").close().close();
+    page.close().close().open("p").leaf("button", "Compare the selected runs").close().close();
   }
 
   private void row(Entry entry) {
@@ -136,11 +136,15 @@ final class IndexPage {
     page.link(run.name(), "/files/" + address + "/report.html");
     String second = run.started().toString().replaceAll("\\..*|Z$", "").replace('T', ' ');
     page.leaf("small", second + ", seed " + run.seed());
+    int runs = entry.path().lastIndexOf("/runs/");
+    if (runs > 0) {
+      page.leaf("small", "part of " + entry.path().substring(0, runs));
+    }
     if (run.reason() != null) {
       page.leaf("small", run.reason(), "class", "reason", "title", run.reason());
     }
     page.close();
-    String broken = run.deviation() == null ? "" : ", broken by " + run.deviation();
+    String broken = run.deviation() == null ? "" : ", with injected bug " + run.deviation();
     page.leaf("td", run.describeSystem() + broken);
     page.leaf("td", run.faults().isEmpty() ? "none" : String.join(", ", run.faults()));
     page.leaf("td", NumberText.count(run.operations().total()));

@@ -8,6 +8,8 @@ import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
 import dev.faultline.results.campaign.CampaignWords;
+import dev.faultline.results.compare.ComparisonReport;
+import dev.faultline.results.compare.SystemComparison;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -24,13 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the runs and campaigns below a directory, the newest first. Summaries are read once, and
- * again if they change; so a directory with thousands of runs is slow to open only the first time.
- * Safe for use by several threads.
+ * Finds the runs, campaigns and comparisons below a directory, the newest first. Summaries are read
+ * once, and again if they change; so a directory with thousands of runs is slow to open only the
+ * first time. Safe for use by several threads.
  */
 final class RunIndex {
 
-  private static final int MOST_CAMPAIGNS = 10;
+  private static final int MAX_LISTED = 10;
+
+  private static final String COMPARISON = "compare.json";
 
   private final Path root;
 
@@ -38,7 +42,7 @@ final class RunIndex {
   private final Map<Path, Read> read = new HashMap<>();
 
   /** Guarded by this. */
-  private final Map<Path, ReadNight> readNights = new HashMap<>();
+  private final Map<Path, ReadOverview> readOverviews = new HashMap<>();
 
   /**
    * A run.
@@ -48,11 +52,11 @@ final class RunIndex {
   record Entry(String path, RunSummary summary) {}
 
   /**
-   * A campaign.
+   * A campaign or a comparison.
    *
    * @param path its directory, seen from the index's, with slashes
    */
-  record Night(String path, String verdict, String sentence) {}
+  record Overview(String path, String verdict, String sentence) {}
 
   /**
    * What there is.
@@ -60,9 +64,10 @@ final class RunIndex {
    * @param unreadable how many directories hold a run without a summary that can be read: it goes
    *     on, was killed, or another release wrote it
    */
-  record Content(List<Entry> runs, List<Night> campaigns, int unreadable) {}
+  record Content(
+      List<Entry> runs, List<Overview> campaigns, List<Overview> comparisons, int unreadable) {}
 
-  private record ReadNight(FileTime changed, Night night) {}
+  private record ReadOverview(FileTime changed, Overview overview) {}
 
   private record Read(FileTime changed, Optional<RunSummary> summary) {}
 
@@ -73,6 +78,7 @@ final class RunIndex {
   synchronized Content content() throws IOException {
     List<Entry> runs = new ArrayList<>();
     List<Path> campaigns = new ArrayList<>();
+    List<Path> comparisons = new ArrayList<>();
     int[] unreadable = {0};
     Map<Path, Read> still = new HashMap<>();
     Files.walkFileTree(
@@ -82,6 +88,9 @@ final class RunIndex {
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes ignored) {
             if (Files.isRegularFile(new CampaignDirectory(directory).json())) {
               campaigns.add(directory);
+            }
+            if (Files.isRegularFile(directory.resolve(COMPARISON))) {
+              comparisons.add(directory);
             }
             RunDirectory run = new RunDirectory(directory);
             if (!Files.isRegularFile(run.historyNdjson()) && !Files.isRegularFile(run.runJson())) {
@@ -106,11 +115,26 @@ final class RunIndex {
     runs.sort(Comparator.<Entry, Instant>comparing(run -> run.summary().started()).reversed());
     campaigns.sort(Comparator.comparing(Path::getFileName).reversed());
     Map<Path, List<Kept>> together = new HashMap<>();
-    List<Night> nights = new ArrayList<>();
-    for (Path directory : campaigns.subList(0, Math.min(MOST_CAMPAIGNS, campaigns.size()))) {
-      nights.add(night(directory, together));
+    List<Overview> overviews = new ArrayList<>();
+    for (Path directory : campaigns.subList(0, Math.min(MAX_LISTED, campaigns.size()))) {
+      overviews.add(campaign(directory, together));
     }
-    return new Content(runs, nights, unreadable[0]);
+    comparisons.sort(Comparator.comparing(Path::getFileName).reversed());
+    return new Content(
+        runs,
+        overviews,
+        comparisons.stream().limit(MAX_LISTED).map(this::comparison).toList(),
+        unreadable[0]);
+  }
+
+  private Overview comparison(Path directory) {
+    try {
+      ComparisonReport report =
+          new ComparisonReport(SystemComparison.read(directory.resolve(COMPARISON)));
+      return new Overview(name(directory), report.verdict(), report.headline());
+    } catch (IOException | StoredResultsException e) {
+      return new Overview(name(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
+    }
   }
 
   /**
@@ -118,24 +142,24 @@ final class RunIndex {
    *
    * @param together the campaigns that were read for this answer, by the directory they lie in
    */
-  private Night night(Path directory, Map<Path, List<Kept>> together) {
+  private Overview campaign(Path directory, Map<Path, List<Kept>> together) {
     Path json = new CampaignDirectory(directory).json();
     try {
       FileTime changed = Files.getLastModifiedTime(json);
-      ReadNight known = readNights.get(json);
+      ReadOverview known = readOverviews.get(json);
       if (known != null && known.changed().equals(changed)) {
-        return known.night();
+        return known.overview();
       }
       Campaign campaign = Campaign.read(json);
-      Night night =
-          new Night(
+      Overview overview =
+          new Overview(
               name(directory),
               CampaignWords.verdict(campaign),
               sentence(new Kept(new CampaignDirectory(directory), campaign), together));
-      readNights.put(json, new ReadNight(changed, night));
-      return night;
+      readOverviews.put(json, new ReadOverview(changed, overview));
+      return overview;
     } catch (IOException | StoredResultsException e) {
-      return new Night(name(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
+      return new Overview(name(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
     }
   }
 

@@ -83,9 +83,12 @@ public final class RunServer implements AutoCloseable {
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
       String host = exchange.getRequestHeaders().getFirst("Host");
       if (host == null || !hosts.contains(host)) {
-        refuse(exchange, 403, "Open " + address() + " instead: other names are not answered.");
+        refuse(
+            exchange,
+            403,
+            "Open " + address() + " instead; requests for other host names are refused.");
       } else if (!exchange.getRequestMethod().equals("GET")) {
-        refuse(exchange, 405, "Only GET is answered.");
+        refuse(exchange, 405, "Only GET requests are supported.");
       } else {
         answer(exchange);
       }
@@ -120,7 +123,7 @@ public final class RunServer implements AutoCloseable {
   private void file(HttpExchange exchange, String name) throws IOException {
     var found = files.find(name);
     if (found.isEmpty()) {
-      refuse(exchange, 404, "There is no such file in the directory that is served.");
+      refuse(exchange, 404, "There is no such file in the served directory.");
       return;
     }
     Path file = found.get();
@@ -138,7 +141,7 @@ public final class RunServer implements AutoCloseable {
   private void archive(HttpExchange exchange, String name) throws IOException {
     var found = files.find(name).filter(Files::isDirectory);
     if (found.isEmpty()) {
-      refuse(exchange, 404, "There is no such run in the directory that is served.");
+      refuse(exchange, 404, "There is no such run in the served directory.");
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", "application/zip");

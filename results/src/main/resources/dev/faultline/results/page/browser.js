@@ -7,17 +7,17 @@ class HistoryBrowser {
   static HIGHEST = 8e6;
 
   constructor() {
-    this.input = $("input", { type: "search", id: "filter", autocomplete: "off", spellcheck: "false", placeholder: "k3 write fail >500ms 12.4s..13s", "aria-label": "Filter operations", oninput: () => this.soon() });
+    this.input = $("input", { type: "search", id: "filter", autocomplete: "off", spellcheck: "false", placeholder: "k3 write failed >500ms 12.4s..13s", "aria-label": "Filter operations", oninput: () => this.soon() });
     this.found = $("p", { class: "note", "aria-live": "polite" });
     this.lines = $("div", { class: "lines", role: "rowgroup" });
     this.spacer = $("div", { class: "spacer" });
     this.window = $("div", { class: "window", tabindex: 0, role: "grid", "aria-label": "Operations", onscroll: () => this.draw(), onkeydown: event => this.key(event) }, this.spacer, this.lines);
     const key = story.violations[0]?.key, slow = this.slow();
-    const quick = [["All", ""], ["Failed", "fail"], ["Unknown", "unknown"], slow && [`Slower than ${lasting(slow)}`, `>${Math.round(slow / 1e3)}ms`], key && !/\s/.test(key) && [`On ${key}`, key]].filter(Boolean);
+    const quick = [["All", ""], ["Failed", "failed"], ["Unknown", "unknown"], slow && [`Slower than ${lasting(slow)}`, `>${Math.round(slow / 1e3)}ms`], key && !/\s/.test(key) && [`Key ${key}`, key]].filter(Boolean);
     this.element = section("history", "Operations", "",
       $("div", { class: "tools" }, this.input, $("span", { class: "buttons" }, quick.map(([words, filter]) => $("button", { type: "button", onclick: () => this.filter(filter, false) }, words)))),
       this.found,
-      $("div", { class: `line heads ${zeroMicros === null ? "clockless" : ""}`, "aria-hidden": "true" }, ["#", "run", "clock, UTC", "took", "process", "node", "key", "operation", "outcome"].map(head => $("span", {}, head))),
+      $("div", { class: `line heads ${zeroMicros === null ? "clockless" : ""}`, "aria-hidden": "true" }, ["#", "start (s)", "UTC", "latency", "client", "node", "key", "operation", "outcome"].map(head => $("span", {}, head))),
       this.window);
     this.rows = null;
     this.seek("");
@@ -53,8 +53,8 @@ class HistoryBrowser {
       this.rows = rows.slice(0, found);
     }
     const length = this.length();
-    this.found.textContent = length === ops.count ? `${plural(length, "operation")}. Filter by words, keys, nodes, values, #place, p5 for a process, times and durations.`
-      : length ? `${count(length)} of ${plural(ops.count, "operation")}` : "No operation is like that. Words must all be met: k3 write n2 fail timeout #120 p5 >500ms <2ms 12.4s..13s";
+    this.found.textContent = length === ops.count ? `${plural(length, "operation")}. Filter by operation, key, node, value, outcome, #index, client (c5), time range or latency.`
+      : length ? `${count(length)} of ${plural(ops.count, "operation")}` : "No operation matches all terms. Examples: k3 write n2 failed timeout #120 c5 >500ms <2ms 12.4s..13s";
     this.spacer.style.height = `${Math.min(HistoryBrowser.HIGHEST, length * HistoryBrowser.LINE)}px`;
     this.window.scrollTop = 0;
     this.window.setAttribute("aria-rowcount", length);
@@ -66,7 +66,7 @@ class HistoryBrowser {
     const micros = (number, unit) => number * { s: 1e6, ms: 1e3, us: 1, "µs": 1 }[unit || "s"];
     let match;
     if ((match = /^#(\d+)$/.exec(term))) return row => ops.place[row] === Number(match[1]);
-    if ((match = /^p(\d+)$/.exec(term)) && !ops.names.keys.includes(term)) return row => ops.process[row] === Number(match[1]);
+    if ((match = /^[cp](\d+)$/.exec(term)) && !ops.names.keys.includes(term)) return row => ops.process[row] === Number(match[1]);
     if ((match = /^([<>])([\d.]+)(s|ms|us|µs)$/.exec(term))) {
       const limit = micros(match[2], match[3]);
       return match[1] === ">" ? row => ops.took[row] < 0 || ops.took[row] > limit : row => ops.took[row] >= 0 && ops.took[row] < limit;
@@ -77,7 +77,7 @@ class HistoryBrowser {
 
   word(term) {
     const exact = names => names.map(name => name.toLowerCase() === term), like = names => names.map(name => name !== "" && name.toLowerCase().startsWith(term));
-    const [f, key, node, error, outcome] = [like(ops.names.functions), exact(ops.names.keys), exact(ops.names.nodes), like(ops.names.errors), exact(OUTCOMES)];
+    const [f, key, node, error, outcome] = [like(ops.names.functions), exact(ops.names.keys), exact(ops.names.nodes), like(ops.names.errors), OUTCOMES.map(name => name === term || name === `${term}ed`)];
     const named = [f, key, node, error, outcome].some(names => names.includes(true));
     if (named) return row => f[ops.f[row]] || key[ops.key[row]] || node[ops.node[row]] || error[ops.error[row]] || outcome[ops.outcome[row]];
     const values = new Uint8Array(ops.count), begins = ops.valuesUntil(ops.count - 1), text = ops.text.toLowerCase(), inside = letter => letter !== undefined && /[\p{L}\d]/u.test(letter);
@@ -107,9 +107,9 @@ class HistoryBrowser {
   }
 
   line(row, number) {
-    const error = ops.errorOf(row), grade = ["", "quiet", "bad", "unsure"][ops.outcome[row]];
+    const error = ops.errorOf(row), grade = ["", "quiet", "failed", "unsure"][ops.outcome[row]];
     return $("div", { class: `line ${row === choice.row ? "on" : ""} ${zeroMicros === null ? "clockless" : ""}`, role: "row", "aria-rowindex": number + 1, "aria-selected": row === choice.row ? "true" : "false", title: ops.words(row), onclick: () => choice.choose(row, this) },
-      [`${ops.place[row]}`, (ops.start[row] / 1e6).toFixed(3), clock(ops.start[row]), ops.took[row] < 0 ? "no answer" : lasting(ops.took[row]), `${ops.process[row]}`, ops.nodeOf(row), ops.keyOf(row), ops.words(row, 200)].map(text => $("span", { role: "gridcell" }, text)),
+      [`${ops.place[row]}`, (ops.start[row] / 1e6).toFixed(3), clock(ops.start[row]), ops.took[row] < 0 ? "no response" : lasting(ops.took[row]), `${ops.process[row]}`, ops.nodeOf(row), ops.keyOf(row), ops.words(row, 200)].map(text => $("span", { role: "gridcell" }, text)),
       $("span", { role: "gridcell", class: grade }, OUTCOMES[ops.outcome[row]] + (error && ops.outcome[row] !== REFUSED ? ` (${error})` : "")));
   }
 

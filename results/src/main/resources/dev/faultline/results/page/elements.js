@@ -34,7 +34,7 @@ async function unpack(id) {
 const count = number => Math.round(number).toLocaleString("en-US");
 const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
 const seconds = (time, digits = 3) => `${(time / 1e6).toFixed(digits)} s`;
-const percent = part => part > 0 && part < .01 ? "under 1 %" : part < 1 && part > .99 ? "over 99 %" : `${Math.round(part * 100)} %`;
+const percent = part => part > 0 && part < .01 ? "under 1%" : part < 1 && part > .99 ? "over 99%" : `${Math.round(part * 100)}%`;
 const listed = words => words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
 /** Begins a sentence with a capital letter, unless it begins with a name such as k3. */
 const capital = text => text.replace(/^\p{Ll}(?=\p{Ll}*[ ,])/u, letter => letter.toUpperCase());
@@ -54,7 +54,7 @@ const clocked = time => zeroMicros === null ? "" : ` (${clock(time)})`;
 
 /* ---------- colours ---------- */
 
-const COLOURS = ["page", "raised", "line", "ink", "soft", "faint", "bad", "bad-wash", "good", "unsure", "lead", "lead-wash", "fault", "fault-wash", "ok"];
+const COLOURS = ["page", "raised", "line", "ink", "soft", "faint", "bad", "bad-wash", "good", "unsure", "lead", "lead-wash", "fault", "fault-wash", "ok", "failed", "unknown"];
 const redrawn = [];
 function colours() {
   const style = getComputedStyle(document.documentElement);

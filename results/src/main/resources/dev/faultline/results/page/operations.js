@@ -1,7 +1,7 @@
 /* The operations of the run, from the columns that OperationColumns writes. A row is an operation. */
 
 const OK = 0, REFUSED = 1, FAIL = 2, INFO = 3;
-const OUTCOMES = ["ok", "refused", "fail", "unknown"];
+const OUTCOMES = ["ok", "refused", "failed", "unknown"];
 
 /** The place of the first of some rising numbers that is {@code least} or more; their count if there is none. */
 function firstFrom(numbers, least) {

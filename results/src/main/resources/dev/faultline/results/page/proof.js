@@ -15,10 +15,10 @@ class Proof {
     this.marked = new Map();
     this.element = this.framed(
       violation.cycles.map(svg => $("figure", { class: "cycle wide" }, $("img", { src: `data:image/svg+xml;base64,${svg}`, alt: `The cycle: ${violation.claim}` }),
-        $("figcaption", {}, "Each arrow says why one transaction came before the next. They lead in a circle, which no order allows."))),
+        $("figcaption", {}, "Each arrow shows why one transaction must precede the next. The arrows form a cycle, so no valid order exists."))),
       this.rows.length > 0 && this.picture(),
       violation.lines.length > 0 && (this.rows.length || violation.cycles.length
-        ? $("details", {}, $("summary", {}, "The checker's evidence in words"), $("pre", {}, violation.lines.join("\n")))
+        ? $("details", {}, $("summary", {}, "Explanation from the checker"), $("pre", {}, violation.lines.join("\n")))
         : $("pre", {}, violation.lines.join("\n"))));
     choice.follow(row => this.mark(row));
   }
@@ -26,13 +26,13 @@ class Proof {
   /** The first stands open; the others wait behind their claims. */
   framed(...parts) {
     return this.number ? $("details", { class: "also" }, $("summary", {}, capital(this.violation.claim)), $("p", { class: "note" }, this.note()), parts)
-      : section("violation", "What went wrong", this.note(), parts);
+      : section("violation", "Evidence", this.note(), parts);
   }
 
   note() {
     const { proof, proofLeftOut, key } = this.violation, all = proof.length + proofLeftOut;
-    if (!all) return `Found by the checker ${this.violation.checker}.`;
-    return `${all === 1 ? "One operation is" : `${count(all)} operations are`} enough to prove it${key ? `, all on ${key}` : ""}.${proofLeftOut ? ` The first ${proof.length} are drawn.` : ""}`;
+    if (!all) return `Reported by the ${this.violation.checker} checker.`;
+    return `${plural(all, "operation")}${key ? ` on ${key}` : ""}.${proofLeftOut ? ` Only ${proof.length} are drawn.` : ""}`;
   }
 
   picture() {
@@ -45,18 +45,19 @@ class Proof {
     this.others = this.rowsBeside();
     this.host = $("div", { class: "drawing" });
     drawnIn(this.host, () => this.draw());
-    return $("div", {}, this.legend(), $("div", { class: "proof" }, $("div", {}, this.host, this.scale()), this.list()));
+    return $("div", {}, this.legend(), $("div", { class: "proof" }, $("div", {}, this.host, this.scale()), this.list()),
+      story.logs.lines.length > 0 && $("p", { class: "note" }, $("a", { href: "#logs" }, "See what the nodes logged at this time")));
   }
 
   legend() {
-    return $("p", { class: "legend" }, sign("s-proof", "proves it"), sign("s-bad", "the answer that cannot be"),
-      this.others.length > 0 && sign("s-other", "others on this key"), this.leads.length > 0 && sign("s-lead", "leads"),
-      this.faults.length > 0 && sign("s-fault", "struck by a fault"));
+    return $("p", { class: "legend" }, sign("s-proof", "operation"), sign("s-bad", "impossible result"),
+      this.others.length > 0 && sign("s-other", "other operations on this key"), this.leads.length > 0 && sign("s-lead", "leader"),
+      this.faults.length > 0 && sign("s-fault", "affected by a fault"));
   }
 
   scale() {
     const box = $("input", { type: "checkbox", onchange: () => { this.exact = box.checked; this.draw(); } });
-    return $("p", { class: "note" }, $("label", {}, box, " true to scale"), ". Otherwise short gaps are stretched so that their order shows.");
+    return $("p", { class: "note" }, $("label", {}, box, " Draw to scale"), " (by default, short gaps are widened to make the order visible)");
   }
 
   /** Other operations on the same keys meanwhile. */
@@ -68,7 +69,7 @@ class Proof {
     return rows;
   }
 
-  laneOf(row) { return ops.nodeOf(row) || `process ${ops.process[row]}`; }
+  laneOf(row) { return ops.nodeOf(row) || `client ${ops.process[row]}`; }
 
   lanes() {
     const used = new Set([...this.rows.map(row => this.laneOf(row)), ...this.leads.map(lead => lead.node), ...this.faults.flatMap(fault => fault.nodes)]);
@@ -136,14 +137,14 @@ class Proof {
     const leads = this.leads.filter(lead => lead.node === lane.name);
     for (const lead of leads) {
       const from = x(lead.from), to = x(lead.to ?? Infinity);
-      svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: "var(--lead-wash)" }, $("title", {}, `${lead.node} was seen to lead, term ${lead.term}, from ${seconds(lead.from)}`)));
+      svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: "var(--lead-wash)" }, $("title", {}, `${lead.node} was leader in term ${lead.term}, first observed at ${seconds(lead.from)}`)));
     }
     for (const fault of this.faults.filter(fault => fault.nodes.includes(lane.name))) {
       const from = x(fault.from), to = x(fault.to ?? Infinity);
       svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: `url(#${hatch})` }, $("title", {}, fault.words)));
     }
     svg.append($("text", { x: 0, y: lane.y + 18, "font-weight": 650 }, lane.name));
-    if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, `${left > 60 ? "leads, " : ""}term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
+    if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, `${left > 60 ? "leader, " : ""}term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
     for (const row of this.others.filter(row => this.laneOf(row) === lane.name)) {
       const from = x(ops.start[row]), to = x(ops.end(row));
       svg.append($("rect", { class: "other", x: from, y: lane.y + lane.height - 6, width: Math.max(2, to - from), height: 3, onclick: () => choice.choose(row) }, $("title", {}, `${ops.words(row)}, ${OUTCOMES[ops.outcome[row]]}`)));
@@ -158,7 +159,7 @@ class Proof {
 
   /** The line that decides: from there on no read may miss the newer write. */
   argument(svg, x, top, bottom, right) {
-    const newest = this.violation.newest, at = x(ops.end(newest)), words = `${ops.words(newest, 24)} answered: no later read may miss it`, fits = at + textWidth(words) + 8 < right;
+    const newest = this.violation.newest, at = x(ops.end(newest)), words = `${ops.words(newest, 24)} acknowledged: later reads must see it`, fits = at + textWidth(words) + 8 < right;
     svg.append($("line", { x1: at, x2: at, y1: top - 16, y2: bottom, stroke: "var(--ink)", "stroke-width": 1.4, "stroke-dasharray": "2 4" }),
       $("text", { x: fits ? at + 6 : at - 6, y: top - 7, "text-anchor": fits || at < right / 2 ? "start" : "end", class: "halo" }, words));
   }
@@ -191,32 +192,31 @@ class Proof {
   list() {
     const lines = [], margin = 5e5;
     const add = (at, node, words, kind, row = -1) => lines.push({ at, node, words, kind, row });
-    const who = row => ops.nodeOf(row) || `p${ops.process[row]}`, knowsNodes = this.rows.some(row => ops.nodeOf(row));
+    const who = row => ops.nodeOf(row) || `c${ops.process[row]}`, knowsNodes = this.rows.some(row => ops.nodeOf(row));
     for (const row of this.rows) {
       const bad = row === this.bad, asked = ops.functionOf(row) === "read" ? "read" : ops.words(row, 80);
-      add(ops.start[row], who(row), `${asked} begins`, bad ? "op bad" : "op", row);
+      add(ops.start[row], who(row), `${asked} invoked`, bad ? "op bad" : "op", row);
       if (ops.took[row] >= 0) add(ops.end(row), who(row), `${ops.words(row, 80)}: ${ops.outcome[row] === INFO ? "outcome unknown" : OUTCOMES[ops.outcome[row]]}`, bad ? "op bad end" : "op", row);
     }
     for (const fault of story.faults.filter(fault => fault.effect !== "skipped")) {
-      if (fault.from <= this.to + margin && (fault.to ?? Infinity) >= this.from) add(fault.from, fault.nodes.join(" "), `${fault.words}`, "fault");
-      if (fault.to !== null && fault.to >= this.from - margin && fault.to <= this.to + margin) add(fault.to, fault.nodes.join(" "), `no longer: ${fault.words}`, "fault");
+      if (fault.from <= this.to + margin && (fault.to ?? Infinity) >= this.from) add(fault.from, "", fault.words, "fault");
+      if (fault.to !== null && fault.to >= this.from - margin && fault.to <= this.to + margin) add(fault.to, "", fault.ended, "fault");
     }
     const next = story.leaders.find(lead => lead.from > this.to);
-    for (const lead of [...this.leads, next].filter(Boolean)) add(lead.from, lead.node, `seen to lead, term ${lead.term}`, "lead");
+    for (const lead of [...this.leads, next].filter(Boolean)) add(lead.from, lead.node, `observed as leader in term ${lead.term}`, "lead");
     // Where a run did not record the end of a term, it is drawn until the next leader; nothing happened then.
     const ended = lead => lead.to !== null && lead.to <= this.to + margin && !story.leaders.some(next => next.from === lead.to);
-    for (const lead of this.leads.filter(ended)) add(lead.to, lead.node, `no longer leads, term ${lead.term}`, "lead");
-    for (const line of this.violation.logs) add(line.at, line.node, line.text, "log");
+    for (const lead of this.leads.filter(ended)) add(lead.to, lead.node, `no longer leader of term ${lead.term}`, "lead");
     lines.sort((a, b) => a.at - b.at);
     this.items = new Map();
-    const list = $("ol", { tabindex: 0, "aria-label": "What happened, in order" }, lines.map(line => {
-      const item = $("li", { class: line.kind, title: line.kind === "log" && line.words, onclick: () => line.row >= 0 && choice.choose(line.row, this) },
+    const list = $("ol", { tabindex: 0, "aria-label": "Events in time order" }, lines.map(line => {
+      const item = $("li", { class: line.kind, onclick: () => line.row >= 0 && choice.choose(line.row, this) },
         $("time", {}, (line.at / 1e6).toFixed(3)), $("time", {}, clock(line.at)), $("span", {}, line.node), $("span", {}, line.words));
       if (line.row >= 0) this.items.set(line.row, [...(this.items.get(line.row) ?? []), item]);
       return item;
     }));
     requestAnimationFrame(() => { list.scrollTop = Math.max(0, (this.items.get(this.rows[0])?.[0]?.offsetTop ?? 0) - 60); });
-    return $("div", { class: `log ${zeroMicros === null ? "clockless" : ""}` }, $("p", { class: "cols" }, $("span", {}, "run, s"), $("span", {}, zeroMicros === null ? "" : "clock, UTC"), $("span", {}, knowsNodes ? "node" : "who"), $("span", {}, this.violation.logs.length ? "what happened, with the nodes' logs" : "what happened")), list);
+    return $("div", { class: `log ${zeroMicros === null ? "clockless" : ""}` }, $("p", { class: "cols" }, $("span", {}, "time (s)"), $("span", {}, zeroMicros === null ? "" : "UTC"), $("span", {}, knowsNodes ? "node" : "client"), $("span", {}, "event")), list);
   }
 
   mark(row) {
@@ -230,8 +230,8 @@ function tellOperation(row) {
   const node = ops.nodeOf(row), error = ops.errorOf(row);
   return [`${ops.words(row)}${ops.keyOf(row) ? ` of ${ops.keyOf(row)}` : ""}`,
     `${OUTCOMES[ops.outcome[row]]}${error ? ` (${error})` : ""}`,
-    `process ${ops.process[row]}${node ? ` at ${node}` : ""}`,
+    `client ${ops.process[row]}${node ? ` at ${node}` : ""}`,
     ops.last > 0 && `${seconds(ops.start[row])}${clocked(ops.start[row])}`,
-    ops.took[row] >= 0 ? ops.last > 0 && `took ${lasting(ops.took[row])}` : "never answered",
+    ops.took[row] >= 0 ? ops.last > 0 && `took ${lasting(ops.took[row])}` : "no response",
     `#${ops.place[row]}`].filter(Boolean).join(" · ");
 }

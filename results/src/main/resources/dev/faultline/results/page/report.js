@@ -1,6 +1,6 @@
 /* Puts the report of one run together. */
 
-let story, ops, timeline, browser;
+let story, ops, timeline, browser, logView;
 
 (async () => {
   const page = document.getElementById("page");
@@ -12,28 +12,30 @@ let story, ops, timeline, browser;
     const timed = ops.last > 0;
     timeline = timed ? new Timeline() : null;
     browser = new HistoryBrowser();
+    logView = story.logs.lines.length ? new LogView() : null;
     page.replaceChildren(...[
       verdictHead(),
-      story.steps.length > 0 && section("story", "What led to it", "Step by step, from the smallest run that shows it.",
+      story.steps.length > 0 && section("story", "Steps that led to the violation", "From the smallest run that reproduces it.",
         $("ol", {}, story.steps.map(({ at, what }) => $("li", { class: what.startsWith("=>") ? "end" : what.startsWith("fault:") || what.startsWith("over:") ? "fault" : "" },
           $("time", {}, at), $("span", {}, what.replace(/^=> /, "")))))),
       story.violations.slice(0, 1).map(violation => new Proof(violation, 0).element),
-      story.violations.length > 1 && section("also", "Also", "",
+      story.violations.length > 1 && section("also", "Other violations", "",
         story.violations.slice(1).map((violation, i) => new Proof(violation, i + 1).element),
-        story.violationsLeftOut > 0 && $("p", { class: "note" }, `${plural(story.violationsLeftOut, "violation")} more in results.json.`)),
+        story.violationsLeftOut > 0 && $("p", { class: "note" }, `results.json has ${plural(story.violationsLeftOut, "more violation")}.`)),
       realTest(),
       timeline?.element,
+      logView?.element,
       timed && recoveryTable(),
       errorTable(),
       browser.element,
       checkTable(),
-      !story.foreign && $("footer", {}, story.roughly && zeroMicros !== null && "This run did not record its clock: clock times may be wrong by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)
+      !story.foreign && $("footer", {}, story.roughly && zeroMicros !== null && "This run did not record the wall clock, so UTC times may be off by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)
     ].flat().filter(Boolean));
     const wanted = /^#op=(\d+)$/.exec(location.hash), row = wanted ? ops.rowAt(Number(wanted[1])) : -1;
     if (row >= 0) choice.choose(row);
     noteWhenDrawn();
   } catch (error) {
-    page.replaceChildren($("h1", {}, "This page could not be drawn"), $("p", {}, String(error)), $("p", {}, "It needs a browser of 2023 or later. The same is told in words by summary.md, beside it."));
+    page.replaceChildren($("h1", {}, "This page could not be rendered"), $("p", {}, String(error)), $("p", {}, "It requires a browser from 2023 or later. summary.md in the same directory has a text version."));
     throw error;
   }
 })();

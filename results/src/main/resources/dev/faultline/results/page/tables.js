@@ -28,10 +28,10 @@ function recoveryTable() {
   const functions = ops.names.functions.slice(1), most = Math.max(1000, ...kinds.flatMap(kind => kind.all));
   const time = times => {
     const sorted = times.filter(time => time !== undefined).sort((a, b) => a - b);
-    return sorted.length ? [lasting(sorted[sorted.length >> 1]), sorted.length > 1 && $("small", {}, `at most ${lasting(sorted.at(-1))}`)] : "–";
+    return sorted.length ? [lasting(sorted[sorted.length >> 1]), sorted.length > 1 && $("small", {}, `max ${lasting(sorted.at(-1))}`)] : "–";
   };
-  return section("recovery", "Recovery", "From the end of a fault to the first success of an operation that began after it: the median, and the longest.",
-    table(["fault", "took effect", `0 to ${lasting(most)}`, ...functions.map(f => `#${f}`)], kinds.map(kind => [
+  return section("recovery", "Recovery", "Median and maximum time from the end of a fault until a new operation succeeded.",
+    table(["fault", "took effect", `each fault, 0 to ${lasting(most)}`, ...functions.map(f => `#${f}`)], kinds.map(kind => [
       kind.faults,
       `${kind.effective} of ${kind.planned}`,
       $("svg", { class: "dots", width: "100%", height: 20, "aria-hidden": "true" }, $("line", { x1: "0%", x2: "100%", y1: 10, y2: 10, stroke: "var(--line)" }),
@@ -40,16 +40,16 @@ function recoveryTable() {
 }
 
 function meaning(group) {
-  if (group.code === "compare-failed") return "answered: the value was another one";
-  if (group.outcome === "info") return "may have happened";
-  return group.definite ? "did not happen" : "no answer; it changed nothing";
+  if (group.code === "compare-failed") return "refused: the compared value did not match";
+  if (group.outcome === "info") return "unknown: may or may not have taken effect";
+  return group.definite ? "failed: did not take effect" : "failed: no response, but it changes nothing";
 }
 
 function errorTable() {
   if (!story.errors.length) return null;
-  return section("errors", "Errors", "Grouped by what they mean for the operation. Choose one to see its operations.",
-    table(["error", "the operation", "first and last", "#count"], story.errors.map(group => [
-      [$("button", { type: "button", class: "link", onclick: () => browser.filter(`${group.code} ${group.outcome === "info" ? "unknown" : group.code === "compare-failed" ? "refused" : "fail"}`) }, group.code),
+  return section("errors", "Errors", "Click an error to list its operations.",
+    table(["error", "outcome", "first and last occurrence", "#count"], story.errors.map(group => [
+      [$("button", { type: "button", class: "link", onclick: () => browser.filter(`${group.code} ${group.outcome === "info" ? "unknown" : group.code === "compare-failed" ? "refused" : "failed"}`) }, group.code),
         group.messages.map(message => $("small", {}, message))],
       [meaning(group), $("small", {}, Object.entries(group.functions).map(([f, number]) => `${f} ${count(number)}`).join(", "))],
       [`${seconds(group.from, 1)} – ${seconds(group.to, 1)}`, zeroMicros !== null && $("small", {}, `${clock(group.from, 0)} – ${clock(group.to, 0)}`)],
@@ -57,6 +57,6 @@ function errorTable() {
 }
 
 function checkTable() {
-  return section("checks", "What was checked", "",
-    table(["checker", "verdict", "what it found"], story.checks.map(check => [check.checker, $("span", { class: `word ${check.verdict}` }, check.verdict), check.summary])));
+  return section("checks", "Checkers", "",
+    table(["checker", "verdict", "summary"], story.checks.map(check => [check.checker, $("span", { class: `word ${check.verdict}` }, check.verdict), check.summary])));
 }

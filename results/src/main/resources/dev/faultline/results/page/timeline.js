@@ -5,17 +5,17 @@ class Timeline {
 
   constructor() {
     this.begin = Math.min(ops.count ? ops.start[0] : 0, ...story.phases.map(phase => phase.at));
-    this.end = Math.max(ops.last, ...story.faults.map(fault => fault.to ?? 0), ...story.phases.map(phase => phase.at)) || 1;
+    this.end = Math.max(ops.last, ...story.violations.map(violation => violation.at ?? 0), ...story.faults.map(fault => fault.to ?? 0), ...story.phases.map(phase => phase.at)) || 1;
     [this.a, this.b] = [this.begin, this.end];
-    this.marks = [...new Set(story.violations.flatMap(violation => violation.proof.slice(0, 1)))].map(row => ops.start[row]);
+    this.marks = [...new Set(story.violations.map(violation => violation.at).filter(time => time !== null))];
     this.faultRows = this.packFaults();
-    this.canvas = $("canvas", { role: "img", "aria-label": "Faults, nodes, clients, operations a second and latency over the run" });
-    this.above = $("canvas", { class: "above", tabindex: 0, "aria-label": "Timeline. Arrows move it, plus and minus zoom, 0 shows the whole run." });
+    this.canvas = $("canvas", { role: "img", "aria-label": "Faults, nodes, clients, throughput and latency over time" });
+    this.above = $("canvas", { class: "above", tabindex: 0, "aria-label": "Timeline. Arrow keys pan, plus and minus zoom, and 0 shows the whole run." });
     this.host = $("div", { id: "chart" }, this.canvas, this.above);
     this.told = $("p", { class: "told", "aria-live": "polite" }, this.hint());
     const button = (words, does, label) => $("button", { type: "button", onclick: does, "aria-label": label }, words);
     this.whole = button("Whole run", () => this.show(this.begin, this.end));
-    this.element = section("run", "The whole run", "",
+    this.element = section("run", "Timeline", "",
       $("div", { class: "tools" }, this.legend(), $("span", { class: "buttons" },
         this.marks.length > 0 && button("Go to the violation", () => this.show(this.marks[0] - 1.5e6, this.marks[0] + 1.5e6)),
         button("−", () => this.zoom(2), "Zoom out"), button("+", () => this.zoom(.5), "Zoom in"), this.whole)),
@@ -25,12 +25,12 @@ class Timeline {
     choice.follow((row, from) => this.reveal(row, from));
   }
 
-  hint() { return "Drag to zoom, Shift and drag to move, click an operation to see it everywhere."; }
+  hint() { return "Drag to zoom, Shift-drag to pan. Click an operation to select it on the whole page."; }
 
   legend() {
     return $("p", { class: "legend" }, this.marks.length > 0 && sign("s-mark", "violation"), story.faults.length > 0 && sign("s-struck", "fault"),
-      !story.faults.every(acted) && sign("s-unseen", "fault without visible effect"),
-      story.leaders.length > 0 && sign("s-reign", "leader, with its term"), sign("s-ok", "answered"), sign("s-failed", "failed"), sign("s-unknown", "unknown"), sign("s-median", "median"), sign("s-tail", "99th percentile"));
+      !story.faults.every(acted) && sign("s-unseen", "fault with no observed effect"),
+      story.leaders.length > 0 && sign("s-reign", "leader"), sign("s-ok", "ok or refused"), sign("s-failed", "failed"), sign("s-unknown", "unknown"), sign("s-median", "p50 latency"), sign("s-tail", "p99 latency"));
   }
 
   /** Deals faults to rows: kinds apart, and none above another. */
@@ -133,7 +133,7 @@ class Timeline {
           pen.strokeRect(span[0] + .5, y + .5, span[1] - span[0] - 1, 15);
           pen.setLineDash([]);
         }
-        this.label([`${fault.shape} ${fault.nodes.join(" ")}`, fault.shape, fault.nodes.join(" "), fault.id].filter(Boolean), span[0], span[1], y + 12, seen ? c.page : c.fault);
+        this.label([fault.words, fault.nodes.join(" "), fault.nodes.length > 1 && plural(fault.nodes.length, "node")].filter(Boolean), span[0], span[1], y + 12, seen ? c.page : c.fault);
       }
     });
   }
@@ -146,10 +146,10 @@ class Timeline {
       this.fill(this.begin, this.end, middle - .5, 1, c.faint);
       for (const lead of story.leaders.filter(lead => lead.node === node)) {
         const span = this.fill(lead.from, lead.to ?? this.end, middle - high / 2, high, c.lead);
-        if (span) this.label([`leads, term ${lead.term}`, `term ${lead.term}`, `${lead.term}`], span[0], span[1], middle + 4, c.page);
+        if (span) this.label([`leader, term ${lead.term}`, `term ${lead.term}`], span[0], span[1], middle + 4, c.page);
       }
       for (const fault of story.faults.filter(fault => acted(fault) && fault.nodes.includes(node))) {
-        const down = { kill: "down", pause: "paused", member: "no member" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
+        const down = { kill: "down", pause: "paused", member: "removed" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
         if (!span || !down) continue;
         pen.strokeStyle = c.fault; pen.lineWidth = 1; pen.setLineDash(fault.kind === "pause" ? [] : [2, 2]);
         pen.strokeRect(span[0] + .5, middle - high / 2 + .5, span[1] - span[0] - 1, high - 1);
@@ -167,6 +167,7 @@ class Timeline {
       latencyHigh: Math.round(g.latencyHigh * this.ratio) };
     m.points = new Uint16Array(pixels * m.latencyHigh);
     m.failures = new Uint8Array(pixels * m.latencyHigh);
+    m.unknowns = new Uint8Array(pixels * m.latencyHigh);
     const scale = pixels / (this.b - this.a), size = high - low < 2000 ? Math.round(4 * this.ratio) : high - low < 40000 ? Math.round(2 * this.ratio) : high - low < 300000 ? Math.round(this.ratio) : 1;
     for (let row = low; row < high; row++) {
       const start = ops.start[row], end = ops.end(row);
@@ -182,7 +183,7 @@ class Timeline {
       if (end > this.b || ops.took[row] < 0) continue;
       const bin = Math.min(bins - 1, Math.floor((end - this.a) / step));
       if (good) { m.good[bin]++; m.times[bin * 256 + this.bucket(ops.took[row])]++; } else { m.bad[bin]++; if (grade === 3) m.unknown[bin]++; }
-      const y = Math.round(this.level(ops.took[row]) * (m.latencyHigh - 1)), grid = good ? m.points : m.failures;
+      const y = Math.round(this.level(ops.took[row]) * (m.latencyHigh - 1)), grid = good ? m.points : grade === 2 ? m.failures : m.unknowns;
       for (let dx = 0; dx < size; dx++) for (let dy = 0; dy < size; dy++) {
         const at = (y - dy) * pixels + to + dx;
         if (to + dx < pixels && y >= dy && grid[at] < 255) grid[at]++;
@@ -204,7 +205,7 @@ class Timeline {
   }
 
   drawClients() {
-    const { g, m, c, pen } = this, shades = [null, c.ok, c.bad, c.unsure], gap = g.lane > 4 ? 2 : g.lane > 2 ? 1 : 0;
+    const { g, m, c, pen } = this, shades = [null, c.ok, c.failed, c.unknown], gap = g.lane > 4 ? 2 : g.lane > 2 ? 1 : 0;
     this.write("clients", 0, g.clients + 11);
     for (let lane = 0; lane < ops.lanes; lane++) {
       const y = g.clients + lane * g.lane;
@@ -233,8 +234,8 @@ class Timeline {
     for (let bin = 0; bin < m.bins; bin++) {
       const x = g.left + bin * wide, good = m.good[bin] / most * g.rateHigh, bad = m.bad[bin] / most * g.rateHigh, unknown = m.unknown[bin] / most * g.rateHigh;
       pen.fillStyle = c.ok; pen.fillRect(x, g.rate + g.rateHigh - good, wide - 1, good);
-      pen.fillStyle = c.bad; pen.fillRect(x, g.rate + g.rateHigh - good - bad, wide - 1, bad);
-      pen.fillStyle = c.unsure; pen.fillRect(x, g.rate + g.rateHigh - good - bad, wide - 1, unknown);
+      pen.fillStyle = c.failed; pen.fillRect(x, g.rate + g.rateHigh - good - bad, wide - 1, bad);
+      pen.fillStyle = c.unknown; pen.fillRect(x, g.rate + g.rateHigh - good - bad, wide - 1, unknown);
     }
     pen.fillStyle = c.line; pen.fillRect(g.left, g.rate + g.rateHigh, g.right - g.left, 1);
   }
@@ -257,11 +258,11 @@ class Timeline {
   /** Many points in one place are darker than one. */
   paintPoints() {
     const { g, m, c } = this, image = new ImageData(m.pixels, m.latencyHigh), rgb = colour => [1, 3, 5].map(at => parseInt(colour.slice(at, at + 2), 16));
-    const good = rgb(c.ok), bad = rgb(c.bad);
+    const good = rgb(c.ok), failed = rgb(c.failed), unknown = rgb(c.unknown);
     for (let at = 0; at < m.points.length; at++) {
-      const failures = m.failures[at], points = m.points[at];
+      const failures = m.failures[at] + m.unknowns[at], points = m.points[at];
       if (!failures && !points) continue;
-      const colour = failures ? bad : good;
+      const colour = m.unknowns[at] ? unknown : failures ? failed : good;
       image.data[at * 4] = colour[0]; image.data[at * 4 + 1] = colour[1]; image.data[at * 4 + 2] = colour[2];
       image.data[at * 4 + 3] = failures ? 230 : Math.min(255, 120 + 40 * Math.log2(points));
     }
@@ -379,8 +380,8 @@ class Timeline {
   tell(x) {
     const { m } = this, time = this.time(x), bin = Math.min(m.bins - 1, Math.max(0, Math.floor((time - this.a) / m.step))), middle = this.quantile(bin, .5);
     const lead = story.leaders.findLast(lead => lead.from <= time), faults = story.faults.filter(fault => fault.effect !== "skipped" && fault.from <= time && (fault.to ?? Infinity) >= time);
-    this.told.textContent = [`${seconds(time)}${clocked(time)}`, lead && (time <= (lead.to ?? Infinity) ? `${lead.node} leads term ${lead.term}` : "nobody seen to lead"),
-      `${m.good[bin]} answered and ${m.bad[bin]} not in ${lasting(m.step)}`, middle !== null && `median ${lasting(middle)}`, faults.map(fault => fault.words).join("; ")].filter(Boolean).join(" · ");
+    this.told.textContent = [`${seconds(time)}${clocked(time)}`, lead && (time <= (lead.to ?? Infinity) ? `${lead.node} is leader in term ${lead.term}` : "no known leader"),
+      `${m.good[bin]} ok and ${m.bad[bin]} failed or unknown in ${lasting(m.step)}`, middle !== null && `p50 latency ${lasting(middle)}`, faults.map(fault => fault.words).join("; ")].filter(Boolean).join(" · ");
   }
 
   listen() {

@@ -9,20 +9,20 @@ function verdictHead() {
     $("h1", { class: sentence.length > 130 && "long" }, capital(sentence).split(/([\d.]+ (?:µs|ms|s|min|h)\b)/).map((part, i) => i % 2 ? $("span", { class: "time" }, part) : part)),
     first && $("p", { class: "why" }, whereAndWhen(first)),
     story.advice.length > 0 && $("div", { class: "advice" }, $("h2", {}, "What to do"), $("ul", {}, story.advice.map(line => $("li", {}, line)))),
-    $("div", { class: "commands" }, run.again.map((line, i) => command(i ? "or" : "Run it again", line)), command("Judge it again", run.recheck)));
+    $("div", { class: "commands" }, run.again.map((line, i) => command(i ? "or" : "Reproduce", line)), command("Recheck", run.recheck)));
 }
 
 /** Under which fault, who led, how many operations prove it. */
 function whereAndWhen(violation) {
   const rows = violation.proof;
-  if (!rows.length || !ops.last) return `Found by the checker ${violation.checker}.`;
+  if (!rows.length || !ops.last) return `Reported by the ${violation.checker} checker.`;
   const from = ops.start[rows[0]], to = Math.max(...rows.map(row => ops.took[row] < 0 ? ops.start[row] : ops.end(row)));
   const near = story.faults.filter(fault => fault.from <= to && (fault.to ?? Infinity) >= from), active = near.filter(acted);
   const what = [...new Set((active.length ? active : near).map(fault => fault.words))];
   return [
     $("b", {}, `${seconds(from)} to ${seconds(to)}`), zeroMicros === null ? "" : ` (${clock(from)} to ${clock(to)} UTC)`,
-    what.length ? [", under ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : ", whose effect was not seen"] : ", while no fault was active",
-    `. ${rows.length + violation.proofLeftOut} of ${plural(ops.count, "operation")} prove it.`];
+    what.length ? [". Active faults: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : " (no effect was observed)"] : ". No fault was active",
+    `. The evidence is ${count(rows.length + violation.proofLeftOut)} of ${plural(ops.count, "operation")}.`];
 }
 
 /** How many operations were under way while a fault was in effect, and how many of them were answered. */
@@ -51,17 +51,17 @@ function realTest() {
   const doubts = [
     !run.faults.length && "no faults were planned",
     missing.length > 0 && `${listed(missing)} never took effect`,
-    run.faults.length > 0 && !missing.length && !answered && "nothing was answered during faults",
+    run.faults.length > 0 && !missing.length && !answered && "no operation got a response during a fault",
     rate?.isTooLow && `only ${count(rate.succeeded)} operations succeeded`,
-    late >= 1e6 && "the harness itself was late"].filter(Boolean);
+    late >= 1e6 && "the machine running Faultline was overloaded"].filter(Boolean);
   const fact = (figure, words, doubt) => $("li", { class: doubt && "doubt" }, $("b", {}, figure), $("span", {}, words));
-  return section("test", "Was it a real test?", doubts.length ? `With doubts: ${listed(doubts)}.` : "Yes: every kind of fault that was planned took effect while clients were at work.",
+  return section("test", "Was it a real test?", doubts.length ? `Only partly: ${listed(doubts)}.` : "Yes: every planned kind of fault took effect while the workload was running.",
     $("ul", { class: "facts" },
-      run.deviation && fact(run.deviation, "known bug, switched on on purpose", true),
-      fact(`${effective} of ${story.faults.length}`, `faults took effect${missing.length ? `; none of ${listed(missing)}` : ""}`, missing.length > 0),
-      fact(count(met), `operations met a fault, ${percent(met ? answered / met : 0)} were answered`, effective > 0 && !answered),
-      run.leaderChanges !== null && fact(count(run.leaderChanges), run.leaderChanges === 1 ? "change of leader" : "changes of leader"),
-      fact(run.recoveryNanos === null ? "not seen" : lasting(run.recoveryNanos / 1e3), "from healing to recovery", run.recoveryNanos === null && run.faults.length > 0),
-      rate && fact(`${count(rate.reached)}/s`, rate.reached < rate.planned * .9 ? `of ${count(rate.planned)} planned: clients waited for answers` : "operations, as planned"),
-      fact(late ? lasting(late) : "never", late ? "the harness was late at most" : "was the harness late", late >= 1e6)));
+      run.deviation && fact(run.deviation, "bug injected on purpose", true),
+      fact(`${effective} of ${story.faults.length}`, `faults took effect${missing.length ? `; no effect from ${listed(missing)}` : ""}`, missing.length > 0),
+      fact(count(met), `operations ran during a fault${met ? `; ${percent(answered / met)} got a response` : ""}`, effective > 0 && !answered),
+      run.leaderChanges !== null && fact(count(run.leaderChanges), run.leaderChanges === 1 ? "leader change" : "leader changes"),
+      fact(run.recoveryNanos === null ? "not observed" : lasting(run.recoveryNanos / 1e3), "recovery time after all faults were healed", run.recoveryNanos === null && run.faults.length > 0),
+      rate && fact(`${count(rate.reached)}/s`, rate.reached < rate.planned * .9 ? `request rate instead of ${count(rate.planned)}/s: clients were waiting for responses` : "request rate, as configured"),
+      fact(late ? lasting(late) : "none", late ? "maximum scheduling lag in Faultline" : "scheduling lag in Faultline", late >= 1e6)));
 }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,8 +39,29 @@ class NodeLogsTest {
 
     WallReading clock = new WallReading(Instant.parse("2026-12-20T12:00:00Z"), 0);
     List<NodeLogs.Line> lines =
-        new NodeLogs(directory, clock).between(List.of("n1"), 1_200_000_000L, 2_000_000_000L, 10);
+        new NodeLogs(directory, clock).around(List.of("n1"), 1_200_000_000L, 10).lines();
 
     assertThat(lines).extracting(NodeLogs.Line::text).containsExactly(shown + tail);
+  }
+
+  @Test
+  void longLogsKeepTheLinesNearestToTheViolationInTimeOrder() throws IOException {
+    log("n1", "12:00:01.000 early\n12:00:05.100 crash\n  at Node.java\n12:00:09.000 late\n");
+    log("n2", "no timestamp\n12:00:04.900 elected\n");
+    NodeLogs logs =
+        new NodeLogs(directory, new WallReading(Instant.parse("2026-12-20T12:00:00Z"), 0));
+
+    NodeLogs.Excerpt near = logs.around(List.of("n1", "n2"), 5_000_000_000L, 3);
+
+    assertThat(near.lines())
+        .extracting(NodeLogs.Line::text)
+        .containsExactly("elected", "crash", "  at Node.java");
+    assertThat(near.omitted()).isEqualTo(3);
+    assertThat(logs.around(List.of("n2"), 0, 10).lines())
+        .startsWith(new NodeLogs.Line("n2", null, "no timestamp"));
+  }
+
+  private void log(String node, String text) throws IOException {
+    Files.writeString(Files.createDirectories(directory.resolve(node)).resolve("1.log"), text);
   }
 }

@@ -3,6 +3,7 @@ package dev.faultline.results.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Verdict;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.Runs;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
@@ -22,9 +23,11 @@ class RunPageIT {
   private static final String CLAIM = "k3: process 2 read 17, 14 ms after write 18";
 
   /** What {@code --bad} is in a light and in a dark page. */
-  private static final int BAD = 0xFFC2410C;
+  private static final int BAD = 0xFFCF222E;
 
-  private static final int BAD_IN_THE_DARK = 0xFFFF8A4C;
+  private static final int BAD_IN_THE_DARK = 0xFFFF6B6B;
+
+  private static final int FAILED = 0xFF4A505C;
 
   @TempDir static Path profile;
   private static Chromium browser;
@@ -80,12 +83,64 @@ class RunPageIT {
     assertThat(browser.text(".why")).contains("n4 cut off from the others");
     assertThat(browser.text(".log ol").replaceAll("\\s+", " "))
         .containsSubsequence(
-            "1.100 02:14:08.100 n4 seen to lead, term 7",
-            "11.900 02:14:18.900 n4 n4 cut off from the others",
-            "12.371 02:14:19.371 n1 write 18 begins",
+            "1.100 02:14:08.100 n4 observed as leader in term 7",
+            "11.900 02:14:18.900 n4 cut off from the others",
+            "12.371 02:14:19.371 n1 write 18 invoked",
             "12.388 02:14:19.388 n1 write 18: ok",
-            "12.402 02:14:19.402 n4 read begins",
+            "12.402 02:14:19.402 n4 read invoked",
             "12.409 02:14:19.409 n4 read 17: ok");
+  }
+
+  @Test
+  void theTimelineMarksTheImpossibleResult() {
+    open(Pages.STALE_READ, 4, 5, 7, 8);
+
+    assertThat(browser.evaluate("timeline.marks.join()").asString()).isEqualTo("12409000");
+  }
+
+  @Test
+  void failedOperationsOfAValidRunAreNotRed() throws Exception {
+    String failed =
+        """
+        {"time":15000000000,"process":9,"type":"invoke","f":"write","key":"k3","value":1}
+        {"time":19000000000,"process":9,"type":"fail","f":"write","key":"k3","value":1}
+        """;
+    browser.look(1200, 2000, false);
+    Pages.render(
+        scratch,
+        Pages.STALE_READ + failed,
+        Runs.summary("VALID", null, 0),
+        Runs.result("linearizable", Verdict.valid(), "fine"));
+    browser.open(scratch.resolve("report.html"));
+    browser.await("timeline.g");
+
+    assertThat(longestRun(FAILED)).isGreaterThan(100);
+    assertThat(longestRun(BAD)).isZero();
+  }
+
+  @Test
+  void theLogsOfAllNodesAreMergedAndSearchable() throws Exception {
+    log("n1", "02:14:08.000 started\n02:14:19.350 elected <b>leader</b>\n");
+    log("n4", "02:14:19.400 serving a read as leader\n");
+    browser.look(1200, 900, false);
+    open(Pages.STALE_READ, 4, 5, 7, 8);
+
+    assertThat(browser.text("#logs ol"))
+        .containsSubsequence(
+            "started", "n4 cut off", "elected <b>leader</b>", "serving", CLAIM, "partition healed");
+
+    browser.evaluate(
+        "logView.input.value = 'LEADER n4'; logView.input.dispatchEvent(new Event('input'))");
+
+    assertThat(browser.text("#logs ol"))
+        .contains("serving", CLAIM)
+        .doesNotContain("started", "elected");
+    assertThat(browser.text("#logs .note")).startsWith("1 of 3 lines match");
+  }
+
+  private void log(String node, String text) throws IOException {
+    Path logs = Files.createDirectories(new RunDirectory(scratch).logs(node));
+    Files.writeString(logs.resolve("1.log"), text);
   }
 
   @Test
@@ -93,7 +148,7 @@ class RunPageIT {
     open(Pages.STALE_READ.replace("\"effective\"", "\"skipped\""), 4, 5, 7, 8);
 
     assertThat(browser.text(".why"))
-        .contains("under n4 cut off from the others, whose effect was not seen");
+        .contains("n4 cut off from the others (no effect was observed)");
   }
 
   @Test
@@ -104,7 +159,7 @@ class RunPageIT {
 
     browser.evaluate("document.querySelectorAll('.log li.bad')[0].click()");
 
-    assertThat(browser.text(".told")).startsWith("read 17 of k3 · ok · process 2 at n4");
+    assertThat(browser.text(".told")).startsWith("read 17 of k3 · ok · client 2 at n4");
     assertThat(browser.text(".line.on")).contains("read 17");
     assertThat(browser.text(".bar.on text")).isEqualTo("read 17");
     assertThat(browser.evaluate("location.hash").asString()).isEqualTo("#op=7");

@@ -6,6 +6,7 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.Runs;
 import dev.faultline.results.campaign.Campaigns;
+import dev.faultline.results.compare.Comparisons;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,6 +71,17 @@ class RunServerTest {
     assertThat(get("/").text()).contains("it cannot be read", "1 known finding; 1 of 2");
   }
 
+  @Test
+  void aComparisonIsListedWithItsConclusion() throws IOException {
+    Path path = Files.createDirectories(directory.resolve("results/compare/raft-etcd"));
+    Comparisons.twoSystems().write(path.resolve("compare.json"));
+    assertThat(get("/").text())
+        .contains("/files/compare/raft-etcd/compare.html", "etcd recovers more slowly from kill");
+
+    Files.writeString(path.resolve("compare.json"), "{}");
+    assertThat(get("/").text()).contains("it cannot be read");
+  }
+
   private static void run(Path root, String name, RunSummary summary) throws IOException {
     RunDirectory run = new RunDirectory(Files.createDirectories(root.resolve("runs/" + name)));
     summary.write(run.runJson());
@@ -94,7 +106,7 @@ class RunServerTest {
         .contains("runs/broken/report.html")
         .doesNotContain("runs/valid/report.html");
     assertThat(get("/?q=%22%3E%3Cscript%3E").text())
-        .contains("No run is like that")
+        .contains("No run matches")
         .doesNotContain("<script");
   }
 
@@ -103,7 +115,7 @@ class RunServerTest {
     assertThat(get("/compare?run=runs/valid&run=runs/broken").text())
         .contains("class=\"differs\"><th scope=\"row\">verdict</th>")
         .contains("class=\"same\"><th scope=\"row\">seed</th>");
-    assertThat(get("/compare?run=../secret.txt").text()).contains("Mark two runs or more");
+    assertThat(get("/compare?run=../secret.txt").text()).contains("Select at least two runs");
     Answer report = get("/files/runs/valid/report.html");
     assertThat(report.head()).contains("text/html");
     assertThat(report.body()).contains("the report of valid");
