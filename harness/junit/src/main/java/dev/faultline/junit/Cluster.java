@@ -11,6 +11,7 @@ import dev.faultline.harness.run.StandingCluster;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.results.text.ResultScreen;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -63,7 +64,10 @@ public final class Cluster implements AutoCloseable {
       RecordedHistory history = new RecordedHistory();
       StandingCluster cluster = StandingCluster.start(preparation.request(), history::add);
       history.endMessagesWith(
-          repeat(preparation.request()) + "\n  report   " + cluster.directory().reportHtml());
+          repeat(preparation.request())
+              + "\n"
+              + ResultScreen.label("report")
+              + cluster.directory().reportHtml());
       return new Cluster(preparation, cluster, history);
     } catch (Exception e) {
       preparation.close();
@@ -74,8 +78,8 @@ public final class Cluster implements AutoCloseable {
   /** What a violation in the cluster's history is shown with. */
   private static String repeat(RunRequest run) {
     return run.again().isEmpty()
-        ? "  seed     " + run.scenario().seed()
-        : "  again    " + run.again().getFirst();
+        ? ResultScreen.label("seed") + run.scenario().seed()
+        : ResultScreen.label("reproduce") + run.again().getFirst();
   }
 
   /** Returns the names of the nodes: {@code n1}, {@code n2} and so on. */

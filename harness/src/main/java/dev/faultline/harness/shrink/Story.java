@@ -38,7 +38,6 @@ final class Story {
   private static final int MOST_ALIKE = 3;
 
   private static final String FAULT = "fault: ";
-  private static final String OVER = "over: ";
 
   /** What happened so shortly before the finding most likely led to it. */
   private static final long LAST_MOMENT_NANOS = 1_000_000;
@@ -95,8 +94,9 @@ final class Story {
     }
     String what = ScreenText.plain(FaultDescription.what(fault));
     StoryStep begin = new StoryStep(fault.startNanos(), Weight.TURN, FAULT + what);
+    String end = ScreenText.plain(FaultDescription.end(fault));
     return fault.isStopped()
-        ? List.of(begin, new StoryStep(fault.stopNanos(), Weight.TURN, OVER + what))
+        ? List.of(begin, new StoryStep(fault.stopNanos(), Weight.TURN, end, begin.text()))
         : List.of(begin);
   }
 
@@ -129,7 +129,7 @@ final class Story {
         known.reversed().stream()
             .filter(step ->
                 step.weight() == Weight.PROOF
-                    || alike.merge(withoutNode(step.text()), 1, Integer::sum) <= MOST_ALIKE)
+                    || alike.merge(withoutNode(step), 1, Integer::sum) <= MOST_ALIKE)
             .toList();
     List<StoryStep> needed =
         Stream.of(Weight.PROOF, Weight.TURN, Weight.BACKGROUND)
@@ -142,20 +142,21 @@ final class Story {
     return withBegins(known.stream().filter(needed::contains).toList());
   }
 
-  private static String withoutNode(String text) {
-    boolean isFault = text.startsWith(FAULT) || text.startsWith(OVER);
+  private static String withoutNode(StoryStep step) {
+    String text = step.text();
+    boolean isFault = text.startsWith(FAULT) || !step.endOf().isEmpty();
     return isFault ? text : text.substring(text.indexOf(' ') + 1);
   }
 
-  /** The end of a fault says nothing to who has not read of its begin. */
+  /** Drops the end of each fault whose start is not in the story. */
   private static List<StoryStep> withBegins(List<StoryStep> steps) {
     List<String> open = new ArrayList<>();
     List<StoryStep> told = new ArrayList<>();
     for (StoryStep step : steps) {
       if (step.text().startsWith(FAULT)) {
-        open.add(step.text().substring(FAULT.length()));
+        open.add(step.text());
       }
-      if (!step.text().startsWith(OVER) || open.remove(step.text().substring(OVER.length()))) {
+      if (step.endOf().isEmpty() || open.remove(step.endOf())) {
         told.add(step);
       }
     }
@@ -168,8 +169,13 @@ final class Story {
    * @param nanos when it happened, by the run's clock
    * @param weight how much the story needs it
    * @param text what happened, in a clause
+   * @param endOf if this step ends a fault, the text of the step that began it; otherwise empty
    */
-  record StoryStep(long nanos, Weight weight, String text) {
+  record StoryStep(long nanos, Weight weight, String text, String endOf) {
+
+    StoryStep(long nanos, Weight weight, String text) {
+      this(nanos, weight, text, "");
+    }
 
     /** How much a story needs a step, the most needed last. */
     enum Weight {

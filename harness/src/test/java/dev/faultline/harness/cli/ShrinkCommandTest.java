@@ -53,7 +53,12 @@ class ShrinkCommandTest {
     assertThat(headline(again)).isEqualTo(headline(shrunk));
 
     String command =
-        shrunk.out().lines().filter(line -> line.startsWith("  again ")).findFirst().orElseThrow();
+        shrunk
+            .out()
+            .lines()
+            .filter(line -> line.startsWith("  reproduce "))
+            .findFirst()
+            .orElseThrow();
     assertThat(command).contains(" --plan '{").doesNotContain(directory.toString());
     List<String> words = new ArrayList<>();
     Matcher word = Pattern.compile("'([^']*)'|(\\S+)").matcher(command);

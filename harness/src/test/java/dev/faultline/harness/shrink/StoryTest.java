@@ -97,22 +97,22 @@ class StoryTest {
     List<StoryStep> known = new ArrayList<>();
     for (int time = 0; time < 20; time += 4) {
       known.add(new StoryStep(time, Weight.TURN, "fault: n2 killed"));
-      known.add(new StoryStep(time + 1, Weight.TURN, "over: n2 killed"));
+      known.add(new StoryStep(time + 1, Weight.TURN, "n2 restarted", "fault: n2 killed"));
       known.add(new StoryStep(time + 2, Weight.TURN, "n1 leads"));
       known.add(new StoryStep(time + 3, Weight.TURN, "n2 leads"));
     }
-    known.addFirst(new StoryStep(0, Weight.BACKGROUND, "over: all links slow"));
+    known.addFirst(new StoryStep(0, Weight.BACKGROUND, "n3 resumed", "fault: n3 paused"));
 
     assertThat(Story.fewest(known, Long.MAX_VALUE))
         .extracting(StoryStep::text)
         .containsExactly(
             "fault: n2 killed",
-            "over: n2 killed",
+            "n2 restarted",
             "fault: n2 killed",
-            "over: n2 killed",
+            "n2 restarted",
             "n2 leads",
             "fault: n2 killed",
-            "over: n2 killed",
+            "n2 restarted",
             "n1 leads",
             "n2 leads");
   }

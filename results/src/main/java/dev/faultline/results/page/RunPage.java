@@ -208,7 +208,7 @@ public final class RunPage {
     RunStory.Violation tell(CheckResult result, Finding finding) {
       List<Integer> all =
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
-      Optional<Integer> last = impossible(finding, all);
+      Optional<Integer> last = impossible(all);
       List<Integer> proof =
           Stream.concat(last.stream(), all.stream()).distinct().limit(MOST_PROOF).sorted().toList();
       Optional<Integer> newest = last.flatMap(read -> missedBy(read, proof));
@@ -232,7 +232,7 @@ public final class RunPage {
     }
 
     /** Returns the invocation whose result is impossible: by default, the last one that has one. */
-    private Optional<Integer> impossible(Finding finding, List<Integer> invocations) {
+    private Optional<Integer> impossible(List<Integer> invocations) {
       return invocations.stream().filter(i -> end(i) >= 0).max(Comparator.naturalOrder());
     }
 

@@ -144,7 +144,7 @@ class Proof {
       svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: `url(#${hatch})` }, $("title", {}, fault.words)));
     }
     svg.append($("text", { x: 0, y: lane.y + 18, "font-weight": 650 }, lane.name));
-    if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, `${left > 60 ? "leader, " : ""}term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
+    if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, `term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
     for (const row of this.others.filter(row => this.laneOf(row) === lane.name)) {
       const from = x(ops.start[row]), to = x(ops.end(row));
       svg.append($("rect", { class: "other", x: from, y: lane.y + lane.height - 6, width: Math.max(2, to - from), height: 3, onclick: () => choice.choose(row) }, $("title", {}, `${ops.words(row)}, ${OUTCOMES[ops.outcome[row]]}`)));
@@ -215,7 +215,7 @@ class Proof {
       if (line.row >= 0) this.items.set(line.row, [...(this.items.get(line.row) ?? []), item]);
       return item;
     }));
-    requestAnimationFrame(() => { list.scrollTop = Math.max(0, (this.items.get(this.rows[0])?.[0]?.offsetTop ?? 0) - 60); });
+    requestAnimationFrame(() => { list.scrollTop = Math.max(0, (this.items.get(this.bad ?? this.rows[0])?.at(-1)?.offsetTop ?? 0) - list.clientHeight + 80); });
     return $("div", { class: `log ${zeroMicros === null ? "clockless" : ""}` }, $("p", { class: "cols" }, $("span", {}, "time (s)"), $("span", {}, zeroMicros === null ? "" : "UTC"), $("span", {}, knowsNodes ? "node" : "client"), $("span", {}, "event")), list);
   }
 
