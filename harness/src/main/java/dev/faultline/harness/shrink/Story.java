@@ -94,9 +94,10 @@ final class Story {
     }
     String what = ScreenText.plain(FaultDescription.what(fault));
     StoryStep begin = new StoryStep(fault.startNanos(), Weight.TURN, FAULT + what);
-    String end = ScreenText.plain(FaultDescription.end(fault));
+    String text = ScreenText.plain(FaultDescription.end(fault));
     return fault.isStopped()
-        ? List.of(begin, new StoryStep(fault.stopNanos(), Weight.TURN, end, begin.text()))
+        ? List.of(
+            begin, new StoryStep(fault.stopNanos(), Weight.TURN, text, /* endOf= */ begin.text()))
         : List.of(begin);
   }
 

@@ -72,15 +72,21 @@ public record VerdictTable(Campaign campaign) {
   }
 
   /**
-   * Returns {@code page} with this table in the place of its last one; at its end if it has none.
+   * Returns {@code page} with its last verdict table replaced by this one, or with this one
+   * appended if it has none. All other text is kept, and the table uses the page's line ends.
    */
   public String into(String page) {
-    String begin = "| " + String.join(" | ", HEAD) + " |";
-    int from = page.lastIndexOf(begin);
+    String lineEnd = page.contains("\r\n") ? "\r\n" : "\n";
+    String table = toString().replace("\n", lineEnd);
+    int from = page.lastIndexOf("| " + String.join(" | ", HEAD) + " |");
     if (from < 0) {
-      return page.stripTrailing() + "\n\n" + this;
+      return page.stripTrailing() + lineEnd + lineEnd + table;
     }
-    int to = page.indexOf("\n\n", from);
-    return page.substring(0, from) + this + (to < 0 ? "" : page.substring(to + 1));
+    int to = from;
+    while (page.startsWith("|", to)) {
+      int next = page.indexOf('\n', to);
+      to = next < 0 ? page.length() : next + 1;
+    }
+    return page.substring(0, from) + table + page.substring(to);
   }
 }

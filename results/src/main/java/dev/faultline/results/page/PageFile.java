@@ -5,6 +5,7 @@ import dev.faultline.results.text.ResourceText;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +31,10 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
 
   private static final Pattern GAP = Pattern.compile("@([A-Z]+)@");
 
+  private static final int HEAD_BYTES = 1024;
+  private static final String POLICY_START =
+      "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-";
+
   /** Data that is too much for JSON. */
   @FunctionalInterface
   interface Columns {
@@ -52,6 +57,17 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
       text(template.substring(written), out);
     }
     Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Returns whether {@code file} was written from this template, by any version of Faultline. */
+  static boolean isPage(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      String head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
+      return head.contains(POLICY_START) && head.contains("img-src data:");
+    }
   }
 
   private void fill(String gap, OutputStream out) throws IOException {

@@ -14,6 +14,7 @@ import dev.faultline.results.FinishedRun;
 import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
+import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.WallReading;
 import dev.faultline.results.text.ScreenStyle;
 import java.io.IOException;
@@ -81,10 +82,16 @@ public final class RunPage {
   /**
    * Writes the page of a history that no run of ours recorded, as a run of which nothing else is
    * known.
+   *
+   * @throws StoredResultsException if {@code file} exists and is not a report
    */
   public static void writeHistory(
       Path file, String name, String recheck, History history, CheckResult result)
       throws IOException {
+    if (Files.exists(file) && !PageFile.isPage(file)) {
+      throw new StoredResultsException(
+          file + " exists and is not a Faultline report; move it away and run the command again");
+    }
     List<String> nodes =
         IntStream.range(0, history.size())
             .filter(i -> history.process(i) >= 0)

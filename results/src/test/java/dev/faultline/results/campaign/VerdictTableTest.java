@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class VerdictTableTest {
@@ -31,6 +32,16 @@ class VerdictTableTest {
     String before = new VerdictTable(night(0, broken(STALE)).campaign()).into("# Page\n");
     assertThat(new VerdictTable(night(0, passed()).campaign()).into(before + "\nMore.\n"))
         .isEqualTo(before.replace("INVALID", "VALID") + "\nMore.\n");
+  }
+
+  @Test
+  void textSurvivesWindowsLineEndsAndAMissingBlankLine() {
+    String page = new VerdictTable(night(0, broken(STALE)).campaign()).into("# Page\n") + "More.\n";
+    VerdictTable valid = new VerdictTable(night(0, passed()).campaign());
+
+    for (String before : List.of(page, page.replace("\n", "\r\n"))) {
+      assertThat(valid.into(before)).isEqualTo(before.replace("INVALID", "VALID"));
+    }
   }
 
   /** {@code ./faultline campaign table docs/findings/gallery --into docs/findings/README.md}. */
