@@ -7,6 +7,7 @@ import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -189,13 +190,18 @@ public record RunDirectory(Path path) {
   }
 
   /**
-   * Makes {@code latest}, beside this directory, point at it.
+   * Makes {@code latest}, beside this directory, point at it. A file of the user's that has this
+   * name is left alone.
    *
    * @throws IOException if that cannot be written
    */
   public void makeLatest() throws IOException {
     Path directoryName = path.getFileName();
     Path base = path.resolveSibling("");
+    Path place = base.resolve(LATEST);
+    if (Files.exists(place, LinkOption.NOFOLLOW_LINKS) && !isPointer(place)) {
+      return;
+    }
     // Made under a name of its own and moved into place, so that a reader never finds it missing.
     Path fresh = base.resolve("." + LATEST + "-" + directoryName);
     Files.deleteIfExists(fresh);
@@ -204,7 +210,6 @@ public record RunDirectory(Path path) {
     } catch (UnsupportedOperationException | FileSystemException unused) {
       Files.writeString(fresh, directoryName + "\n", StandardCharsets.UTF_8);
     }
-    Path place = base.resolve(LATEST);
     try {
       Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (AtomicMoveNotSupportedException unused) {
@@ -212,5 +217,16 @@ public record RunDirectory(Path path) {
     } catch (NoSuchFileException unused) {
       // Someone cleaned up in between; the pointer is a convenience and not worth a run.
     }
+  }
+
+  /** Returns whether {@link #makeLatest} wrote {@code file}, judging by the name that it holds. */
+  private static boolean isPointer(Path file) throws IOException {
+    String target = "";
+    if (Files.isSymbolicLink(file)) {
+      target = Files.readSymbolicLink(file).toString();
+    } else if (Files.isRegularFile(file) && Files.size(file) <= 2 * MOST_BYTES) {
+      target = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    }
+    return target.matches("\\d{4}-\\d\\d-\\d\\dT[\\d-]+Z-[^/\\n]+");
   }
 }

@@ -99,6 +99,13 @@ class RunDirectoryTest {
   }
 
   @Test
+  void aFileOfTheUserThatIsCalledLatestIsLeftAlone() throws IOException {
+    Path own = Files.writeString(base.resolve(RunDirectory.LATEST), "1.4.2");
+    begin("first", STARTED);
+    assertThat(own).hasContent("1.4.2");
+  }
+
+  @Test
   void latestPassesByARunThatNeverBegan() throws IOException {
     RunDirectory first = RunDirectory.prepare(base, "first", STARTED);
     first.makeLatest();

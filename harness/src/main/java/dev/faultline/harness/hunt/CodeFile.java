@@ -1,7 +1,9 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.harness.UserError;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -27,8 +29,21 @@ public final class CodeFile {
     this.file = directory.resolve("code.txt");
   }
 
-  /** Forgets what another hunt has left there. */
+  /**
+   * Deletes the file of an earlier hunt.
+   *
+   * @throws UserError if a file of this name has other content
+   */
   public void begin() throws IOException {
+    if (Files.exists(file)) {
+      try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+        if (!lines.allMatch(line -> line.startsWith(NEVER) || line.startsWith(RAN))) {
+          throw new UserError(
+              file.toString(),
+              "a hunt would overwrite this file. Move it, or choose another directory with --out.");
+        }
+      }
+    }
     Files.deleteIfExists(file);
   }
 

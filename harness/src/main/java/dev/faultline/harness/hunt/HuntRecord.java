@@ -7,7 +7,9 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.Nearness;
 import dev.faultline.harness.FileTree;
+import dev.faultline.results.RunDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -124,7 +126,11 @@ public final class HuntRecord {
     findings.put(finding.kind(), both);
     for (HuntFinding one : before == null ? List.<HuntFinding>of() : List.of(before, finding)) {
       if (one.kept() != null && !one.kept().equals(both.kept())) {
-        FileTree.delete(Path.of(one.kept()));
+        RunDirectory superseded = new RunDirectory(Path.of(one.kept()));
+        // The path may come from an edited hunt.json, so check that it is a run directory.
+        if (Files.exists(superseded.planJson()) && Files.exists(superseded.scenarioYaml())) {
+          FileTree.delete(superseded.path());
+        }
       }
     }
     return both.runs() == 1;

@@ -1,8 +1,10 @@
 package dev.faultline.harness.hunt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,13 @@ class CodeFileTest {
     assertThat(code.summary().orElseThrow())
         .startsWith("2 of 4 methods that the server has loaded never ran; ")
         .endsWith("code.txt names them");
+  }
+
+  @Test
+  void anUnrelatedFileOfTheSameNameIsNotDeleted() throws IOException {
+    Path own = Files.writeString(directory.resolve("code.txt"), "my notes");
+    assertThatThrownBy(new CodeFile(directory)::begin).hasMessageContaining("would overwrite");
+    assertThat(own).hasContent("my notes");
   }
 
   @Test

@@ -69,6 +69,7 @@ final class Entries {
           ANSWERS jdk.internal.misc.Signal.handle(Signal,Signal$Handler) signalHandler 0 1
           REPLACES jdk.internal.misc.Signal.raise(Signal) raise 0
           TELLS java.lang.ProcessImpl.start(String[],Map,String,ProcessBuilder$Redirect[],boolean) refuseProgram
+          REPLACES java.lang.ProcessHandleImpl.destroyProcess(boolean) isSimulated
           # Only the machine's own kernel could send a file to a socket by itself.
           REPLACES sun.nio.ch.UnixFileDispatcherImpl.canTransferToDirectly(SelectableChannel) isSimulated
           """,

@@ -46,22 +46,35 @@ final class FilePatch {
       TELLS java.io.FileOutputStream.open(String,boolean) changing 1
       TELLS java.io.RandomAccessFile.open(String,int) opening 1 2
       TELLS java.io.UnixFileSystem.createFileExclusively(String) changing 1
-      REPLACES java.io.UnixFileSystem.delete(File) isBarred 1
-      REPLACES java.io.UnixFileSystem.createDirectory(File) isBarred 1
-      REPLACES java.io.UnixFileSystem.rename(File,File) isBarred 1
-      REPLACES java.io.UnixFileSystem.rename(File,File) isBarred 2
+      REPLACES java.io.UnixFileSystem.delete(File) isEntryBarred 1
+      REPLACES java.io.UnixFileSystem.createDirectory(File) isEntryBarred 1
+      REPLACES java.io.UnixFileSystem.rename(File,File) isEntryBarred 1
+      REPLACES java.io.UnixFileSystem.rename(File,File) isEntryBarred 2
       REPLACES java.io.UnixFileSystem.setPermission(File,int,boolean,boolean) isBarred 1
       REPLACES java.io.UnixFileSystem.setLastModifiedTime(File,long) isBarred 1
       REPLACES java.io.UnixFileSystem.setReadOnly(File) isBarred 1
       TELLS sun.nio.fs.UnixNativeDispatcher.open(UnixPath,int,int) openingWith 0 1
-      TELLS sun.nio.fs.UnixNativeDispatcher.unlink(UnixPath) changing 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.unlink(UnixPath) changingEntry 0
       TELLS sun.nio.fs.UnixNativeDispatcher.chmod(UnixPath,int) changing 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.rmdir(UnixPath) changing 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.mkdir(UnixPath,int) changing 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) changing 1
-      TELLS sun.nio.fs.UnixNativeDispatcher.symlink(byte[],UnixPath) changing 1
-      TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) changing 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) changing 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.rmdir(UnixPath) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.mkdir(UnixPath,int) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) changingEntry 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.symlink(byte[],UnixPath) changingEntry 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) changingEntry 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.mknod(UnixPath,int,long) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.chown(UnixPath,int,int) changing 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.lchown(UnixPath,int,int) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.fchmodat(int,UnixPath,int,int) changingEntry 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.utimensat(int,UnixPath,long,long,int) changing 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.futimens(int,long,long) changingOpenFile 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.fchmod(int,int) changingOpenFile 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.fchown(int,int,int) changingOpenFile 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.openat(int,byte[],int,int) openingAt 0 1 2
+      TELLS sun.nio.fs.UnixNativeDispatcher.unlinkat(int,byte[],int) changingEntryAt 0 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.renameat(int,byte[],int,byte[]) changingEntryAt 0 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.renameat(int,byte[],int,byte[]) changingEntryAt 2 3
       # The JDK remembers one folder for temporary files; each process has its own.
       ANSWERS java.io.File$TempDirectory.location() temporaryFolder
       CHANGES java.nio.file.TempFileHelper.create(Path,String,String,boolean,FileAttribute[]) temporaryFolderOr 0

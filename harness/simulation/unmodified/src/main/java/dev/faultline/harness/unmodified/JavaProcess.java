@@ -44,6 +44,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
+  /** The only files outside its own directories that a process may open for writing. */
+  private static final List<String> DEVICES =
+      List.of(
+          "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/stdout", "/dev/stderr");
+
+  /** The kernel's limit for a chain of symbolic links; see path_resolution(7). */
+  private static final int MAX_LINKS = 40;
+
   private static final int POOL_THREADS = 2;
 
   /** The places of processes that are alive; the first is that of what is not simulated. */
@@ -374,17 +382,33 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   @Override
-  public void changing(String path) throws IOException {
-    Path full = Path.of(path).toAbsolutePath().normalize();
-    if (!isIn(folder, full) && !full.startsWith("/dev") && !isIn(reports(), full)) {
+  public void changing(String path, boolean followsLink) throws IOException {
+    Path full = Path.of(path).toAbsolutePath();
+    if (followsLink && DEVICES.contains(full.toString())) {
+      return;
+    }
+    Path real = resolved(full, followsLink, MAX_LINKS);
+    if (!real.startsWith(resolved(folder, true, MAX_LINKS))
+        && !real.startsWith(resolved(reports(), true, MAX_LINKS))) {
       lacks("permission to write to " + path);
       throw new AccessDeniedException(
           path, null, "a simulated process writes below " + folder + " only");
     }
   }
 
-  private static boolean isIn(Path place, Path path) throws IOException {
-    return path.startsWith(place) || path.startsWith(place.toRealPath());
+  /** Resolves symbolic links in {@code path}, whose last components need not exist. */
+  private static Path resolved(Path path, boolean followsLink, int linksLeft) throws IOException {
+    Path parent = path.getParent();
+    if (followsLink && Files.exists(path)) {
+      return path.toRealPath();
+    }
+    if (parent == null) {
+      return path;
+    }
+    Path entry = resolved(parent, true, linksLeft).resolve(path.getFileName()).normalize();
+    return followsLink && linksLeft > 0 && Files.isSymbolicLink(entry)
+        ? resolved(entry.resolveSibling(Files.readSymbolicLink(entry)), true, linksLeft - 1)
+        : entry;
   }
 
   /** Returns the directory in which it may tell what it saw. */

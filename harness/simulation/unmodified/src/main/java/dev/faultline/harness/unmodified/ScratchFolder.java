@@ -10,12 +10,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +89,7 @@ final class ScratchFolder implements AutoCloseable {
   /** Opens one whose real name is the same in each run of {@code seed}, also beside others. */
   static synchronized ScratchFolder open(Seed seed) throws IOException {
     if (!isSwept) {
-      sweep();
+      sweep(place());
       isSwept = true;
     }
     Path place = place();
@@ -161,6 +163,9 @@ final class ScratchFolder implements AutoCloseable {
   private static Optional<Kept> keep(Path folder) throws IOException {
     Path name = folder.resolve("lock");
     while (true) {
+      if (isForeign(folder)) {
+        return Optional.empty();
+      }
       Files.createDirectories(folder);
       FileChannel lock;
       try {
@@ -181,9 +186,27 @@ final class ScratchFolder implements AutoCloseable {
     }
   }
 
+  /** Returns whether something that no simulation created has the name {@code folder}. */
+  private static boolean isForeign(Path folder) throws IOException {
+    if (Files.isSymbolicLink(folder)) {
+      return true;
+    }
+    try (Stream<Path> entries = Files.list(folder)) {
+      return !entries.allMatch(entry -> entry.endsWith("lock") || entry.endsWith("run"));
+    } catch (NoSuchFileException unused) {
+      return false;
+    } catch (AccessDeniedException | NotDirectoryException unused) {
+      return true;
+    }
+  }
+
+  private static boolean isOfSeed(Path folder) {
+    return String.valueOf(folder.getFileName()).matches(PREFIX + "0\\d{3,}");
+  }
+
   /** Removes what was left by JVMs that were killed. */
-  private static void sweep() throws IOException {
-    try (DirectoryStream<Path> left = Files.newDirectoryStream(place(), PREFIX + "0*")) {
+  static void sweep(Path place) throws IOException {
+    try (DirectoryStream<Path> left = Files.newDirectoryStream(place, ScratchFolder::isOfSeed)) {
       for (Path each : left) {
         Optional<Kept> kept = keep(each);
         if (kept.isPresent()) {

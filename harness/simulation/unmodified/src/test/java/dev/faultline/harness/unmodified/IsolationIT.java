@@ -28,8 +28,11 @@ import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.channels.AsynchronousSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +99,13 @@ class IsolationIT {
               handler.getField("SIG_IGN").get(null));
     }
 
+    /** Deletes with unlinkat(2), as Guava's recursive deletion does. */
+    private static void deleteRelative(Path file) throws IOException {
+      try (DirectoryStream<Path> parent = Files.newDirectoryStream(file.resolveSibling(""))) {
+        ((SecureDirectoryStream<Path>) parent).deleteFile(file.getFileName());
+      }
+    }
+
     public static void main(String[] arguments) {
       Path own = Path.of(arguments[0]);
       Path foreign = Path.of(arguments[1]);
@@ -114,6 +124,18 @@ class IsolationIT {
       attempt("delete", () -> Files.delete(foreign));
       attempt("move", () -> Files.move(foreign, own.resolve("stolen")));
       attempt("link", () -> Files.createSymbolicLink(foreign.resolveSibling("link"), own));
+      Path link = own.resolve("way out");
+      attempt("own link", () -> Files.createSymbolicLink(link, foreign));
+      attempt("write through a link", () -> Files.writeString(link, "overwritten"));
+      attempt("delete own link", () -> Files.delete(link));
+      attempt("hard link", () -> Files.createLink(own.resolve("hard"), foreign));
+      attempt("owner", () -> Files.setOwner(foreign, Files.getOwner(foreign)));
+      attempt("time", () -> Files.setLastModifiedTime(foreign, FileTime.fromMillis(0)));
+      attempt("delete relative to a directory", () -> deleteRelative(foreign));
+      attempt(
+          "own time", () -> Files.setLastModifiedTime(own.resolve("mine"), FileTime.fromMillis(0)));
+      attempt("delete own file relative to a directory", () -> deleteRelative(own.resolve("mine")));
+      attempt("null device", () -> new FileOutputStream("/dev/null").close());
       System.out.println("delete by java.io: " + foreign.toFile().delete());
       System.exit(3);
     }
@@ -157,6 +179,16 @@ class IsolationIT {
             "delete: AccessDeniedException",
             "move: AccessDeniedException",
             "link: AccessDeniedException",
+            "own link: done",
+            "write through a link: AccessDeniedException",
+            "delete own link: done",
+            "hard link: AccessDeniedException",
+            "owner: AccessDeniedException",
+            "time: AccessDeniedException",
+            "delete relative to a directory: AccessDeniedException",
+            "own time: done",
+            "delete own file relative to a directory: done",
+            "null device: done",
             "delete by java.io: false",
             "[exit code 3]");
     assertThat(foreign).hasContent("as it was");

@@ -2,8 +2,12 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ScratchFolderTest {
 
@@ -15,6 +19,21 @@ class ScratchFolderTest {
 
     assertThat(inMemory.toString()).startsWith("/dev/shm/faultline-0").endsWith("0123");
     assertThat(onDisk.toString()).hasSameSizeAs(inMemory.toString());
+  }
+
+  @Test
+  void sweepingDeletesOnlyWhatASimulationCreated(@TempDir Path place) throws IOException {
+    Path left = ScratchFolder.ofSeed(place, 123);
+    Files.createDirectories(left.resolve("run/n1"));
+    Files.createFile(left.resolve("lock"));
+    Path release = Files.createDirectories(place.resolve("faultline-0.1.0/lib"));
+    Path notes = Files.createDirectories(place.resolve("faultline-0124/notes"));
+    Path archive = Files.createFile(place.resolve("faultline-0.1.0.tar.gz"));
+
+    ScratchFolder.sweep(place);
+
+    assertThat(left).doesNotExist();
+    assertThat(List.of(release, notes, archive)).allMatch(Files::exists);
   }
 
   @Test

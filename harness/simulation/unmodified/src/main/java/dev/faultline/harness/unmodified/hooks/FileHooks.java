@@ -7,6 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -142,9 +143,50 @@ public final class FileHooks {
   }
 
   public static void changing(Object path) throws IOException {
+    check(path, /* followsLink= */ true);
+  }
+
+  /** Like {@link #changing}, for a change of the directory entry and not of a link's target. */
+  public static void changingEntry(Object path) throws IOException {
+    check(path, /* followsLink= */ false);
+  }
+
+  /** Like {@link #changingEntry}, for a name that is relative to a file descriptor. */
+  public static void changingEntryAt(int directory, byte[] name) throws IOException {
+    changingEntry(at(directory, name));
+  }
+
+  /** Like {@link #changing}, for the file that is open as {@code descriptor}. */
+  public static void changingOpenFile(int descriptor) throws IOException {
+    changing("/proc/self/fd/".concat(Integer.toString(descriptor)));
+  }
+
+  /** Like {@link #openingWith}, for openat(2). */
+  public static void openingAt(int directory, byte[] name, int flags) throws IOException {
+    openingWith(at(directory, name), flags);
+  }
+
+  private static String at(int directory, byte[] name) {
+    String path = new String(name, StandardCharsets.UTF_8);
+    return directory < 0 || path.startsWith("/")
+        ? path
+        : String.join("/", "/proc/self/fd", Integer.toString(directory), path);
+  }
+
+  private static void check(Object path, boolean followsLink) throws IOException {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
-      process.changing(path.toString());
+      process.changing(path.toString(), followsLink);
+    }
+  }
+
+  /** Like {@link #isBarred}, for a change of the directory entry. */
+  public static boolean isEntryBarred(Object path) {
+    try {
+      changingEntry(path);
+      return false;
+    } catch (IOException unused) {
+      return true;
     }
   }
 

@@ -155,8 +155,8 @@ public final class Hooks {
     /** Takes notice that the process locks a file. */
     void locking(FileChannel file);
 
-    /** Throws an exception unless the process may change {@code path}. */
-    void changing(String path) throws IOException;
+    /** Throws unless the process may change {@code path}, or its target if {@code followsLink}. */
+    void changing(String path, boolean followsLink) throws IOException;
 
     /** Throws an exception, because the process wants what no simulation has. */
     void refuse(String what) throws IOException;
