@@ -4,8 +4,10 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
+import dev.faultline.results.text.TerminalWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -72,6 +74,8 @@ public final class Main {
       HarnessLogging.configure();
       PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+      System.setOut(TerminalWriter.filter(System.out)); // For the log, drivers and libraries.
+      System.setErr(TerminalWriter.filter(System.err));
       System.exit(OtherJvm.told(executeAnyhow(out, err, args)));
     } catch (Throwable e) {
       try {
@@ -93,14 +97,18 @@ public final class Main {
         say("Look at FAULTLINE_HEAP, ulimit -n and ulimit -u.", err);
         return NOT_READY;
       }
-      err.println("faultline: internal error: " + e);
-      e.printStackTrace(err);
+      err.println("faultline: internal error: " + ControlCharacters.escape(e.toString()));
+      e.printStackTrace(new TerminalWriter(err, false));
       err.flush();
       return ExitCode.INTERNAL_ERROR.status();
     }
   }
 
-  static int execute(PrintWriter out, PrintWriter err, String... args) {
+  /** Runs a command line. Control characters in its output are escaped. */
+  static int execute(PrintWriter rawOut, PrintWriter rawErr, String... args) {
+    boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
+    PrintWriter out = new TerminalWriter(rawOut, colour);
+    PrintWriter err = new TerminalWriter(rawErr, colour);
     int status;
     try {
       List<ScenarioKey<?>> ofPlugins = ScenarioOptions.ofPlugins(args);
