@@ -1,16 +1,16 @@
 #!/bin/sh
-# Makes machines that sshd runs on, of this machine's namespaces: each has its own network, processes and /var/tmp. Needs root.
+# Creates SSH hosts from namespaces of this machine. Each has its own network, processes, boot id and /var/tmp. Requires root.
 #
-#   machines.sh up DIR ID COUNT   makes n1 … nCOUNT, and DIR/config for ssh -F
-#   machines.sh boot DIR ID I     starts nI's sshd
-#   machines.sh halt DIR ID I     ends all that runs on nI at once, and forgets its packet filter, as a power cut does
-#   machines.sh shrink DIR ID I   gives nI so small a disk that nothing fits on it; `grow` takes that back
-#   machines.sh down DIR ID       takes everything away
+#   machines.sh up DIR ID COUNT   creates n1 … nCOUNT, and DIR/config for ssh -F
+#   machines.sh boot DIR ID I     starts sshd on nI, with a new boot id
+#   machines.sh halt DIR ID I     simulates a power failure of nI: kills its processes and flushes its packet filter
+#   machines.sh shrink DIR ID I   gives nI a disk that is too small for a run; `grow` undoes that
+#   machines.sh down DIR ID       removes everything
 #
-# None of them can set the clock, which is this machine's too. `date` says what theirs would show, and DIR/nI.ahead by how much that is
-# wrong, in nanoseconds.
+# The hosts lack CAP_SYS_TIME, so they cannot set the real clock. Their `date` is a stand-in that keeps an offset in nanoseconds in
+# DIR/nI.ahead. A host's boot id is the content of DIR/nI.boot.
 #
-# Their addresses are 198.18.ID.I, which are for tests alone; no way leads from them to any other network, and no name is asked for.
+# The addresses 198.18.ID.I are reserved for tests. The hosts have no route to other networks, and do not use DNS.
 set -eu
 verb=$1 dir=$2 id=$3
 subnet=198.18.$id
@@ -36,7 +36,7 @@ END
   chmod +x "$dir/bin/date"
   : >"$dir/config"
   : >"$dir/known_hosts"
-  ip netns add "$(space 0)" # The switch: packets between machines pass no rules of this machine.
+  ip netns add "$(space 0)" # The switch. Packets between hosts bypass this machine's packet filter.
   ip -n "$(space 0)" link add sw type bridge
   ip -n "$(space 0)" link set sw up
   plug 0 "flm$id" ''
@@ -59,7 +59,7 @@ END
     "$dir" "$dir" >>"$dir/config"
 }
 
-# Puts a cable between the switch and an interface called $2 in namespace $3, or on this machine.
+# Connects the switch to a new interface $2 in namespace $3, or on this machine if $3 is empty.
 plug() {
   ip -n "$(space 0)" link add "p$1" type veth peer name "flm$id-p$1"
   ip -n "$(space 0)" link set "flm$id-p$1" netns "${3:-1}"
@@ -83,10 +83,12 @@ Subsystem sftp internal-sftp
 SetEnv PATH=$dir/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin AHEAD=$dir/n$1.ahead
 END
   echo 0 >"$dir/n$1.ahead"
-  # shellcheck disable=SC2016 # The inner shell fills them in.
-  setsid ip netns exec "$(space "$1")" unshare --pid --fork --kill-child --mount --mount-proc sh -c '
+  cat /proc/sys/kernel/random/uuid >"$dir/n$1.boot"
+  # shellcheck disable=SC2016 # The inner shell expands these.
+  setsid env -u container ip netns exec "$(space "$1")" unshare --pid --fork --kill-child --mount --mount-proc sh -c '
     mount -t tmpfs tmpfs /run && mkdir /run/sshd
-    mount -t tmpfs tmpfs ~ # What is there is for this machine, and what nodes need of it has to be brought.
+    mount -t tmpfs tmpfs ~ # Hides the local home directory, so that nodes depend on the upload.
+    mount --bind "$1/$2.boot" /proc/sys/kernel/random/boot_id
     mount --bind "$1/nsswitch.conf" /etc/nsswitch.conf && mount --bind "$1/hosts" /etc/hosts
     mount --bind "$1/$2" /var/tmp
     exec setpriv --bounding-set=-sys_time --inh-caps=-sys_time /usr/sbin/sshd -D -e -f "$1/$2.sshd"' sh "$dir" "n$1" >>"$dir/n$1.log" 2>&1 </dev/null &

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The disk of the node on a host, which can be made to fail: a {@link DiskAgent} runs there, and is
- * asked over the host's connection. Safe for use by several threads.
+ * Injects disk faults on a host through a {@link DiskAgent} that runs there. Safe for use by
+ * several threads.
  */
 final class HostDisk {
 
@@ -20,10 +20,10 @@ final class HostDisk {
   private DiskState state = DiskState.GOOD;
 
   /**
-   * Has the disk mounted.
+   * Mounts the disk.
    *
-   * @param command starts the agent there
-   * @throws IOException if it cannot be, in words for people
+   * @param command starts the agent on the host
+   * @throws IOException with a message for the user if the disk cannot be mounted
    */
   HostDisk(SshHost host, List<String> command) throws IOException {
     this.host = host;
@@ -32,19 +32,19 @@ final class HostDisk {
   }
 
   private Process begin() throws IOException {
-    Process begun = host.files().help(command);
+    Process begun = host.files().startHelper(command);
     var unused = answerOf(begun);
     return begun;
   }
 
-  /** The node begins a new life. Returns what tells whether the disk is to blame for its end. */
+  /** Registers a start of the node. The result tells whether a disk fault caused its exit. */
   synchronized BooleanSupplier nodeBegins() throws IOException {
     String life = ask(Request.BEGINS, "");
     Process knowing = agent;
     return () -> isToBlame(knowing, life);
   }
 
-  /** A disk that is gone has refused all that was asked of it since. */
+  /** If the agent has died, all I/O has failed since, so the disk is to blame. */
   private synchronized boolean isToBlame(Process knowing, String life) {
     try {
       return Boolean.parseBoolean(ask(knowing, Request.IS_TO_BLAME, life));
@@ -53,7 +53,7 @@ final class HostDisk {
     }
   }
 
-  /** The node is down: a forgetful disk loses what was not synced. */
+  /** Reports that the node is down, so that unsynced writes can be discarded. */
   synchronized void nodeIsGone() throws IOException {
     ask(Request.IS_GONE, "");
   }
@@ -67,11 +67,11 @@ final class HostDisk {
     return DiskAgent.state(ask(Request.TRY_OUT, ""));
   }
 
-  /** A machine that was restarted gets its disk back as it was. */
+  /** After a reboot of the host, this first mounts the disk again in its previous state. */
   private String ask(Request request, String argument) throws IOException {
     if (!agent.isAlive()) {
       host.awaitConnection();
-      host.ask("unmount");
+      host.ask("unmount_disk");
       agent = begin();
       ask(agent, Request.BECOME, DiskAgent.words(state));
     }
@@ -85,7 +85,7 @@ final class HostDisk {
   }
 
   private String answerOf(Process of) throws IOException {
-    String why = "its program has ended without a word";
+    String why = "the disk agent exited without an error message";
     for (String line; (line = of.inputReader().readLine()) != null; ) {
       if (line.startsWith(DiskAgent.DONE)) {
         return line.substring(DiskAgent.DONE.length());
@@ -94,8 +94,8 @@ final class HostDisk {
         why = line.substring(DiskAgent.FAILED.length());
         break;
       }
-      why = line.startsWith("\t") ? why : line; // Not a place in a stack trace.
+      why = line.startsWith("\t") ? why : line; // Skip stack frames.
     }
-    throw new IOException("the disk of %s cannot be made to fail: %s".formatted(host.name(), why));
+    throw new IOException("cannot inject disk faults on %s: %s".formatted(host.name(), why));
   }
 }

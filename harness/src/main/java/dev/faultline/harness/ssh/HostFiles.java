@@ -2,65 +2,125 @@ package dev.faultline.harness.ssh;
 
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The files of a run on one host.
+ * Transfers files to and from the run directory on one host, and starts helper programs there.
  *
- * @param directory the run's own there
- * @param name how people know the host
+ * @param directory the run directory on the host
+ * @param name the host's name for messages
  */
 record HostFiles(SshCommand ssh, String directory, String name) {
 
-  /** Unpacks an archive in a directory below the run's own. */
-  void unpack(Path archive, String into) throws IOException {
-    String place = directory + "/" + into;
+  /** Copies a remote file to a local one while it grows. */
+  record Follower(Process tail, Thread copier) {
+
+    /** Returns false once no more bytes will be appended to the local file. */
+    boolean isActive() {
+      return copier.isAlive();
+    }
+
+    void stop() {
+      tail.destroy();
+    }
+  }
+
+  /**
+   * Returns a shell command that exits unless {@code directory} is still ours. After the watchdog
+   * has deleted it, any user of the host can create an entry of the same name.
+   */
+  static String requireOwned(String directory) {
+    return "[ ! -L %1$s ] && [ -O %1$s ] || { echo %1$s 'no longer exists'; exit 1; }"
+        .formatted(SshCommand.quoted(directory));
+  }
+
+  /** Extracts a tar archive into the run directory. */
+  void unpack(Path archive) throws IOException {
     Process process =
-        ssh.beside("mkdir -p " + place + " && exec tar -xf - -C " + place)
+        session("exec tar -xpf - -C " + SshCommand.quoted(directory))
             .redirectInput(archive.toFile())
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (endOf(process) != 0) {
-      throw new IOException("files could not be brought to %s: %s".formatted(name, first(said)));
+    awaitStart(process);
+    String output = text(process.getInputStream());
+    if (SshCommand.exitCode(process) != 0) {
+      // The first error is usually the cause of the others.
+      String cause =
+          output
+              .lines()
+              .filter(FullDisk::isIn)
+              .findFirst()
+              .or(() -> output.lines().findFirst())
+              .orElse("the connection was closed");
+      throw new IOException("cannot upload files to %s: %s".formatted(name, cause));
     }
   }
 
-  /** Usually the first complaint is the reason for the others. */
-  private static String first(String said) {
-    return said.lines()
-        .filter(FullDisk::isIn)
-        .findFirst()
-        .or(() -> said.lines().findFirst())
-        .orElse("ssh ended without a word");
+  /**
+   * Starts a program on the host that is killed when the run ends. Its standard output and standard
+   * error are both read from the returned process's input stream.
+   */
+  Process startHelper(List<String> command) throws IOException {
+    Process process = helper(command, "").start();
+    awaitStart(process);
+    return process;
   }
 
-  private static int endOf(Process process) throws IOException {
-    try {
-      return process.waitFor();
-    } catch (InterruptedException e) {
-      throw new IOException("interrupted", e);
+  /** Appends to {@code copy} whatever it lacks of {@code file} in the run directory. */
+  Follower follow(String file, Path copy) throws IOException {
+    Files.write(copy, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    List<String> command =
+        List.of("tail", "-c", "+" + (Files.size(copy) + 1), "-f", directory + "/" + file);
+    Process tail = helper(command, " 2>/dev/null").start();
+    return new Follower(
+        tail, Thread.ofPlatform().daemon().name("ssh-tail").start(() -> append(tail, copy)));
+  }
+
+  private void append(Process tail, Path copy) {
+    try (OutputStream out = Files.newOutputStream(copy, StandardOpenOption.APPEND)) {
+      awaitStart(tail);
+      tail.getInputStream().transferTo(out);
+    } catch (IOException unused) {
+      // The node's next start resumes at the current size. SshHost reports a lost connection.
+      tail.destroy();
     }
   }
 
-  /** Starts a program there that helps the harness, and is ended with the run. */
-  Process help(List<String> command) throws IOException {
-    return helper(command.stream().map(SshCommand::quoted).collect(Collectors.joining(" ")))
-        .start();
+  private ProcessBuilder helper(List<String> command, String redirection) throws IOException {
+    return session(
+        "FAULTLINE_HELPER=%s exec %s%s"
+            .formatted(
+                SshCommand.quoted(directory + "/"),
+                command.stream().map(SshCommand::quoted).collect(Collectors.joining(" ")),
+                redirection));
   }
 
-  private ProcessBuilder helper(String command) {
-    return ssh.beside("FAULTLINE_HELPER=" + directory + " exec " + command);
+  /** Standard error is merged on the host, so that errors of the login shell stay separate. */
+  private ProcessBuilder session(String command) throws IOException {
+    return ssh.session(
+        String.join("; ", "exec 2>&1", requireOwned(directory), SshCommand.PRINT_READY, command));
   }
 
-  /** Has what a file of the run's own there gets be added to a local one. */
-  Process follow(String file, Path to, long fromByte) throws IOException {
-    return helper("tail -c +%d -f %s/%s".formatted(fromByte + 1, directory, file))
-        .redirectErrorStream(false)
-        .redirectError(ProcessBuilder.Redirect.DISCARD)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(to.toFile()))
-        .start();
+  private void awaitStart(Process process) throws IOException {
+    Optional<String> failure = SshCommand.skipToReady(process.getInputStream());
+    if (failure.isPresent()) {
+      String output =
+          SshCommand.exitCode(process) == SshCommand.CONNECTION_FAILED
+              ? text(process.getErrorStream())
+              : failure.get();
+      throw new IOException(
+          "cannot run a command on %s: %s".formatted(name, SshCommand.lastLine(output)));
+    }
+  }
+
+  private static String text(InputStream stream) throws IOException {
+    return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
   }
 }

@@ -1,14 +1,18 @@
 package dev.faultline.harness.ssh;
 
+import com.google.common.base.Splitter;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterLayout;
-import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.disk.DiskAgent;
+import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.SystemFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,49 +20,107 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the commands by which nodes would be started on this machine into those for their hosts.
+ * Translates the commands that would start nodes on this machine into commands for their hosts.
  *
- * @param files what they name and hosts need not have
- * @param directory where files for each node are put together
+ * @param files the local files that the commands refer to
+ * @param directory the local directory in which each node's initial files are prepared
  */
-record HostLaunches(ClusterLayout layout, BroughtFiles files, Path directory) {
+record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
 
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-  /** A cache of classes fits only the machine that wrote it. */
-  private static final String CACHE = "-XX:AOT";
+  /** An ahead-of-time cache is valid only on the machine that wrote it. */
+  private static final String AOT_OPTION = "-XX:AOT";
 
-  /** Finds out what has to be brought for {@code node}. */
-  void plan(NodeAddresses node) throws IOException, EnvironmentException {
-    var unused = placed(node);
-    for (String text : layout.system().files(node, layout.options()).values()) {
-      var unused2 = files.placed(text);
+  /** The options of {@code java} whose value lists jars to execute. */
+  private static final Set<String> JAR_OPTIONS =
+      Set.of("-jar", "-cp", "-classpath", "--class-path");
+
+  private static final Splitter CLASS_PATH = Splitter.on(File.pathSeparatorChar).omitEmptyStrings();
+
+  /**
+   * Allows the upload of the system file's folder, plugins, and Faultline's own files: its class
+   * path, the libraries that it has fetched and the drivers that it has compiled.
+   *
+   * @param runDirectory the run directory on the hosts
+   */
+  static HostLaunches of(
+      ClusterLayout layout, ClusterSettings settings, Path directory, String runDirectory)
+      throws IOException, EnvironmentException {
+    UploadedFiles files = new UploadedFiles(runDirectory, uploadLimitBytes());
+    String system = settings.system();
+    Optional<Path> folder =
+        (SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : Gallery.file(system))
+            .map(file -> file.toAbsolutePath().normalize().getParent());
+    if (folder.isPresent()) {
+      // Results are often stored below the system's folder. They contain the run's TLS keys.
+      Path run = layout.dataDirectory().toRealPath().resolve("..").normalize();
+      Set<Path> results = Set.copyOf(List.of(run, run.resolve("..").normalize()));
+      files.allow(folder.get(), file -> !results.contains(file) && !file.endsWith(".git"));
+    }
+    List<Path> code = new ArrayList<>(settings.plugins());
+    CLASS_PATH
+        .split(System.getProperty("java.class.path") + File.pathSeparator + DiskAgent.classPath())
+        .forEach(entry -> code.add(Path.of(entry)));
+    for (String cache : List.of("libraries", "drivers")) {
+      if (Files.isDirectory(FileTree.cache().resolve(cache))) {
+        try (Stream<Path> entries = Files.list(FileTree.cache().resolve(cache))) {
+          entries.forEach(code::add);
+        }
+      }
+    }
+    code.forEach(path -> files.allow(path, unused -> true));
+    return new HostLaunches(layout, files, directory);
+  }
+
+  private static long uploadLimitBytes() throws EnvironmentException {
+    String megabytes = System.getenv().getOrDefault(UploadedFiles.LIMIT_VARIABLE, "");
+    if (!megabytes.matches("\\d{0,9}")) {
+      throw new EnvironmentException(
+          "%s is '%s', which is not a number".formatted(UploadedFiles.LIMIT_VARIABLE, megabytes),
+          "Set it to a size in megabytes, such as 200.");
+    }
+    return megabytes.isEmpty()
+        ? UploadedFiles.DEFAULT_LIMIT_BYTES
+        : Long.parseLong(megabytes) * 1_000_000;
+  }
+
+  /** Registers the local files that {@code node} needs, also when it joins the cluster later. */
+  void plan(NodeAddresses node) throws EnvironmentException {
+    for (NodeAddresses start :
+        layout.system().changesMembers()
+            ? List.of(node, node.joining(layout.nodes()))
+            : List.of(node)) {
+      var unused = launch(start);
+      var unused2 = initialFiles(start);
     }
     if (layout.disksCanFail()) {
-      var unused3 = files.placed(DiskAgent.classPath());
+      var unused = files.rewrite(DiskAgent.classPath());
     }
   }
 
-  /** Has a disk mounted for {@code node} at {@code host}; null if the machine's own will do. */
+  /** Mounts a faulty disk for {@code node}. Returns null if the run has no disk faults. */
   @Nullable HostDisk disk(SshHost host, String node) throws IOException, EnvironmentException {
     if (!layout.disksCanFail()) {
       return null;
     }
     List<String> command =
         List.of(
-            program(host, JAVA),
+            locate(host, JAVA),
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData", // That and the next leave no file outside the run's directory.
+            "-XX:-UsePerfData", // This option and the next keep all files in the run directory.
             "-Djna.tmpdir=" + host.directory(),
             "--enable-native-access=ALL-UNNAMED",
             "-cp",
-            files.placed(DiskAgent.classPath()),
+            files.rewrite(DiskAgent.classPath()),
             DiskAgent.class.getName(),
             host.directory() + "/" + node,
             host.directory() + "/session",
@@ -67,55 +129,62 @@ record HostLaunches(ClusterLayout layout, BroughtFiles files, Path directory) {
       return new HostDisk(host, command);
     } catch (IOException e) {
       throw new EnvironmentException(
-          String.valueOf(e.getMessage()), "Leave 'disk' out of --faults, or change that.", e);
+          String.valueOf(e.getMessage()),
+          "Fix that on the host, or remove 'disk' from --faults.",
+          e);
     }
   }
 
-  private Launch placed(NodeAddresses node) throws IOException, EnvironmentException {
-    Launch launch = layout.system().process(node, layout.options());
-    List<String> words = new ArrayList<>();
-    for (String word : launch.words()) {
-      if (!word.startsWith(CACHE)) {
-        words.add(word.equals(JAVA) ? JAVA : files.placed(word));
+  private Launch launch(NodeAddresses node) throws EnvironmentException {
+    Launch local = layout.system().process(node, layout.options());
+    List<String> words = new ArrayList<>(local.words());
+    words.removeIf(word -> word.startsWith(AOT_OPTION));
+    File program = new File(words.getFirst());
+    if (words.getFirst().contains("/") && program.isFile() && !words.getFirst().equals(JAVA)) {
+      words.set(0, program.getAbsolutePath());
+      files.allowCode(words.getFirst());
+    }
+    for (int i = 1; i < words.size(); i++) {
+      if (JAR_OPTIONS.contains(words.get(i - 1))) {
+        CLASS_PATH
+            .splitToStream(words.get(i))
+            .filter(entry -> entry.endsWith(".jar") || entry.endsWith("/*"))
+            .forEach(entry -> files.allowCode(entry.replaceFirst("/\\*$", "")));
       }
     }
-    Map<String, String> environment = new LinkedHashMap<>();
-    for (Map.Entry<String, String> variable : launch.environment().entrySet()) {
-      environment.put(variable.getKey(), files.placed(variable.getValue()));
-    }
-    return new Launch(words, environment);
+    words.replaceAll(word -> word.equals(JAVA) ? JAVA : files.rewrite(word));
+    return new Launch(words, rewritten(local.environment()));
   }
 
-  /** Returns what prepares a start of {@code node} at {@code host}. */
-  HostNode.Preparing at(SshHost host, NodeAddresses node) throws IOException, EnvironmentException {
+  private Map<String, String> initialFiles(NodeAddresses node) {
+    return rewritten(layout.system().files(node, layout.options()));
+  }
+
+  private Map<String, String> rewritten(Map<String, String> texts) {
+    Map<String, String> result = new LinkedHashMap<>();
+    texts.forEach((name, text) -> result.put(name, files.rewrite(text)));
+    return result;
+  }
+
+  /** Checks that {@code host} has what {@code node} needs, and returns its first-start setup. */
+  HostNode.Setup setup(SshHost host, NodeAddresses node) throws IOException, EnvironmentException {
     String missing =
         host.ask(
-            Stream.concat(Stream.of("missing"), files.expected().stream()).toArray(String[]::new));
+            Stream.concat(Stream.of("missing_files"), files.required().stream())
+                .toArray(String[]::new));
     if (!missing.isEmpty()) {
       throw new EnvironmentException(
-          "there is no " + missing + " on " + host.name(),
-          "Install there what " + layout.system().name() + " needs.");
+          "not found on %s: %s".formatted(host.name(), missing),
+          "Install what %s needs on the host. Files in system directories are not uploaded."
+              .formatted(layout.system().name()));
     }
-    List<String> planned = placed(node).words();
-    String program = program(host, planned.getFirst());
-    String java = planned.contains(JAVA) ? program(host, JAVA) : JAVA;
+    List<String> planned = launch(node).words();
+    String program = locate(host, planned.getFirst());
+    String java = planned.contains(JAVA) ? locate(host, JAVA) : JAVA;
     return members -> {
-      Path staging = directory.resolve(node.node());
-      FileTree.delete(staging);
-      Map<String, String> texts = new LinkedHashMap<>();
-      for (Map.Entry<String, String> file :
-          layout.system().files(node.joining(members), layout.options()).entrySet()) {
-        texts.put(file.getKey(), files.placed(file.getValue()));
-      }
-      FirstStart.writeFiles(texts, staging.resolve(node.node()));
-      if (layout.certificates().isPresent()) {
-        NodeCertificates certificates = layout.certificates().get();
-        Files.createSymbolicLink(
-            staging.resolve("tls"), certificates.of(node.node()).toAbsolutePath());
-      }
-      host.files().unpack(BroughtFiles.pack(staging), ".");
+      uploadInitialFiles(host, node.joining(members));
       try {
-        Launch launch = placed(node.joining(members));
+        Launch launch = launch(node.joining(members));
         List<String> words = new ArrayList<>(launch.words());
         words.replaceAll(word -> word.equals(JAVA) ? java : word);
         words.set(0, program);
@@ -126,23 +195,37 @@ record HostLaunches(ClusterLayout layout, BroughtFiles files, Path directory) {
     };
   }
 
-  /** Returns where {@code program} is on {@code host}. */
-  private String program(SshHost host, String program) throws IOException, EnvironmentException {
+  private void uploadInitialFiles(SshHost host, NodeAddresses node) throws IOException {
+    Path data = directory.resolve(node.node());
+    FileTree.delete(data);
+    FirstStart.writeFiles(initialFiles(node), data);
+    UploadArchive archive = new UploadArchive();
+    archive.add(node.node(), data, unused -> true);
+    if (layout.certificates().isPresent()) {
+      archive.add("tls", layout.certificates().get().of(node.node()), unused -> true);
+    }
+    Path tar = directory.resolve(node.node() + ".tar");
+    archive.writeTo(tar);
+    host.files().unpack(tar);
+  }
+
+  /** Returns the path of {@code program} on {@code host}. */
+  private String locate(SshHost host, String program) throws IOException, EnvironmentException {
     if (program.equals(JAVA)) {
       String release = Integer.toString(Runtime.version().feature());
-      String java = host.ask("newest_java", release, JAVA);
+      String java = host.ask("find_java", release, JAVA);
       if (java.isEmpty()) {
         throw new EnvironmentException(
-            "there is no Java %s on %s".formatted(release, host.name()),
-            "Install it there, or a later one; Faultline runs on it here.");
+            "Java %s or later is not installed on %s".formatted(release, host.name()),
+            "Install it there. Hosts need at least the Java version that runs Faultline.");
       }
       return java;
     }
-    String found = host.ask("where", program);
+    String found = host.ask("find_program", program);
     if (found.isEmpty()) {
       throw new EnvironmentException(
-          "there is no %s on %s".formatted(program, host.name()),
-          "Install it there, or name it with --program.");
+          "the program %s was not found on %s".formatted(program, host.name()),
+          "Install it on the host, or use --program to name a local file to upload.");
     }
     return found;
   }

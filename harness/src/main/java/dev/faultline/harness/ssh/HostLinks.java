@@ -1,5 +1,6 @@
 package dev.faultline.harness.ssh;
 
+import com.google.common.base.Splitter;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.nemeses.Link;
@@ -18,45 +19,50 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
- * Links between hosts, which dial one another directly. Each host drops what it is not to hear: all
- * packets from a peer, or a random share of them. It sends late, or slowly, what is to arrive so.
- * What ssh carries always passes.
+ * Injects network faults between hosts. The receiving host drops packets, and the sending host
+ * delays them. Only the nodes' own traffic is affected; see {@link HostRules}.
  *
- * <p>To drop what n1 sends to n2 is not to mute n1: TCP's acknowledgements are dropped too, so that
- * soon n2 cannot speak to n1 either.
+ * <p>A one-way partition also drops TCP acknowledgements, so it soon blocks both directions of a
+ * connection.
  */
 final class HostLinks implements ClusterLinks {
 
-  private static final int PROBED_WITHIN_SECONDS = 1;
-  private static final String CARRIED_WITHIN_SECONDS = "10";
+  private static final int PROBE_TIMEOUT_SECONDS = 1;
+  private static final String PING_TIMEOUT_SECONDS = "10";
 
-  /** The largest packet that a ping can be, nearly. */
-  private static final int MOST_BYTES = 60_000;
+  /** A host that takes longer to list its node's ports is assumed to have the same as before. */
+  private static final long PORTS_TIMEOUT_SECONDS = 3;
+
+  /** Slightly less than the largest possible ping. */
+  private static final int MAX_PING_BYTES = 60_000;
 
   private final Map<String, SshHost> hosts;
   private final Map<String, InetSocketAddress> peers;
-  private final HostRules rules;
+
+  /** Changed only by edits, which run one after the other. */
+  private volatile HostRules rules;
 
   // Guarded by this.
   private Map<Link, LinkState> shaped = Map.of();
   private CompletableFuture<?> lastEdit = CompletableFuture.completedFuture(null);
 
   /**
-   * Makes links that all are healthy.
+   * Creates links that are all healthy.
    *
    * @param peers where each node listens for its peers
-   * @param sshPorts where hosts listen for ssh
+   * @param ports all ports that Faultline has assigned to the nodes
    */
-  HostLinks(
-      Map<String, SshHost> hosts, Map<String, InetSocketAddress> peers, Set<String> sshPorts) {
+  HostLinks(Map<String, SshHost> hosts, Map<String, InetSocketAddress> peers, Set<Integer> ports) {
     this.hosts = hosts;
     this.peers = peers;
     Map<String, String> addresses = new LinkedHashMap<>();
     peers.forEach((node, peer) -> addresses.put(node, peer.getAddress().getHostAddress()));
-    this.rules = new HostRules(addresses, sshPorts);
+    this.rules = new HostRules(addresses, ports, Map.of());
   }
 
   @Override
@@ -64,61 +70,80 @@ final class HostLinks implements ClusterLinks {
     return new LinkedHashMap<>(peers);
   }
 
-  /** A host changes all of its links at once, the hosts one after the other's request. */
+  /** Each host replaces all of its packet filter rules atomically. */
   @Override
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
     Map<Link, LinkState> before = shaped;
     Map<Link, LinkState> wanted = new LinkedHashMap<>(states);
     shaped = wanted;
-    return edit(() -> {
-      List<CompletableFuture<?>> edits = new ArrayList<>();
-      hosts.forEach((node, host) -> {
-        Set<String> healed = healed(node, before, wanted);
-        String filter = rules.filter(host.table(), node, wanted);
-        if (!filter.equals(rules.filter(host.table(), node, before)) || !healed.isEmpty()) {
-          edits.add(filter(host, filter, healed));
-        }
-        List<String> shape = rules.shape(node, wanted);
-        if (!shape.equals(rules.shape(node, before))) {
-          edits.add(host.request(shape.toArray(String[]::new)));
-        }
-      });
-      return edits;
-    });
+    return edit(() -> observePorts(wanted).thenCompose(next -> apply(next, before, wanted)));
   }
 
-  /** Has a host that was restarted have its rules again. */
+  /** Finds ports that a node has opened in addition to the assigned ones, such as Erlang's. */
+  private CompletableFuture<HostRules> observePorts(Map<Link, LinkState> wanted) {
+    if (wanted.values().stream().allMatch(LinkState.HEALTHY::equals)) {
+      return CompletableFuture.completedFuture(rules);
+    }
+    Map<String, List<String>> ports = new ConcurrentHashMap<>();
+    List<CompletableFuture<?>> replies = new ArrayList<>();
+    hosts.forEach((node, host) ->
+        replies.add(
+            host.request("node_ports")
+                .exceptionally(unused -> "")
+                .completeOnTimeout("", PORTS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenAccept(reply ->
+                    ports.put(node, Splitter.on(' ').omitEmptyStrings().splitToList(reply)))));
+    return all(replies).thenApply(unused -> rules.observing(ports));
+  }
+
+  /** Sends requests only to the hosts whose rules change. */
+  private CompletableFuture<Void> apply(
+      HostRules next, Map<Link, LinkState> before, Map<Link, LinkState> wanted) {
+    HostRules previous = rules;
+    rules = next;
+    List<CompletableFuture<?>> replies = new ArrayList<>();
+    hosts.forEach((node, host) -> {
+      List<String> filter = next.filter(host.table(), node, wanted, healed(node, before, wanted));
+      if (!filter.equals(previous.filter(host.table(), node, before, Set.of()))) {
+        replies.add(send(host, filter));
+      }
+      List<String> shape = next.shape(node, wanted);
+      if (!shape.equals(previous.shape(node, before))) {
+        replies.add(send(host, shape));
+      }
+    });
+    return all(replies);
+  }
+
+  /** Installs the current rules again on a host that has rebooted. */
   synchronized void restore(String node) {
     Map<Link, LinkState> wanted = shaped;
     SshHost host = host(node);
     var unused =
         edit(() ->
-            List.of(
-                filter(host, rules.filter(host.table(), node, wanted), Set.of()),
-                host.request(rules.shape(node, wanted).toArray(String[]::new))));
+            all(
+                List.of(
+                    send(host, rules.filter(host.table(), node, wanted, Set.of())),
+                    send(host, rules.shape(node, wanted)))));
   }
 
-  private interface Edits {
-    List<CompletableFuture<?>> begin();
-  }
-
-  private CompletionStage<Long> edit(Edits edits) {
+  /** Starts {@code change} when the previous one has finished or failed. */
+  private CompletionStage<Long> edit(Supplier<CompletableFuture<Void>> change) {
     CompletableFuture<Void> edit =
-        lastEdit
-            .handle((unused, unused2) -> edits)
-            .thenCompose(
-                next -> CompletableFuture.allOf(next.begin().toArray(CompletableFuture[]::new)));
+        lastEdit.handle((unused, unused2) -> change).thenCompose(Supplier::get);
     lastEdit = edit;
     return edit.thenApply(unused -> 0L);
   }
 
-  private CompletableFuture<?> filter(SshHost host, String rules, Set<String> healed) {
-    List<String> words = new ArrayList<>(List.of("filter", rules));
-    healed.forEach(peer -> words.add(address(peer)));
-    return host.request(words.toArray(String[]::new));
+  private static CompletableFuture<?> send(SshHost host, List<String> request) {
+    return host.request(request.toArray(String[]::new));
   }
 
-  /** Returns the peers whose links with {@code node} are whole again. */
+  private static CompletableFuture<Void> all(List<CompletableFuture<?>> replies) {
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new));
+  }
+
+  /** Returns the peers whose links to or from {@code node} are no longer cut. */
   private static Set<String> healed(
       String node, Map<Link, LinkState> before, Map<Link, LinkState> now) {
     Set<String> healed = new LinkedHashSet<>();
@@ -141,34 +166,34 @@ final class HostLinks implements ClusterLinks {
   }
 
   /**
-   * Opens a connection, or sends packets that come back if there is to be a payload. A refused
-   * connection has gone there and back as well: only no server listens there.
+   * Opens a connection, or sends pings if there is a payload. A refused connection counts as a
+   * success, because the refusal has crossed the link.
    */
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     InetSocketAddress peer = Objects.requireNonNull(peers.get(link.to()), link.to());
     String address = address(link.to());
     if (payloadBytes > 0) {
-      int packets = Math.ceilDiv(payloadBytes, MOST_BYTES);
+      int packets = Math.ceilDiv(payloadBytes, MAX_PING_BYTES);
       return host(link.from())
           .request(
-              "carry",
+              "probe_bandwidth",
               address,
               Integer.toString(packets),
               Integer.toString(payloadBytes / packets),
-              CARRIED_WITHIN_SECONDS)
-          .thenApply(said -> nanos(said, peer, TimeUnit.MILLISECONDS.toNanos(1)));
+              PING_TIMEOUT_SECONDS)
+          .thenApply(reply -> nanos(reply, peer, TimeUnit.MILLISECONDS.toNanos(1)));
     }
     return host(link.from())
         .request(
-            "reach",
+            "probe_port",
             address,
             Integer.toString(peer.getPort()),
-            Long.toString(PROBED_WITHIN_SECONDS + latency(link).toSeconds()))
-        .thenApply(said -> nanos(said, peer, TimeUnit.MILLISECONDS.toNanos(10)));
+            Long.toString(PROBE_TIMEOUT_SECONDS + latency(link).toSeconds()))
+        .thenApply(reply -> nanos(reply, peer, TimeUnit.MILLISECONDS.toNanos(10)));
   }
 
-  /** Returns how long a connection may take to open because the link is slow. */
+  /** Returns the longest round trip that the injected delays can cause. */
   private synchronized Duration latency(Link link) {
     Duration sum = Duration.ZERO;
     for (Link way : List.of(link, link.reverse())) {
@@ -178,14 +203,14 @@ final class HostLinks implements ClusterLinks {
     return sum;
   }
 
-  private static long nanos(String said, InetSocketAddress peer, long unitNanos) {
-    if (said.matches("\\d+")) {
-      return Long.parseLong(said) * unitNanos;
+  private static long nanos(String reply, InetSocketAddress peer, long unitNanos) {
+    if (reply.matches("\\d+")) {
+      return Long.parseLong(reply) * unitNanos;
     }
     throw new CompletionException(
-        said.equals("timeout")
-            ? new SocketTimeoutException(NodeAddresses.text(peer) + " does not answer")
-            : new IOException(said));
+        reply.equals("timeout")
+            ? new SocketTimeoutException(NodeAddresses.text(peer) + " did not respond")
+            : new IOException(reply));
   }
 
   private String address(String node) {
@@ -196,7 +221,7 @@ final class HostLinks implements ClusterLinks {
     return Objects.requireNonNull(hosts.get(node), node);
   }
 
-  /** The rules go with everything else of the run. */
+  /** Each host removes its rules when it cleans up the run. */
   @Override
   public void close() {}
 }

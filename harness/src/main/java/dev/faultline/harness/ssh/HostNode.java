@@ -27,34 +27,34 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The node on a host, through all its lives. */
+/** Controls the node on one host, across all its restarts. */
 final class HostNode implements ClusterNode {
 
-  /** It takes a while until it is noticed that a machine does not answer. */
+  /** How long it may take to notice that a host has stopped responding. */
   private static final long NOTICED_WITHIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long COPIED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** Brings the files of a node that begins with an empty disk, and returns its command. */
-  interface Preparing {
-    Launch of(List<String> members) throws IOException;
+  /** Uploads the initial files of a node that starts with an empty disk; returns its command. */
+  interface Setup {
+    Launch prepare(List<String> members) throws IOException;
   }
 
   private final String name;
   private final SshHost host;
-  private final Preparing preparing;
+  private final Setup setup;
 
-  /** Where the node keeps its data there. */
+  /** The node's data directory on the host. */
   private final String data;
 
-  /** Null if it is the machine's own, which cannot be made to fail. */
+  /** Null if the run has no disk faults. */
   private final @Nullable HostDisk disk;
 
-  /** The files here that grow as those of the same name there: its log and its assertions. */
+  /** The local copies of the node's log and assertions. The remote files have the same names. */
   private final List<Path> copies;
 
-  private final Map<Path, Process> following = new ConcurrentHashMap<>();
+  private final Map<Path, HostFiles.Follower> following = new ConcurrentHashMap<>();
   private final ClusterEvents events;
   private final boolean clockMayBeSet;
   private Launch launch;
@@ -62,10 +62,10 @@ final class HostNode implements ClusterNode {
   private volatile boolean mayEnd;
   private volatile long mightEndNanos = System.nanoTime() - NOTICED_WITHIN_NANOS;
 
-  /** One life of the node; the first begins when it is started. */
+  /** One incarnation of the node, from a start to the next exit. */
   private static final class Life {
 
-    /** Whether its end was asked for, or has been told. */
+    /** Whether its exit was requested or has already been reported. */
     private boolean isSettled;
 
     private final BooleanSupplier diskIsToBlame;
@@ -86,16 +86,16 @@ final class HostNode implements ClusterNode {
   }
 
   /**
-   * Describes {@code node}, and brings what it needs.
+   * Uploads the initial files of {@code node}, without starting it.
    *
-   * @param disk null if it is the machine's own
-   * @param output where on this machine its log is to be, and what it tells of itself
-   * @param clockMayBeSet whether that holds for the clock of its machine
+   * @param disk null if the run has no disk faults
+   * @param output the local files for its log and assertions
+   * @param clockMayBeSet whether faults may set the host's clock
    */
   HostNode(
       NodeAddresses node,
       SshHost host,
-      Preparing preparing,
+      Setup setup,
       @Nullable HostDisk disk,
       ProgramOutput output,
       ClusterEvents events,
@@ -105,29 +105,33 @@ final class HostNode implements ClusterNode {
     this.data = node.dataDirectory();
     this.disk = disk;
     this.host = host;
-    this.preparing = preparing;
+    this.setup = setup;
     this.copies = List.of(output.directory().resolve("node.log"), output.assertions());
     this.events = events;
     this.clockMayBeSet = clockMayBeSet;
-    this.launch = preparing.of(List.of());
+    this.launch = setup.prepare(List.of());
     Files.createDirectories(output.directory());
   }
 
   @Override
   public void start() throws IOException {
-    List<String> words = new ArrayList<>(List.of("start", "env"));
+    List<String> words = new ArrayList<>(List.of("start_node", "env", "--"));
     launch
         .with(ProgramOutput.ofNode(host.directory()))
         .environment()
         .forEach((key, value) -> words.add(key + "=" + value));
+    if (launch.words().getFirst().contains("=")) {
+      // env would take the program for a variable, and execute its first argument instead.
+      words.addAll(List.of("sh", "-c", "exec \"$@\"", "sh"));
+    }
     words.addAll(launch.words());
     host.awaitConnection();
     follow();
     Life last = life;
     Life next = new Life(disk == null ? () -> false : disk.nodeBegins());
     String ended = host.ask(words.toArray(String[]::new));
-    // One that runs already goes on with its life.
-    if (!ended.equals("runs")) {
+    // If the node was already running, its current incarnation continues.
+    if (!ended.equals("running")) {
       life = next;
       exited(last, ended);
     }
@@ -135,10 +139,9 @@ final class HostNode implements ClusterNode {
 
   private void follow() throws IOException {
     for (Path copy : copies) {
-      Process current = following.get(copy);
-      if (current == null || !current.isAlive()) {
-        long known = Files.exists(copy) ? Files.size(copy) : 0;
-        following.put(copy, host.files().follow(nameOf(copy), copy, known));
+      HostFiles.Follower current = following.get(copy);
+      if (current == null || !current.isActive()) {
+        following.put(copy, host.files().follow(nameOf(copy), copy));
       }
     }
   }
@@ -147,27 +150,25 @@ final class HostNode implements ClusterNode {
     return String.valueOf(copy.getFileName());
   }
 
-  /** Tells of an end that nobody has asked for and that no disk is to blame for, once. */
+  /** Reports an unexpected exit once, unless a disk fault caused it. */
   private void exited(Life of, String code) {
     if (!code.isEmpty() && !mayEnd && of.settle() && !of.diskIsToBlame.getAsBoolean()) {
       events.exited(new NodeExit(name, Integer.parseInt(code)));
     }
   }
 
-  /**
-   * Tells the host that the harness lives, and hears how the node is; its disk may be asked then.
-   */
-  void beat() {
+  /** Sends a heartbeat. The reply is handled asynchronously because that may query the disk. */
+  void heartbeat() {
     Life current = life;
-    var unused = host.request("beat").thenAcceptAsync(code -> exited(current, code));
+    var unused = host.request("heartbeat").thenAcceptAsync(code -> exited(current, code));
   }
 
-  /** Tells whether a fault of a user's own may be restarting the machine. */
+  /** Returns whether a custom fault may be rebooting the host. */
   boolean mayRestart() {
     return mayEnd || System.nanoTime() - mightEndNanos < NOTICED_WITHIN_NANOS;
   }
 
-  /** Nothing runs on a machine that is being restarted. */
+  /** The node is down while its host reboots. */
   private boolean isDown() {
     return !host.isConnected() && mayRestart();
   }
@@ -176,7 +177,7 @@ final class HostNode implements ClusterNode {
   public void kill() throws IOException {
     Life current = life;
     if (!isDown()) {
-      exited(current, host.ask("slay"));
+      exited(current, host.ask("kill_node"));
       if (disk != null) {
         disk.nodeIsGone();
       }
@@ -186,12 +187,12 @@ final class HostNode implements ClusterNode {
 
   @Override
   public void pause() throws IOException {
-    host.ask("halt");
+    host.ask("pause_node");
   }
 
   @Override
   public void resume() throws IOException {
-    host.ask("signal", "CONT");
+    host.ask("signal_node", "CONT");
   }
 
   @Override
@@ -199,7 +200,7 @@ final class HostNode implements ClusterNode {
     if (isDown()) {
       return NodeCondition.DOWN;
     }
-    String seen = host.ask("look");
+    String seen = host.ask("node_state");
     return switch (seen) {
       case "running" -> NodeCondition.RUNNING;
       case "paused" -> NodeCondition.PAUSED;
@@ -212,12 +213,12 @@ final class HostNode implements ClusterNode {
 
   @Override
   public void setDisk(DiskState state) throws IOException {
-    Objects.requireNonNull(disk, "no disk that can fail").become(state);
+    Objects.requireNonNull(disk, "the run has no disk faults").become(state);
   }
 
   @Override
   public DiskState tryDisk() throws IOException {
-    return Objects.requireNonNull(disk, "no disk that can fail").tryOut();
+    return Objects.requireNonNull(disk, "the run has no disk faults").tryOut();
   }
 
   @Override
@@ -225,16 +226,16 @@ final class HostNode implements ClusterNode {
     return clockMayBeSet ? Set.of(Capability.CLOCK_SET) : Set.of();
   }
 
-  /** Sets the machine's clock, for all that runs there. */
+  /** Sets the host's wall clock, which affects every process on the host. */
   @Override
   public void setClock(ClockState state) throws IOException {
     if (state.ahead().isZero()) {
-      host.ask("right");
+      host.ask("restore_clock");
     } else if (state.period().isZero()) {
-      host.ask("wrong", Long.toString(state.ahead().toNanos()));
+      host.ask("skew_clock", Long.toString(state.ahead().toNanos()));
     } else {
       host.ask(
-          "wrong",
+          "skew_clock",
           Long.toString(state.ahead().toNanos()),
           BigDecimal.valueOf(state.period().toNanos() / 2, 9).toPlainString());
     }
@@ -243,7 +244,7 @@ final class HostNode implements ClusterNode {
   @Override
   public ClockReading readClock() throws IOException {
     long askedNanos = System.nanoTime();
-    Duration ahead = Duration.ofNanos(Long.parseLong(host.ask("ahead")));
+    Duration ahead = Duration.ofNanos(Long.parseLong(host.ask("clock_offset")));
     long halfNanos = (System.nanoTime() - askedNanos) / 2;
     return new ClockReading(askedNanos + halfNanos, halfNanos, askedNanos + halfNanos, ahead);
   }
@@ -253,7 +254,7 @@ final class HostNode implements ClusterNode {
     return Map.of("host", host.address());
   }
 
-  /** Also makes up for an end that has not been told yet. */
+  /** An exit during a custom fault stays expected, even if it is noticed only afterwards. */
   @Override
   public void mayEnd(boolean may) throws IOException {
     if (!may && mayEnd && condition() == NodeCondition.DOWN) {
@@ -268,7 +269,7 @@ final class HostNode implements ClusterNode {
   @Override
   public void erase() throws IOException {
     Life current = life;
-    exited(current, host.ask("erase", data));
+    exited(current, host.ask("erase_data", data));
     current.settle();
   }
 
@@ -276,7 +277,7 @@ final class HostNode implements ClusterNode {
   public void join(List<String> members) throws IOException {
     NodeCondition condition = condition();
     if (condition != NodeCondition.RUNNING && condition != NodeCondition.PAUSED) {
-      launch = preparing.of(members);
+      launch = setup.prepare(members);
       start();
     }
   }
@@ -284,17 +285,17 @@ final class HostNode implements ClusterNode {
   @Override
   public void end() throws IOException {
     life.settle();
-    host.ask("end");
-    for (Map.Entry<Path, Process> each : following.entrySet()) {
-      await(each.getKey(), Long.parseLong(host.ask("written", nameOf(each.getKey()))));
-      each.getValue().destroy();
+    host.ask("stop_node");
+    for (Map.Entry<Path, HostFiles.Follower> each : following.entrySet()) {
+      await(each.getKey(), Long.parseLong(host.ask("file_size", nameOf(each.getKey()))));
+      each.getValue().stop();
     }
   }
 
   private static void await(Path copy, long bytes) throws IOException {
     long giveUp = System.nanoTime() + COPIED_WITHIN_NANOS;
     while (Files.size(copy) < bytes && System.nanoTime() - giveUp < 0) {
-      LockSupport.parkNanos(LOOK_EVERY_NANOS);
+      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
   }
 }

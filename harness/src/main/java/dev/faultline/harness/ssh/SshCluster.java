@@ -18,8 +18,7 @@ import dev.faultline.harness.cluster.ThreadedCluster;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.file.Gallery;
-import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.nemeses.Capability;
 import java.io.Closeable;
 import java.io.IOException;
@@ -40,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Makes clusters on machines that are reached by ssh. */
+/** Sets up a cluster on hosts that are reached over SSH. */
 public final class SshCluster implements Closeable {
 
   private static final Duration NODES_END_WITHIN = Duration.ofSeconds(60);
@@ -52,9 +51,9 @@ public final class SshCluster implements Closeable {
   private final Set<Capability> needs;
   private final SshHosts hosts;
   private final Map<String, HostNode> nodes = new ConcurrentHashMap<>();
-  private final ScheduledExecutorService heart =
+  private final ScheduledExecutorService heartbeats =
       Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("ssh-heart").factory());
+          Thread.ofPlatform().daemon().name("ssh-heartbeat").factory());
   private volatile @Nullable ClusterLinks links;
 
   private SshCluster(
@@ -68,13 +67,12 @@ public final class SshCluster implements Closeable {
   }
 
   /**
-   * Lays out a cluster: every host is reached and has what its node needs, and no node is started.
+   * Connects to all hosts and uploads what the nodes need. Does not start the nodes.
    *
-   * @param needs what the hosts must let be done to them
-   * @param run what tells the run apart from all others
-   * @param random draws ports; should differ from run to run
-   * @throws EnvironmentException if a host cannot be reached or lacks something; all hosts are as
-   *     they were then
+   * @param needs the capabilities that the fault plan requires
+   * @param run the run's unique id
+   * @param random chooses ports; should differ from run to run
+   * @throws EnvironmentException if a host is unreachable or unsuitable; the hosts are cleaned up
    */
   public static ManagedCluster create(
       ClusterLayout layout,
@@ -86,7 +84,7 @@ public final class SshCluster implements Closeable {
       throws IOException, EnvironmentException {
     SshCluster made = new SshCluster(layout, settings, needs, events);
     try {
-      return made.lay(run, random);
+      return made.setUp(run, random);
     } catch (IOException | EnvironmentException | RuntimeException e) {
       try {
         made.close();
@@ -97,55 +95,84 @@ public final class SshCluster implements Closeable {
     }
   }
 
-  private ManagedCluster lay(String run, RandomGenerator random)
+  private ManagedCluster setUp(String run, RandomGenerator random)
       throws IOException, EnvironmentException {
     Files.createDirectories(directory);
-    var unused = heart.scheduleAtFixedRate(this::beat, 1, 1, TimeUnit.SECONDS);
+    HostLaunches launches = HostLaunches.of(layout, settings, directory, SshHost.directoryOf(run));
+    checkLocally(launches);
+    var unused = heartbeats.scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
     List<String> names = settings.hosts().hosts();
-    events.progress("reaching " + String.join(", ", names));
+    events.progress("connecting to " + String.join(", ", names));
     hosts.connect(node -> connect(node, names.get(layout.nodes().indexOf(node)), run));
-    HostSurvey survey =
-        new HostSurvey(
+    HostFacts facts =
+        new HostFacts(
             hosts.each(node -> hosts.of(node).facts()),
             Maps.toMap(layout.nodes(), node -> hosts.of(node).name()),
             random);
     if (layout.links() == LinkBackend.PACKETS) {
-      survey.checkLinks(needs);
+      facts.checkLinks(needs);
+    }
+    if (needs.contains(Capability.CLOCK_SET)) {
+      facts.checkClocks(HostFacts.localKernel());
+      claimClocks();
     }
     Map<String, String> swept = hosts.each(node -> hosts.of(node).ask("sweep"));
     swept.forEach((node, left) -> {
       if (!left.isEmpty()) {
-        events.progress("ended what a killed run had left on " + hosts.of(node).name());
+        events.progress("cleaned up after an interrupted run on " + hosts.of(node).name());
       }
     });
     if (needs.contains(Capability.SLOW) || needs.contains(Capability.BANDWIDTH)) {
-      survey.checkShaping(hosts.each(node -> hosts.of(node).ask(survey.trialOfShaping(node))));
+      facts.checkShaping(hosts.each(node -> hosts.of(node).ask(facts.shapingRequest(node))));
     }
-    if (needs.contains(Capability.CLOCK_SET)) {
-      survey.checkClocks();
-      events.progress(
-          "the clocks of " + String.join(", ", names) + " will be set, for all that runs there");
+    return install(addresses(facts), facts, launches);
+  }
+
+  /** Finds the mistakes that can be found without contacting a host. */
+  private void checkLocally(HostLaunches launches) throws IOException, EnvironmentException {
+    Optional<Path> config = settings.hosts().config();
+    if (config.isPresent() && !Files.isReadable(config.get())) {
+      throw new EnvironmentException(
+          "cannot read the SSH configuration " + config.get(), "Check the value of --ssh-config.");
     }
-    return bring(addresses(survey), survey);
+    NodeAddresses placeholder = FirstStart.nowhere(layout.system(), layout.nodes());
+    launches.plan(
+        layout.certificates().isPresent() ? placeholder.withTls(TlsFiles.in("tls")) : placeholder);
+    var unused = launches.files().collect();
+  }
+
+  private void claimClocks() throws EnvironmentException {
+    for (Map.Entry<String, String> other :
+        hosts.each(node -> hosts.of(node).ask("claim_clock")).entrySet()) {
+      if (!other.getValue().isEmpty()) {
+        throw new EnvironmentException(
+            "refusing --set-clocks: another run is setting the clock of %s (%s)"
+                .formatted(hosts.of(other.getKey()).name(), other.getValue()),
+            "Wait until that run has finished.");
+      }
+    }
+    events.progress(
+        "clock faults will affect every process on " + String.join(", ", settings.hosts().hosts()));
   }
 
   private SshHost connect(String node, String name, String run) throws EnvironmentException {
     SshCommand ssh = new SshCommand(directory, node, name, settings.hosts());
     try {
-      return new SshHost(ssh, run, new Told(node));
+      return new SshHost(ssh, run, new ConnectionListener(node));
     } catch (IOException e) {
       throw new EnvironmentException(
-          "the host %s cannot be used: %s".formatted(name, e.getMessage()),
-          "'ssh %s true' has to work without a question.".formatted(name),
+          "cannot use host %s: %s".formatted(name, e.getMessage()),
+          "Each host must be a separate Linux machine, and 'ssh %s true' must work without a prompt."
+              .formatted(name),
           e);
     }
   }
 
-  private final class Told implements SshHost.Listener {
+  private final class ConnectionListener implements SshHost.Listener {
 
     private final String node;
 
-    Told(String node) {
+    ConnectionListener(String node) {
       this.node = node;
     }
 
@@ -168,34 +195,34 @@ public final class SshCluster implements Closeable {
     }
   }
 
-  private void beat() {
+  private void heartbeat() {
     hosts.forEach((node, host) -> {
       HostNode there = nodes.get(node);
       if (there != null) {
-        there.beat();
+        there.heartbeat();
       } else {
-        var unused = host.request("beat");
+        var unused = host.request("heartbeat");
       }
     });
   }
 
   /** Gives all nodes the same ports, which are free on each host. */
-  private Map<String, NodeAddresses> addresses(HostSurvey survey) throws IOException {
-    Map<String, InetSocketAddress> clients = survey.addresses();
-    Map<String, InetSocketAddress> peers = survey.addresses();
-    Map<String, InetSocketAddress> metrics = survey.addresses();
+  private Map<String, NodeAddresses> addresses(HostFacts facts) throws IOException {
+    Map<String, InetSocketAddress> clients = facts.addresses();
+    Map<String, InetSocketAddress> peers = facts.addresses();
+    Map<String, InetSocketAddress> metrics = facts.addresses();
     Map<String, Integer> ports = new LinkedHashMap<>();
     Map<String, Map<String, Integer>> more =
         FirstStart.morePorts(
             layout.system(),
             layout.nodes(),
-            (port, unused) -> ports.computeIfAbsent(port, unused2 -> survey.port()));
+            (port, unused) -> ports.computeIfAbsent(port, unused2 -> facts.port()));
     ClusterLinks made =
         layout.links() == LinkBackend.PACKETS
-            ? new HostLinks(hosts.all(), peers, survey.sshPorts())
+            ? new HostLinks(hosts.all(), peers, facts.assignedPorts())
             : new DirectLinks(layout.system(), peers);
     links = made;
-    Map<String, NodeAddresses> told = new LinkedHashMap<>();
+    Map<String, NodeAddresses> byNode = new LinkedHashMap<>();
     for (String node : layout.nodes()) {
       InetSocketAddress client = Objects.requireNonNull(clients.get(node));
       NodeAddresses plain =
@@ -214,40 +241,35 @@ public final class SshCluster implements Closeable {
                   clients)
               .withMorePorts(more);
       NodeCertificates certificates = layout.certificates().orElse(null);
-      told.put(
+      byNode.put(
           node,
           certificates == null
               ? plain
               : certificates.handTo(plain, hosts.of(node).directory() + "/tls"));
     }
-    return told;
+    return byNode;
   }
 
-  private ManagedCluster bring(Map<String, NodeAddresses> told, HostSurvey survey)
+  private ManagedCluster install(
+      Map<String, NodeAddresses> byNode, HostFacts facts, HostLaunches launches)
       throws IOException, EnvironmentException {
-    BroughtFiles files =
-        new BroughtFiles(
-            directory.resolve("files"),
-            hosts.of(layout.nodes().getFirst()).directory() + "/files",
-            home(settings.system()));
-    HostLaunches launches = new HostLaunches(layout, files, directory);
-    for (NodeAddresses node : told.values()) {
+    for (NodeAddresses node : byNode.values()) {
       launches.plan(node);
     }
-    survey.checkMachines(files.machines());
-    Optional<Path> archive = files.archive();
-    events.progress("bringing the nodes' files to the hosts");
+    UploadedFiles.Upload upload = launches.files().collect();
+    facts.checkArchitectures(upload.architectures());
+    upload.listing().forEach(events::progress);
+    Path archive = directory.resolve("files.tar");
+    upload.archive().writeTo(archive);
     hosts.each(node -> {
-      if (archive.isPresent()) {
-        hosts.of(node).files().unpack(archive.get(), "files");
-      }
-      NodeAddresses addresses = Objects.requireNonNull(told.get(node));
+      hosts.of(node).files().unpack(archive);
+      NodeAddresses addresses = Objects.requireNonNull(byNode.get(node));
       nodes.put(
           node,
           new HostNode(
               addresses,
               hosts.of(node),
-              launches.at(hosts.of(node), addresses),
+              launches.setup(hosts.of(node), addresses),
               launches.disk(hosts.of(node), node),
               layout.output(node),
               events,
@@ -261,24 +283,18 @@ public final class SshCluster implements Closeable {
         layout,
         Objects.requireNonNull(links),
         new ClusterInfrastructure(
-            Maps.transformValues(told, NodeAddresses::client),
-            Maps.transformValues(told, NodeAddresses::metrics),
+            Maps.transformValues(byNode, NodeAddresses::client),
+            Maps.transformValues(byNode, NodeAddresses::metrics),
             NODES_END_WITHIN,
             this),
         inOrder,
-        told);
+        byNode);
   }
 
-  /** Returns the folder of the file that describes {@code system}, if one does. */
-  private static Optional<Path> home(String system) {
-    return (SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : Gallery.file(system))
-        .map(file -> file.toAbsolutePath().normalize().getParent());
-  }
-
-  /** Takes everything away from all hosts. */
+  /** Cleans up all hosts. */
   @Override
   public void close() throws IOException {
-    heart.shutdownNow(); // Hosts take everything away now, asked or not.
+    heartbeats.shutdownNow(); // A host that misses the request below cleans up on its own.
     try (Closer all = Closer.create()) {
       all.register(() -> FileTree.delete(directory));
       all.register(hosts);

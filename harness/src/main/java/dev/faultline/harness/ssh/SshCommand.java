@@ -1,29 +1,46 @@
 package dev.faultline.harness.ssh;
 
 import dev.faultline.harness.scenario.HostSettings;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Starts {@code ssh} for one host. The first one is the master, and all others go through its
- * connection.
+ * Builds the {@code ssh} commands for one host. The first command is the control master, and all
+ * others share its connection.
  *
- * @param directory the run's own, where the connection has its socket. Paths of sockets have to be
- *     short, so ssh is started there and told only the name
+ * @param directory the local directory for the control socket. Socket paths must be short, so ssh
+ *     runs in this directory and gets a relative name
  * @param node the name of the node
- * @param host how the user names the host
+ * @param host the host's name as the user gave it
  */
 record SshCommand(Path directory, String node, String host, HostSettings settings) {
 
-  /** A terminal's Ctrl-C is for the harness, which ends the cluster in order. */
-  private static final List<String> UNINTERRUPTED =
+  /**
+   * The line that a remote command prints before its own output. Anything earlier comes from the
+   * login shell, for example from {@code .bashrc}.
+   */
+  private static final String READY = "faultline-ready";
+
+  /** The shell command that prints {@link #READY} on a line of its own. */
+  static final String PRINT_READY = "printf '\\n" + READY + "\\n'";
+
+  /** The exit code of ssh when it cannot connect or loses the connection. */
+  static final int CONNECTION_FAILED = 255;
+
+  /** Ctrl-C must reach only Faultline, which needs the connection to shut the cluster down. */
+  private static final List<String> IGNORING_SIGINT =
       List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"");
 
-  /** Prepares the master. It gives up on a host that is silent for a quarter of a minute. */
-  ProcessBuilder master(String command) {
+  /** Prepares the control master. It disconnects if the host is silent for 15 seconds. */
+  ProcessBuilder master(String command) throws IOException {
     return ssh(
             List.of(
                 "-M",
@@ -39,46 +56,90 @@ record SshCommand(Path directory, String node, String host, HostSettings setting
         .redirectError(errors().toFile());
   }
 
-  /** Prepares another command over the same connection. */
-  ProcessBuilder beside(String command) {
-    return ssh(List.of("-o", "ControlMaster=no"), command).redirectErrorStream(true);
+  /** Prepares another command on the master's connection. */
+  ProcessBuilder session(String command) throws IOException {
+    return ssh(List.of("-o", "ControlMaster=no"), command);
   }
 
-  private ProcessBuilder ssh(List<String> options, String command) {
-    List<String> words = new ArrayList<>(UNINTERRUPTED);
+  private ProcessBuilder ssh(List<String> options, String command) throws IOException {
+    List<String> words = new ArrayList<>(IGNORING_SIGINT);
     words.add("ssh");
-    settings.config().ifPresent(file -> words.addAll(List.of("-F", file.toString())));
+    if (settings.config().isPresent()) {
+      words.addAll(List.of("-F", linkTo(settings.config().get())));
+    }
     settings.user().ifPresent(user -> words.addAll(List.of("-l", user)));
     words.addAll(options);
     words.addAll(
         List.of("-T", "-S", node + ".ssh", "-o", "BatchMode=yes", "-o", "RemoteCommand=none"));
-    words.addAll(List.of(host, command));
+    words.addAll(List.of("--", host, command));
     return new ProcessBuilder(words).directory(directory.toFile());
+  }
+
+  /**
+   * Returns a harmless relative name for the configuration file. For {@code ProxyJump}, ssh puts
+   * the argument of {@code -F} into a shell command without quoting it.
+   */
+  private String linkTo(Path config) throws IOException {
+    String name = node + ".config";
+    if (!Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+      Files.createSymbolicLink(directory.resolve(name), config.toAbsolutePath());
+    }
+    return name;
   }
 
   private Path errors() {
     return directory.resolve(node + ".errors");
   }
 
-  /** Returns the last thing that the master, or what it has started, complained of. */
-  String complaint() {
+  /** Returns the last line of the master's standard error. */
+  String lastError() {
     try {
-      return lastLine(Files.readString(errors()));
+      return lastLine(new String(Files.readAllBytes(errors()), StandardCharsets.UTF_8));
     } catch (IOException e) {
       return e.toString();
     }
   }
 
-  /** Returns the last line that says something. */
+  /**
+   * Consumes {@code output} up to and including the {@link #READY} line, and no further.
+   *
+   * @return empty on success; everything that was read if the output ended without that line
+   */
+  static Optional<String> skipToReady(InputStream output) throws IOException {
+    ByteArrayOutputStream skipped = new ByteArrayOutputStream();
+    StringBuilder line = new StringBuilder();
+    for (int next; (next = output.read()) >= 0; ) {
+      skipped.write(next);
+      if (next != '\n') {
+        line.append((char) next);
+      } else if (READY.contentEquals(line)) {
+        return Optional.empty();
+      } else {
+        line.setLength(0);
+      }
+    }
+    return Optional.of(skipped.toString(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the last line of {@code text} that is not blank. */
   static String lastLine(String text) {
     return text.lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())
         .reduce((unused, last) -> last)
-        .orElse("ssh ended without a word");
+        .orElse("ssh exited without an error message");
   }
 
-  /** Returns {@code word} as shells read it. */
+  /** Waits for {@code process} and returns its exit code. */
+  static int exitCode(Process process) throws IOException {
+    try {
+      return process.waitFor();
+    } catch (InterruptedException e) {
+      throw new IOException("interrupted while waiting for ssh", e);
+    }
+  }
+
+  /** Quotes {@code word} for a POSIX shell. */
   static String quoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }

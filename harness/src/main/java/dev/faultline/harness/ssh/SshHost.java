@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,34 +22,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection to a machine, and what answers at its other end; see {@code host.sh}. Safe for use
- * by several threads.
+ * The connection to one host, and the client of {@code host.sh} there. Safe for use by several
+ * threads.
  */
 final class SshHost implements Closeable {
 
-  /** Told of what happens by itself; called on a thread of the connection's own. */
+  /** Receives connection events on the connection's own thread. */
   interface Listener {
 
-    /** Tells whether a lost connection may mean that the machine is being restarted on purpose. */
+    /** Returns whether a fault may be rebooting the host, so that reconnecting is worthwhile. */
     boolean mayRestart();
 
-    /** Tells that the machine was restarted, and that everything on it has ended by that. */
+    /** Called when the host is back after a reboot. */
     void restarted();
 
-    /** Tells that the connection is lost for good. The machine takes away what ran there. */
+    /** Called when the connection is lost for good. The host's watchdog then cleans up. */
     void lost(String why);
   }
 
   private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
   private static final long ENDED_WITHIN_SECONDS = 20;
 
-  /** A machine may take this long to restart. */
+  /** How long a host may take to reboot. */
   private static final Duration BACK_WITHIN = Duration.ofMinutes(3);
 
   private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** What ssh ends with if it could not reach the host, or has lost it. */
-  private static final int UNREACHED = 255;
 
   private final SshCommand ssh;
   private final String directory;
@@ -61,23 +59,39 @@ final class SshHost implements Closeable {
   private volatile CompletableFuture<?> connected = CompletableFuture.completedFuture(null);
 
   /**
-   * Connects.
+   * Connects, creates the run directory and starts {@code host.sh} in it.
    *
-   * @param run what tells the run apart from all others
-   * @throws IOException if that fails, in words for people; nothing is left there then
+   * @param run the run's unique id
+   * @throws IOException with a message for the user; nothing is left on the host in that case
    */
   SshHost(SshCommand ssh, String run, Listener listener) throws IOException {
     this.ssh = ssh;
-    this.directory = "/var/tmp/faultline-" + run;
+    this.directory = directoryOf(run);
     this.table = "faultline_" + Integer.toHexString(run.hashCode());
     this.listener = listener;
+    // The file "guard" is written first, so that no other run takes the directory for abandoned.
     this.master =
         connect(
-            ("umask 077; if mkdir %1$s; then printf %%s %2$s >%1$s/host.sh && %3$s || rm -rf %1$s;"
-                    + " elif [ -e %1$s ]; then"
-                    + " echo 'it is the same machine as another of the hosts' >&2; fi")
-                .formatted(directory, SshCommand.quoted(script()), serve()));
+            """
+            exec 2>&1; echo; umask 077
+            mkdir %1$s || { [ ! -e %1$s ] || echo %3$s; exit 1; }
+            echo $$ >%1$s/guard && printf %%s %2$s >%1$s/host.sh || { rm -rf %1$s; exit 1; }
+            %4$s\
+            """
+                .formatted(
+                    SshCommand.quoted(directory),
+                    SshCommand.quoted(script()),
+                    SshCommand.quoted(
+                        directory
+                            + " already exists, probably because two host names refer to the same"
+                            + " machine"),
+                    serve()));
     listen(master);
+  }
+
+  /** Returns the run directory on each host. */
+  static String directoryOf(String run) {
+    return "/var/tmp/faultline-" + run;
   }
 
   private static String script() throws IOException {
@@ -87,34 +101,38 @@ final class SshHost implements Closeable {
   }
 
   private String serve() {
-    return "sh " + directory + "/host.sh serve " + table;
+    return "exec sh " + SshCommand.quoted(directory + "/host.sh") + " serve " + table;
   }
 
   private Process connect(String command) throws IOException {
     Process process = ssh.master(command).start();
-    String said = process.inputReader().readLine();
-    if (!"ready".equals(said)) {
-      throw new IOException(said == null ? ssh.complaint() : said);
+    Optional<String> output = SshCommand.skipToReady(process.getInputStream());
+    if (output.isPresent()) {
+      boolean sshFailed = SshCommand.exitCode(process) == SshCommand.CONNECTION_FAILED;
+      throw new IOException(
+          sshFailed || output.get().isBlank()
+              ? ssh.lastError()
+              : SshCommand.lastLine(output.get()));
     }
     return process;
   }
 
-  /** Returns how the user names the host, with the name of its node. */
+  /** Returns the node and host names, for messages. */
   String name() {
     return ssh.host().equals(ssh.node()) ? ssh.node() : ssh.node() + " (" + ssh.host() + ")";
   }
 
-  /** Returns how the user names the host. */
+  /** Returns the host's name as the user gave it. */
   String address() {
     return ssh.host();
   }
 
-  /** Returns the directory that is the run's own there. */
+  /** Returns the run directory on the host. */
   String directory() {
     return directory;
   }
 
-  /** Returns the name of the run's own packet filter there. */
+  /** Returns the name of the run's nftables table. */
   String table() {
     return table;
   }
@@ -137,7 +155,7 @@ final class SshHost implements Closeable {
         }
       }
     } catch (IOException unused) {
-      // The connection is over in this way, too.
+      // Handled like the end of the stream.
     }
     asked.values().forEach(answer -> answer.completeExceptionally(unreachable(null)));
     asked.clear();
@@ -147,29 +165,30 @@ final class SshHost implements Closeable {
   }
 
   private IOException unreachable(@Nullable Exception cause) {
-    return new IOException("there is no connection to " + name(), cause);
+    return new IOException("not connected to " + name(), cause);
   }
 
   /**
-   * Tries until the machine is back. If the run's directory is still there without a guard, the
-   * machine was restarted; else the guard has done its work.
+   * Waits for a host that a fault may be rebooting. The run continues only if its directory still
+   * exists and has no watchdog, which is the case after a reboot.
    */
   private void reconnect() {
     CompletableFuture<?> back = new CompletableFuture<>();
     connected = back;
     long giveUp = System.nanoTime() + (listener.mayRestart() ? BACK_WITHIN.toNanos() : 0);
-    String why = ssh.complaint();
+    String why = ssh.lastError();
     while (!closing && System.nanoTime() - giveUp < 0) {
       try {
-        Process next = ssh.master("exec " + serve()).start();
-        if ("ready".equals(next.inputReader().readLine())) {
+        Process next =
+            ssh.master("umask 077; " + HostFiles.requireOwned(directory) + "; " + serve()).start();
+        if (SshCommand.skipToReady(next.getInputStream()).isEmpty()) {
           master = next;
           listen(next);
           listener.restarted();
           back.complete(null);
           return;
         }
-        if (next.waitFor() != UNREACHED) {
+        if (next.waitFor() != SshCommand.CONNECTION_FAILED) {
           break;
         }
       } catch (IOException e) {
@@ -183,16 +202,16 @@ final class SshHost implements Closeable {
     back.completeExceptionally(unreachable(null));
     if (!closing) {
       listener.lost(
-          "the connection to %s was lost, and what ran there was ended: %s".formatted(name(), why));
+          "the connection to %s was lost, which stops its node: %s".formatted(name(), why));
     }
   }
 
-  /** Tells whether the machine can be asked just now. */
+  /** Returns whether the host can take requests now. */
   boolean isConnected() {
     return connected.isDone() && !connected.isCompletedExceptionally();
   }
 
-  /** Waits for a machine that is being restarted. */
+  /** Waits until a rebooting host is connected again. */
   void awaitConnection() throws IOException {
     try {
       connected.get(BACK_WITHIN.toSeconds(), TimeUnit.SECONDS);
@@ -201,7 +220,7 @@ final class SshHost implements Closeable {
     }
   }
 
-  /** Asks for something to be done there; completes with what was printed. */
+  /** Calls a function of {@code host.sh}. Completes with its output. */
   CompletableFuture<String> request(String... words) {
     String id = Integer.toString(requests.incrementAndGet());
     CompletableFuture<String> answer = new CompletableFuture<>();
@@ -223,28 +242,28 @@ final class SshHost implements Closeable {
     return answer.orTimeout(ANSWERED_WITHIN.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** Asks, and waits for the answer. */
+  /** Like {@link #request}, but waits for the output. */
   String ask(String... words) throws IOException {
     try {
       return request(words).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof IOException failure
           ? new IOException(failure.getMessage(), failure)
-          : new IOException(name() + " does not answer to '" + words[0] + "'", e);
+          : new IOException(name() + " timed out on the request '" + words[0] + "'", e);
     }
   }
 
-  /** Returns what the host tells of itself. */
+  /** Returns the facts that the host reports about itself. */
   Map<String, String> facts() throws IOException {
     return Splitter.on(' ').withKeyValueSeparator('=').split(ask("facts"));
   }
 
-  /** Returns the files that are the run's own there. */
+  /** Returns access to the run directory on the host. */
   HostFiles files() {
     return new HostFiles(ssh, directory, name());
   }
 
-  /** Takes away all of the run that is there, and waits for it as long as there is a connection. */
+  /** Cleans up the host, if it is still connected, and disconnects. */
   @Override
   public void close() throws IOException {
     closing = true;

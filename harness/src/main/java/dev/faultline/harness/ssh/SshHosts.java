@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 
-/** The hosts of a cluster, at all of which something is done at a time. */
+/** The connections to all hosts of a cluster. Runs tasks on them in parallel. */
 final class SshHosts implements Closeable {
 
   private final List<String> nodes;
@@ -27,12 +27,12 @@ final class SshHosts implements Closeable {
     this.nodes = nodes;
   }
 
-  /** Something that is done for each node beside all others. */
+  /** A task that runs once for each node. */
   interface Task<T> {
     T of(String node) throws IOException, EnvironmentException;
   }
 
-  /** Connects to all of them; those that are reached are {@linkplain #close closed} with this. */
+  /** Connects to all hosts. Even if this fails, {@link #close} closes those that were reached. */
   void connect(Task<SshHost> connecting) throws EnvironmentException {
     each(node -> {
       SshHost host = connecting.of(node);
@@ -41,7 +41,7 @@ final class SshHosts implements Closeable {
     });
   }
 
-  /** Does something for all nodes at a time, and tells of the first that fails. */
+  /** Runs {@code task} for all nodes in parallel, waits for all, and throws the first failure. */
   <T> Map<String, T> each(Task<T> task) throws EnvironmentException {
     Map<String, CompletableFuture<T>> begun = new LinkedHashMap<>();
     for (String node : nodes) {
@@ -69,7 +69,7 @@ final class SshHosts implements Closeable {
         ? explained
         : new EnvironmentException(
             String.valueOf(failures.getFirst().getMessage()),
-            "All hosts are as they were.",
+            "Fix that and run again. Faultline removes its files from the hosts.",
             failures.getFirst());
   }
 
@@ -77,19 +77,19 @@ final class SshHosts implements Closeable {
     return Objects.requireNonNull(connected.get(node), node);
   }
 
-  /** Does something with those that are connected by now. */
+  /** Calls {@code action} for each host that is connected so far. */
   void forEach(BiConsumer<String, SshHost> action) {
     connected.forEach(action);
   }
 
-  /** Returns all of them by their nodes, in order. */
+  /** Returns all hosts by node name, in node order. */
   Map<String, SshHost> all() {
     Map<String, SshHost> all = new LinkedHashMap<>();
     nodes.forEach(node -> all.put(node, of(node)));
     return all;
   }
 
-  /** Takes everything away from all of them. */
+  /** Cleans up all hosts and disconnects. */
   @Override
   public void close() throws IOException {
     try (Closer all = Closer.create()) {

@@ -1,34 +1,35 @@
 /**
- * Clusters on machines of the user's own, which are reached by {@code ssh}.
+ * Clusters on the user's own hosts, reached over SSH.
  *
- * <p><b>Problem.</b> The nodes run where this harness cannot look, and what it has made there must
- * go away whatever dies: the harness, the connection, or the machine.
+ * <p><b>Problem.</b> The hosts may run other things that people care about. A run must change only
+ * what it created, and its changes must be undone even if Faultline, the connection or the host
+ * fails.
  *
- * <p><b>Design.</b> The machine's own {@code ssh} makes one connection to each host, with keys,
- * jump hosts and known hosts as the user's configuration has them. At its other end a small shell
- * script ({@code host.sh}) answers requests. Beside it lives a guard, which hears every second that
- * the harness lives. If it does not it ends the node, takes away the packet filter, the queues, the
- * disk and the run's directory, and sets the clock back. What a machine that lost its power has
- * kept is taken away by the next run there.
+ * <p><b>Design.</b> The system's {@code ssh} opens one connection to each host, with the keys, jump
+ * hosts and known hosts of the user's configuration. On the host, the shell script {@code host.sh}
+ * executes requests. It also starts a watchdog, which expects a heartbeat every second. When the
+ * heartbeats stop, the watchdog kills the node, removes the packet filter, the queueing disciplines
+ * and the faulty disk, restores the clock, and deletes the run directory. If the host loses power,
+ * the next run on it does the cleanup.
  *
  * <ul>
- *   <li>{@link dev.faultline.harness.ssh.SshHost} is one connection, {@link
- *       dev.faultline.harness.ssh.SshHosts} are all; {@link dev.faultline.harness.ssh.SshCommand}
- *       says how they are made.
- *   <li>{@link dev.faultline.harness.ssh.HostNode} is the node there, {@link
- *       dev.faultline.harness.ssh.HostLinks} are the links between all. {@link
- *       dev.faultline.harness.ssh.HostRules} words what hosts are told of these.
- *   <li>{@link dev.faultline.harness.ssh.HostDisk} is a disk there that can be made to fail.
- *   <li>{@link dev.faultline.harness.ssh.HostSurvey} refuses hosts that cannot do what is asked
- *       for.
- *   <li>{@link dev.faultline.harness.ssh.BroughtFiles} are what nodes need and hosts do not have.
- *   <li>{@link dev.faultline.harness.ssh.SshCluster} puts them together.
+ *   <li>{@link dev.faultline.harness.ssh.SshCluster} sets up a cluster.
+ *   <li>{@link dev.faultline.harness.ssh.SshHost} is the connection to one host, and {@link
+ *       dev.faultline.harness.ssh.SshHosts} holds all of them.
+ *   <li>{@link dev.faultline.harness.ssh.HostFacts} refuses hosts on which the requested faults are
+ *       impossible or unsafe.
+ *   <li>{@link dev.faultline.harness.ssh.UploadedFiles} decides what is uploaded.
+ *   <li>{@link dev.faultline.harness.ssh.HostNode} controls the node on a host, and {@link
+ *       dev.faultline.harness.ssh.HostDisk} its disk.
+ *   <li>{@link dev.faultline.harness.ssh.HostLinks} injects network faults, with the rules from
+ *       {@link dev.faultline.harness.ssh.HostRules}.
  * </ul>
  *
- * <p>Nodes dial one another directly, at the address at which ssh has reached each host. It is the
- * host that tells it; no name is looked up for it.
+ * <p>Nodes connect to each other directly, at the address on which each host accepted the SSH
+ * connection. The host reports that address, so Faultline resolves no names.
  *
- * <p>{@code SshRunIT} holds it, with sshd in network namespaces.
+ * <p>{@code HostScriptIT} tests {@code host.sh} alone. {@code SshRunIT} tests whole runs against
+ * sshd in network namespaces.
  */
 @NullMarked
 package dev.faultline.harness.ssh;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Machines that ssh reaches, made of namespaces of this one; see {@code machines.sh}. */
+/** SSH hosts made from namespaces of this machine; see {@code machines.sh}. */
 final class Machines implements AutoCloseable {
 
   private static final Path SCRIPT =
@@ -30,11 +30,11 @@ final class Machines implements AutoCloseable {
     this.subnet = subnet;
   }
 
-  /** Makes n1, n2 and so on, or has the test be skipped where there can be none. */
+  /** Creates n1, n2 and so on. Skips the test if that is impossible. */
   static Machines make(Path directory, int count) throws IOException {
-    assumeTrue("root".equals(System.getProperty("user.name")), "making machines takes root");
+    assumeTrue("root".equals(System.getProperty("user.name")), "creating hosts requires root");
     for (String program : List.of("sshd", "ssh", "ip", "nft", "unshare", "setpriv")) {
-      assumeTrue(new Program(program, "").onPath().isPresent(), "there is no " + program);
+      assumeTrue(new Program(program, "").onPath().isPresent(), program + " is not installed");
     }
     int first = (int) (ProcessHandle.current().pid() % SUBNETS);
     String subnet =
@@ -48,7 +48,7 @@ final class Machines implements AutoCloseable {
       machines.perform("up", Integer.toString(count));
     } catch (IOException e) {
       machines.close();
-      assumeTrue(false, "machines cannot be made here: " + e.getMessage());
+      assumeTrue(false, "cannot create hosts: " + e.getMessage());
     }
     return machines;
   }
@@ -73,7 +73,7 @@ final class Machines implements AutoCloseable {
     return said;
   }
 
-  /** Returns the names of all, as a run is told them. */
+  /** Returns the value for {@code --hosts}. */
   String hosts() {
     return String.join(",", names());
   }
@@ -82,34 +82,44 @@ final class Machines implements AutoCloseable {
     return Stream.iterate(1, next -> next <= count, next -> next + 1).map(i -> "n" + i).toList();
   }
 
-  /** Returns the configuration in which ssh finds them. */
+  /** Returns the value for {@code --ssh-config}. */
   Path config() {
     return directory.resolve("config");
   }
 
-  /** Returns an address on their network at which nothing is. */
+  /** Returns an unused address on the hosts' network. */
   String nowhere() {
     return "198.18." + subnet + ".99";
   }
 
-  /** Cuts the power of the machine with this number, and gives it back. */
+  /** Power-cycles a host. */
   void restart(int number) throws IOException {
     perform("halt", Integer.toString(number));
     perform("boot", Integer.toString(number));
   }
 
-  /** Takes the room on the disk of the machine with this number away, or gives it back. */
+  /** Gives a host a tiny disk, or its normal one. */
   void setRoom(int number, boolean enough) throws IOException {
     perform(enough ? "grow" : "shrink", Integer.toString(number));
   }
 
-  /** Returns the command that does the same to the machine with {@code number}. */
+  /** Returns a shell command that power-cycles a host. */
   String restarting(String number) {
     String script = "sh %s %%s %s %s %s".formatted(SCRIPT, directory, subnet, number);
     return script.formatted("halt") + " && " + script.formatted("boot");
   }
 
-  /** Returns by how much the clock of any of them is wrong at most. */
+  /** Runs a shell command on a host and returns its output. */
+  String ssh(String host, String command) throws IOException {
+    return output(List.of("ssh", "-F", config().toString(), host, command));
+  }
+
+  /** Returns the file that holds a host's boot id. Writing to it changes the id. */
+  Path bootId(String host) {
+    return directory.resolve(host + ".boot");
+  }
+
+  /** Returns the largest clock offset of any host. */
   Duration clocksAhead() throws IOException {
     long nanos = 0;
     for (String name : names()) {
@@ -119,7 +129,7 @@ final class Machines implements AutoCloseable {
     return Duration.ofNanos(nanos);
   }
 
-  /** Returns what runs have left on any of them: files, packet filters, mounts and processes. */
+  /** Returns what runs have left on the hosts: files, packet filters, mounts and processes. */
   List<String> left() throws IOException {
     List<String> left = new ArrayList<>();
     for (String name : names()) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.system.machine.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs on machines that ssh reaches, and everything that can go wrong around them. */
+/** Tests whole runs on SSH hosts, including failures of Faultline, the hosts and the setup. */
 class SshRunIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** The least by which a fault puts a clock wrong is 100 ms or more; less is inaccuracy. */
+  /** Clock faults use offsets of at least 100 ms. Anything less is measurement error. */
   private static final Duration MUCH = Duration.ofMillis(100);
 
   @TempDir static Path place;
@@ -76,13 +77,13 @@ class SshRunIT {
   }
 
   @Test
-  void theBundledServerKeepsItsPromises() throws Exception {
+  void theBundledServerIsValidUnderFaults() throws Exception {
     String[] options = {
       "--faults=kill,pause,partition", "--every=4s", "--for=2s", "--duration=15s"
     };
     HarnessProcess harness = run(options);
     for (int i = 0; i < 3 && harness.status() == 2; i++) {
-      harness = run(options); // A busy machine shows nothing: it proves nothing either way.
+      harness = run(options); // A busy machine can make the verdict UNKNOWN.
     }
     assertThat(harness.status()).as(harness.said()).isZero();
     assertThat(harness.out()).contains("ssh, packets");
@@ -90,9 +91,77 @@ class SshRunIT {
     assertThat(machines.left()).isEmpty();
   }
 
+  /**
+   * One run covers a folder name with shell syntax, a jump host whose configuration is in that
+   * folder, a login shell that prints, and a path outside the folder.
+   */
+  @Test
+  void unusualPathsAndLoginMessagesDoNotDisturbARun() throws Exception {
+    assumeTrue(new Program("etcd", "").onPath().isPresent(), "etcd is not installed");
+    Path folder = Files.createDirectory(directory.resolve("my $(touch x) 'store'"));
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    Path script =
+        Files.writeString(
+            folder.resolve("start=1.sh"),
+            "#!/bin/sh\necho \"started $0 with $BACKUPS\"\nexec etcd \"$@\"\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    Path system =
+        Files.writeString(
+            folder.resolve("etcd.yaml"),
+            Files.readString(Path.of("scenarios/systems/etcd.yaml"))
+                .replaceFirst("program: etcd", "program: ./start=1.sh")
+                .replaceFirst("environment:", "environment:\n  BACKUPS: " + backups));
+    Path config =
+        Files.writeString(
+            folder.resolve("config"),
+            "Host n1\n  ProxyJump n2\n" + Files.readString(machines.config()));
+    machines.ssh("n1", "echo 'echo Hello; printf Welcome; printf Warning >&2' >.bashrc");
+    try {
+      assumeTrue(machines.ssh("n1", "true").contains("Welcome"), "root's shell is not bash");
+      HarnessProcess harness =
+          run("n1", config, "--system=" + system, "--faults=none", "--duration=1s");
+      assertThat(harness.status()).as(harness.said()).isIn(0, 2); // UNKNOWN on a busy machine.
+      assertThat(harness.err()).contains("uploading " + folder, "not uploading " + backups);
+      assertThat(logOf(harness, "n1"))
+          .startsWith("started /var/tmp/faultline-")
+          .contains("/start=1.sh with " + backups);
+      assertThat(harness.directory().resolve("logs/n1/assertions.jsonl")).isEmptyFile();
+    } finally {
+      machines.ssh("n1", "rm .bashrc");
+    }
+  }
+
+  @Test
+  void clocksOfHostsThatShareAKernelAreNotSet() throws Exception {
+    String own = Files.readString(machines.bootId("n2"));
+    Files.writeString(machines.bootId("n2"), Files.readString(machines.bootId("n1")));
+    try {
+      HarnessProcess harness = run("--system=etcd", "--faults=clock:offset", "--set-clocks");
+      assertThat(harness.status()).as(harness.said()).isEqualTo(4);
+      assertThat(harness.err()).contains("refusing --set-clocks: n2 shares its kernel");
+    } finally {
+      Files.writeString(machines.bootId("n2"), own);
+    }
+  }
+
+  @Test
+  void anUploadThatIsTooLargeIsRefusedBeforeAnyHostIsContacted() throws Exception {
+    HarnessProcess harness =
+        HarnessProcess.run(
+            directory,
+            Map.of("FAULTLINE_MAX_UPLOAD_MB", "0"),
+            "--cluster=ssh",
+            "--hosts=n1",
+            "--ssh-config=" + machines.config(),
+            "--faults=none");
+    started.add(harness);
+    assertThat(harness.status()).as(harness.said()).isEqualTo(4);
+    assertThat(harness.err()).contains("but the limit is").doesNotContain("connecting to");
+  }
+
   @Tag("nightly")
   @Test
-  void aHarnessThatIsKilledLeavesEveryHostWhole() throws Exception {
+  void hostsCleanUpWhenFaultlineIsKilled() throws Exception {
     HarnessProcess harness = run("--faults=partition", "--every=2s", "--for=1m", "--duration=5m");
     await().atMost(PATIENCE).until(() -> machines.left().toString().contains("table"));
     harness.endForcibly();
@@ -112,25 +181,25 @@ class SshRunIT {
     };
     HarnessProcess harness = run("n1", machines.config(), options);
     assertThat(harness.status()).as(harness.said()).isEqualTo(1);
-    assertThat(harness.said()).containsPattern("disk:lost-writes n1 ends: effective");
+    assertThat(harness.said()).containsPattern("fault healed: disk:lost-writes n1");
     assertThat(machines.left()).isEmpty();
   }
 
-  /** A node that stops for its disk is started again, and a killed harness leaves no mount. */
+  /** A node that exits because of a disk fault is restarted, and that is no finding. */
   @Tag("nightly")
   @Test
-  void disksOfHostsFailAndAreTakenAway() throws Exception {
+  void faultyDisksAreUnmountedWhenFaultlineIsKilled() throws Exception {
     assumeTrue(FailingDisks.mayMount(), "no disks can be mounted here");
     HarnessProcess harness =
         run("--faults=disk:full,disk:error", "--every=3s", "--for=2s", "--duration=5m");
-    await().atMost(PATIENCE).until(() -> harness.said().split("ends: effective", -1).length > 3);
-    assertThat(harness.said()).doesNotContain("ended unasked");
+    await().atMost(PATIENCE).until(() -> harness.said().split("fault healed: ", -1).length > 3);
+    assertThat(harness.said()).doesNotContain("exited unexpectedly");
     assertThat(machines.left().toString()).contains("has mounted");
     harness.endForcibly();
     assertNothingLeft();
   }
 
-  /** The machines only say that their clocks are wrong: they cannot set this one's. */
+  /** The hosts have a stand-in for {@code date}, and cannot set the real clock. */
   @Tag("nightly")
   @Test
   void clocksAreSetBackEvenIfTheHarnessStops() throws Exception {
@@ -177,13 +246,13 @@ class SshRunIT {
     HarnessProcess harness =
         run("--system=" + system, "--faults=power,partition", "--every=6s", "--duration=20s");
     assertThat(harness.status()).as(harness.said()).isZero();
-    assertThat(harness.said()).containsPattern("power:\\w+ n\\d ends: effective");
+    assertThat(harness.said()).containsPattern("fault healed: power:\\w+ n\\d");
   }
 
-  /** It says so in its second life, after it was killed. */
+  /** The assertion fails when the node starts for the second time. */
   @Tag("nightly")
   @Test
-  void whatNodesAssertIsJudged() throws Exception {
+  void assertionsOfNodesAreChecked() throws Exception {
     String told = "{\"antithesis_assert\":{\"assert_type\":\"unreachable\",\"message\":\"again\"}}";
     Path brought = Files.createDirectory(directory.resolve("brought"));
     Files.writeString(
@@ -206,10 +275,10 @@ class SshRunIT {
     assertThat(harness.out()).containsPattern("n\\d reached 'again' at ");
   }
 
-  /** A machine that restarts unasked says nothing of the system. The next run there cleans up. */
+  /** An unexpected reboot of a host is not a bug in the system, so the verdict is UNKNOWN. */
   @Tag("nightly")
   @Test
-  void aPowerCutEndsTheRunAndTheNextOneTakesAwayWhatItLeft() throws Exception {
+  void aPowerFailureEndsTheRunAndTheNextRunCleansUp() throws Exception {
     HarnessProcess harness = run("--faults=none", "--duration=5m").awaitMidRun();
     machines.restart(2);
     assertThat(harness.status()).as(harness.said()).isEqualTo(2);
@@ -217,7 +286,7 @@ class SshRunIT {
     assertThat(machines.left()).singleElement().asString().startsWith("n2 has faultline-");
     HarnessProcess next = run("--faults=none", "--duration=2s");
     assertThat(next.status()).as(next.said()).isZero();
-    assertThat(next.err()).contains("ended what a killed run had left on n2");
+    assertThat(next.err()).contains("cleaned up after an interrupted run on n2");
   }
 
   @Tag("nightly")
@@ -225,29 +294,29 @@ class SshRunIT {
   void aHostThatCannotBeReachedIsNamed() throws Exception {
     HarnessProcess harness = run("n1,n2," + machines.nowhere(), machines.config(), "--faults=kill");
     assertThat(harness.status()).as(harness.said()).isEqualTo(4);
-    assertThat(harness.err()).contains("the host " + machines.nowhere() + " cannot be used");
+    assertThat(harness.err()).contains("cannot use host " + machines.nowhere());
   }
 
   @Tag("nightly")
   @Test
-  void aKeyThatIsNotAcceptedIsToldOf() throws Exception {
+  void aRejectedKeyIsReported() throws Exception {
     Path config = directory.resolve("config");
     Files.writeString(
         config,
         Files.readString(machines.config()).replaceFirst("IdentityFile .*", "IdentityFile none"));
     HarnessProcess harness = run("n1", config, "--faults=kill");
     assertThat(harness.status()).as(harness.said()).isEqualTo(4);
-    assertThat(harness.err()).contains("the host n1 cannot be used", "Permission denied");
+    assertThat(harness.err()).contains("cannot use host n1", "Permission denied");
   }
 
   @Tag("nightly")
   @Test
-  void aFullDiskIsToldOfAndTheOthersAreAsTheyWere() throws Exception {
+  void aFullDiskIsReportedAndAllHostsAreCleanedUp() throws Exception {
     machines.setRoom(3, false);
     try {
       HarnessProcess harness = run("--faults=kill");
       assertThat(harness.status()).as(harness.said()).isEqualTo(4);
-      assertThat(harness.err()).contains("brought to n3", "No space left on device");
+      assertThat(harness.err()).contains("cannot upload files to n3", "No space left on device");
       assertNothingLeft();
     } finally {
       machines.setRoom(3, true);
@@ -262,6 +331,6 @@ class SshRunIT {
     Files.writeString(config, known.replaceFirst("Host n1\n", "Host n1 also-n1\n"));
     HarnessProcess harness = run("n1,also-n1", config, "--faults=kill");
     assertThat(harness.status()).as(harness.said()).isEqualTo(4);
-    assertThat(harness.err()).contains("is the same machine as another of the hosts");
+    assertThat(harness.err()).contains("two host names refer to the same machine");
   }
 }
