@@ -26,15 +26,14 @@ public record Option<T>(
 
   /** How many keys a workload uses at a time. */
   public static final Option<Integer> KEYS =
-      number(
-          "keys", "4", "how many keys are in use at a time", "the workload has no keys", 1, 1_000);
+      number("keys", "4", "Number of keys in use at a time.", "the workload has no keys", 1, 1_000);
 
   /** How many operations a key gets. */
   public static final Option<Integer> OPERATIONS_PER_KEY =
       number(
           "ops-per-key",
           "150",
-          "how many operations a key gets before it is done with",
+          "Operations on a key before clients move to a new one.",
           "the workload has no keys",
           1,
           1_000_000);
@@ -45,8 +44,7 @@ public record Option<T>(
           "duplicates",
           "WORD",
           "forbidden",
-          "whether a message may be in a log twice, or come out of a queue again and late: allowed"
-              + " or forbidden",
+          "Whether a log may contain a message twice, or a queue may redeliver one: allowed or forbidden.",
           "the workload has no messages",
           Option::allowed,
           allowed -> allowed ? "allowed" : "forbidden");
@@ -55,7 +53,9 @@ public record Option<T>(
     return switch (text) {
       case "allowed" -> true;
       case "forbidden" -> false;
-      default -> throw new IllegalArgumentException("'" + text + "' is not allowed or forbidden");
+      default ->
+          throw new IllegalArgumentException(
+              "'" + text + "' is not valid; use allowed or forbidden");
     };
   }
 
@@ -82,7 +82,7 @@ public record Option<T>(
         || Integer.parseInt(text) < least
         || Integer.parseInt(text) > most) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no number between " + least + " and " + most);
+          "'" + text + "' is not an integer between " + least + " and " + most);
     }
     return Integer.parseInt(text);
   }
@@ -96,9 +96,9 @@ public record Option<T>(
     if (keys > concurrency) {
       throw new IllegalArgumentException(
           keys
-              + " keys at once need as many threads, and the concurrency is "
+              + " keys need at least as many clients, but the concurrency is "
               + concurrency
-              + "; lower the one or raise the other");
+              + "; lower --keys or raise --concurrency");
     }
   }
 

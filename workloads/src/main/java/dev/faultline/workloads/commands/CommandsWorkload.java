@@ -15,7 +15,7 @@ public final class CommandsWorkload {
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           NAME,
-          "test commands of your own use the system, judged by their exit codes",
+          "Run your test commands (--commands) instead of clients. Checks their exit codes.",
           List.of(),
           unused ->
               new StandardWorkload(

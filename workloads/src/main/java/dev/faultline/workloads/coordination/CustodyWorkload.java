@@ -34,8 +34,7 @@ public final class CustodyWorkload {
           "locking",
           "WAY",
           "service",
-          "how etcd's locks are got: through its lock service, or by recipe: a transaction that"
-              + " makes the lock's key",
+          "How clients acquire locks: service (etcd's lock API) or recipe (a transaction that creates the lock's key).",
           UNUSED,
           CustodyWorkload::waits,
           waits -> waits ? "service" : "recipe");
@@ -44,7 +43,7 @@ public final class CustodyWorkload {
       Option.number(
           "lease-ttl",
           "2",
-          "how many seconds a client's lease lasts without a renewal",
+          "Time to live of a client's lease, in seconds.",
           "the workload has no leases",
           1,
           3_600);
@@ -53,32 +52,27 @@ public final class CustodyWorkload {
       Option.number(
           "sleepers",
           "20",
-          "how many of a hundred holders of a lock sleep for longer than their lease lasts, and"
-              + " then go on, as after a long garbage collection",
+          "Percentage of lock holders that stall until their lease has expired and then continue, as after a long GC pause.",
           UNUSED,
           0,
           100);
 
   /** Makes the workload that users choose as {@code lock}. */
   public static final WorkloadFactory LOCK =
-      factory(
-          "lock",
-          "write under locks that leases hold; nobody writes under a lock that another one has",
-          false);
+      factory("lock", "Write while holding a lease-based lock. Checks mutual exclusion.", false);
 
   /** Makes the workload that users choose as {@code fenced-lock}. */
   public static final WorkloadFactory FENCED_LOCK =
       factory(
           "fenced-lock",
-          "the same, and a write shows its lock's token; none takes effect after a greater token",
+          "Like lock, with fencing tokens. Checks that no write takes effect after one with a higher token.",
           true);
 
   /** Makes the workload that users choose as {@code election}. */
   public static final WorkloadFactory ELECTION =
       new WorkloadFactory(
           "election",
-          "elect leaders who proclaim words; one leads at a time, all hear the last word, the dead"
-              + " are followed",
+          "Elect leaders that publish values. Checks that there is one leader at a time, that observers see its latest value, and that a dead leader is replaced.",
           List.of(Option.KEYS, TTL),
           chosen -> election(chosen.of(Option.KEYS), chosen.of(TTL)));
 

@@ -35,11 +35,11 @@ public final class LogWorkload {
       List.of(
           factory(
               "log",
-              "send messages to logs and poll them; none is lost, repeated or out of its order",
+              "Send messages to Kafka-style logs and poll them. Checks that none is lost, duplicated or reordered.",
               false),
           factory(
               "log-transactions",
-              "the same in transactions, which are seen whole and once they are committed",
+              "Like log, in transactions. Checks that consumers see only whole, committed transactions.",
               true));
 
   private static final Duration PAUSE = Duration.ofMillis(200);

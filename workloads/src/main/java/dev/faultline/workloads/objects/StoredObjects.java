@@ -36,7 +36,7 @@ public final class StoredObjects {
       List.of(
           new StoredObject(
               "set",
-              "add to sets and read them; what was added is there for all who read later",
+              "Add elements to sets and read them. Checks that later reads contain every acknowledged element.",
               "set",
               List.of("add", "read"),
               (name, number, random) ->
@@ -44,7 +44,7 @@ public final class StoredObjects {
               name -> List.of(elements(name))),
           new StoredObject(
               "counter",
-              "add to counters and read them; every read is the sum of what was added before",
+              "Increment and read counters. Checks that each read is the sum of the preceding increments.",
               "counter",
               List.of("add", "read"),
               (name, number, random) ->
@@ -53,7 +53,7 @@ public final class StoredObjects {
           QUEUE,
           new StoredObject(
               "bank",
-              "move money between accounts and read them all; none appears, and none is lost",
+              "Transfer money between accounts and read all balances. Checks that the total never changes.",
               "bank=" + ACCOUNTS * BALANCE_AT_FIRST,
               List.of("transfer", "read"),
               (name, number, random) -> {
@@ -67,7 +67,7 @@ public final class StoredObjects {
               name -> List.of(balances(name))),
           new StoredObject(
               "unique-ids",
-              "ask for ids; nobody gets one that somebody else has",
+              "Generate IDs. Checks that none is issued twice.",
               "unique-ids",
               List.of("generate"),
               (name, number, random) -> generate(name),
@@ -99,7 +99,7 @@ public final class StoredObjects {
       String model, List<String> functions, Function<String, QueueOperation> last) {
     return new StoredObject(
         "queue",
-        "put into queues and take out; first in, first out, nothing twice and nothing lost",
+        "Enqueue and dequeue. Checks FIFO order, and that no element is lost or duplicated.",
         model,
         functions,
         (name, number, random) ->

@@ -64,8 +64,8 @@ public record RegisterWorkload(
           "values",
           "KIND",
           "unique",
-          "unique, or small: 0 to 4, written again and again",
-          "transactions write unique values",
+          "Values to write: unique (each written once) or small (0 to 4, reused).",
+          "only the register workload has a choice of values; others write unique values",
           Values::named,
           Values::word);
 
@@ -73,8 +73,8 @@ public record RegisterWorkload(
       Option.number(
           "readers",
           "50",
-          "how many of a hundred clients only read; one for each key writes at least",
-          "transactions read and write at once",
+          "Percentage of clients that only read. Each key keeps at least one writer.",
+          "it applies only to the register workload",
           0,
           100);
 
@@ -82,8 +82,8 @@ public record RegisterWorkload(
       Option.number(
           "cas",
           "2",
-          "how many compare-and-sets there are for two writes; 0 for a system without them",
-          "transactions read and write at once",
+          "Compare-and-set operations per two writes. Use 0 if the system has no compare-and-set.",
+          "it applies only to the register workload",
           0,
           100);
 
@@ -91,7 +91,7 @@ public record RegisterWorkload(
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "register",
-          "read, write and compare-and-set of single keys; linearizable",
+          "Read, write and compare-and-set single keys. Checks linearizability.",
           List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, VALUES, READERS, COMPARE_AND_SETS),
           chosen ->
               new RegisterWorkload(

@@ -22,8 +22,7 @@ public record RequestsWorkload() implements Workload {
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "requests",
-          "all kinds of requests to etcd's keys, leases and transactions; answered as by a small"
-              + " model of it",
+          "Send random key, lease and transaction requests of the etcd API. Checks the responses against a model of etcd.",
           List.of(),
           unused -> new RequestsWorkload());
 

@@ -34,8 +34,7 @@ public final class DiscoveryWorkload {
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           NAME,
-          "instances register under leases, live, leave and die; who lives is found, who left is"
-              + " not",
+          "Service discovery: instances register with leases, renew them, and leave or die. Checks that live instances are listed and departed ones are not.",
           List.of(WatchedWorkload.BOOKMARKS),
           chosen -> withTimeToForget(watched(chosen.of(WatchedWorkload.BOOKMARKS))));
 

@@ -27,7 +27,7 @@ public final class WatchWorkload {
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "watch",
-          "change keys and watch them; watchers are told of every change, once, whole and in order",
+          "Write keys and watch them. Checks that watchers receive every change exactly once, atomically and in order.",
           List.of(Option.KEYS, WatchedWorkload.BOOKMARKS),
           chosen -> of(chosen.of(Option.KEYS), chosen.of(WatchedWorkload.BOOKMARKS)));
 
@@ -42,8 +42,7 @@ public final class WatchWorkload {
   public static final WorkloadFactory CONFIGURATION =
       new WorkloadFactory(
           "configuration",
-          "change several settings as one, read and watch them; nobody sees half a change, or goes"
-              + " back",
+          "Update several keys atomically, and read and watch them. Checks that no client sees a partial update or goes back in time.",
           List.of(Option.KEYS, WatchedWorkload.BOOKMARKS),
           chosen -> {
             List<String> settings = WatchedWorkload.numbered("c", chosen.of(Option.KEYS));

@@ -47,7 +47,7 @@ record WatchedWorkload(
           "bookmarks",
           "yes|no",
           "yes",
-          "whether watchers ask up to which revision they were told everything",
+          "Whether watchers request progress notifications, which confirm that all events up to a revision were delivered.",
           "the workload has no watchers",
           WatchedWorkload::yesOrNo,
           value -> value ? "yes" : "no");

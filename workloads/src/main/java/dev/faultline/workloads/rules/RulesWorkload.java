@@ -38,7 +38,7 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
   public static final WorkloadFactory UNSAID =
       new WorkloadFactory(
           NAME,
-          "what the system's file names: operations, and rules that must hold",
+          "Run the operations that the system file defines. Checks the invariants under its 'rules' key.",
           List.of(),
           unused -> new RulesWorkload(List.of(), List.of()));
 

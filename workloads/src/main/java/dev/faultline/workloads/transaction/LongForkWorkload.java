@@ -27,7 +27,7 @@ public final class LongForkWorkload {
       Option.number(
           "group-size",
           "2",
-          "how many keys a read covers",
+          "Number of keys that each read covers.",
           "only long-fork reads groups of keys",
           2,
           64);
@@ -36,8 +36,7 @@ public final class LongForkWorkload {
   public static final List<WorkloadFactory> FACTORIES =
       TransactionWorkload.factories(
           NAME,
-          "write single keys and read groups of them; no two reads see two writes in opposite"
-              + " orders",
+          "Write single keys and read groups of keys. Checks that no two reads see two writes in opposite orders.",
           List.of(GROUP),
           (chosen, serializableReads) ->
               new TransactionWorkload(

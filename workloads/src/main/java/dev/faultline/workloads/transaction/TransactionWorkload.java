@@ -78,8 +78,8 @@ public record TransactionWorkload(
       Option.number(
           "txn-length",
           "4",
-          "how many reads and writes a transaction has at most",
-          "a register has no transactions",
+          "Maximum number of reads and writes in a transaction.",
+          "the workload has no transactions of variable length",
           1,
           64);
 
@@ -88,8 +88,8 @@ public record TransactionWorkload(
           "consistency-model",
           "MODEL",
           ConsistencyModel.STRICT_SERIALIZABLE.word(),
-          "what the system promises of its transactions; 'check --help' names the models",
-          "only transactions are isolated by a model",
+          "Consistency model that transactions must satisfy. 'check --help' lists the models.",
+          "it applies only to the append and wr workloads",
           TransactionWorkload::promise,
           ConsistencyModel::word);
 
@@ -104,7 +104,9 @@ public record TransactionWorkload(
   private static List<WorkloadFactory> factories(Kind kind, String write) {
     return factories(
         kind.word(),
-        "transactions that " + write + " and read them; strict serializable",
+        "Transactions that "
+            + write
+            + " and read them. Checks for the anomalies that --consistency-model forbids, as Elle does.",
         List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, LENGTH, PROMISE),
         (chosen, serializableReads) ->
             new TransactionWorkload(
@@ -130,7 +132,7 @@ public record TransactionWorkload(
         new WorkloadFactory(name, description, options, chosen -> constructor.apply(chosen, false)),
         new WorkloadFactory(
             name + SERIALIZABLE_READS,
-            "the same with reads that one node may answer alone",
+            "Like " + name + ", but any node may answer reads from its local state.",
             options,
             chosen -> constructor.apply(chosen, true)));
   }
