@@ -51,7 +51,11 @@ public class ZooKeeperDriver implements LockDriver {
     try (Znodes znodes = (Znodes) connect(node, Duration.ofSeconds(10))) {
       for (String name : znodes.server.getChildren("/", false)) {
         if (("/" + name).startsWith(Znodes.path(prefix))) {
-          znodes.server.delete("/" + name, -1);
+          try {
+            znodes.server.delete("/" + name, -1);
+          } catch (KeeperException.NoNodeException e) {
+            // An ephemeral lock znode disappears when its session expires.
+          }
         }
       }
     }

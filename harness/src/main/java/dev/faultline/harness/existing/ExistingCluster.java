@@ -2,6 +2,7 @@ package dev.faultline.harness.existing;
 
 import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.DirectLinks;
@@ -33,51 +34,72 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A cluster of which nothing is started, stopped or changed but the keys of the run. */
+/**
+ * A cluster that someone else operates. Its nodes are neither started nor stopped, and every client
+ * comes from a {@link Keyspace} that confines it to the run's own data.
+ */
 public final class ExistingCluster implements ManagedCluster {
 
-  private static final int CONNECTS_WITHIN_MILLIS = 1_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
   private final ClusterLayout layout;
   private final Map<String, InetSocketAddress> endpoints;
   private final Keyspace keys;
+  private final RunLedger ledger;
   private final NodeProbes probes;
   private boolean isClosed;
 
   private ExistingCluster(
-      ClusterLayout layout, Map<String, InetSocketAddress> endpoints, Keyspace keys) {
+      ClusterLayout layout,
+      Map<String, InetSocketAddress> endpoints,
+      Keyspace keys,
+      RunLedger ledger) {
     this.layout = layout;
     this.endpoints = endpoints;
     this.keys = keys;
+    this.ledger = ledger;
     this.probes = new NodeProbes(layout.system(), endpoints, Map.of());
+  }
+
+  /**
+   * Checks, without contacting the cluster, that the system file's statements or requests can be
+   * confined to the run's own data.
+   *
+   * @throws UserError naming the first one that cannot
+   */
+  public static void validate(SystemUnderTest system) {
+    var unused = keysOf(system, KeySweeper.newPrefix("check"));
   }
 
   /**
    * Returns the cluster whose nodes serve clients at {@code endpoints}.
    *
-   * @param system by which the system is known in a scenario
-   * @throws EnvironmentException if clients of the system cannot keep to keys of their own
+   * @param source identifies the system, so that a later run can clean up after a crash
+   * @throws EnvironmentException if the system's clients cannot be confined to a key prefix
    */
   public static ManagedCluster of(
-      ClusterLayout layout, String system, List<InetSocketAddress> endpoints, RunLedger ledger)
+      ClusterLayout layout,
+      KeySweeper.SystemSource source,
+      List<InetSocketAddress> endpoints,
+      RunLedger ledger)
       throws IOException, EnvironmentException {
-    String prefix = "faultline/" + ledger.id() + "/";
+    String prefix = KeySweeper.newPrefix(ledger.id());
     Keyspace keys =
         keysOf(layout.system(), prefix)
             .orElseThrow(() ->
                 new EnvironmentException(
-                    "clients of "
-                        + layout.system().name()
-                        + " would write among the keys that are there",
-                    "Those of etcd, ZooKeeper and Redis keep to keys of their own. Of HTTP a file has"
-                        + " to say 'remove', and of databases 'tables'."));
+                    "cannot test %s with --cluster existing: its clients could overwrite data that is already there"
+                        .formatted(layout.system().name()),
+                    "An SQL system needs 'tables'. An HTTP system needs 'remove' and must have no"
+                        + " custom operations. A Java driver needs remove(prefix, node) or"
+                        + " below(prefix). See docs/how-to/existing-cluster.md."));
     Map<String, InetSocketAddress> named = new LinkedHashMap<>();
     layout.nodes().forEach(node -> named.put(node, endpoints.get(named.size())));
-    KeySweeper.note(ledger, prefix, endpoints, system);
-    return new ExistingCluster(layout, named, keys);
+    KeySweeper.note(ledger, prefix, endpoints, source);
+    return new ExistingCluster(layout, named, keys, ledger);
   }
 
-  /** Returns the keys below {@code prefix}; empty if clients of {@code system} know no bounds. */
+  /** Returns the keys under {@code prefix}; empty if the clients cannot be confined to them. */
   static Optional<Keyspace> keysOf(SystemUnderTest system, String prefix) {
     return (system instanceof DrivenSystem driven ? driven.driver() : system).below(prefix);
   }
@@ -117,7 +139,7 @@ public final class ExistingCluster implements ManagedCluster {
     return ClusterKind.EXISTING.capabilities(layout.links(), layout.system());
   }
 
-  /** A fault of a user's own finds a node by its name and its addresses. */
+  /** A custom fault gets only the node's name and address. */
   @Override
   public CompletionStage<FaultedNode> faulted(String node) {
     InetSocketAddress own = address(node);
@@ -130,12 +152,12 @@ public final class ExistingCluster implements ManagedCluster {
   private InetSocketAddress address(String node) {
     InetSocketAddress address = endpoints.get(node);
     if (address == null) {
-      throw new IllegalArgumentException("there is no node '" + node + "'");
+      throw new IllegalArgumentException("unknown node '" + node + "'");
     }
     return address;
   }
 
-  /** Whoever runs the node starts it again. */
+  /** The cluster's operator is responsible for restarting a node. */
   @Override
   public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
     return done();
@@ -159,7 +181,7 @@ public final class ExistingCluster implements ManagedCluster {
   @Override
   public CompletionStage<Void> pause(String node) {
     return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("nodes of a cluster that runs already are left alone"));
+        new UnsupportedOperationException("cannot pause a node of an existing cluster"));
   }
 
   @Override
@@ -171,12 +193,12 @@ public final class ExistingCluster implements ManagedCluster {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** One that takes connections runs, as far as can be told. */
+  /** A node counts as running if it accepts TCP connections. */
   @Override
   public CompletionStage<NodeCondition> condition(String node) {
     return BlockingProbe.ask(() -> {
       try (Socket socket = new Socket()) {
-        socket.connect(address(node), CONNECTS_WITHIN_MILLIS);
+        socket.connect(address(node), CONNECT_TIMEOUT_MILLIS);
         return NodeCondition.RUNNING;
       } catch (IOException unused) {
         return NodeCondition.DOWN;
@@ -197,16 +219,24 @@ public final class ExistingCluster implements ManagedCluster {
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("nobody here can look at " + link));
+        new UnsupportedOperationException(
+            "cannot probe the link " + link + " of an existing cluster"));
   }
 
-  /** Removes the keys of the run. */
+  /** Removes the run's data. If that fails, the ledger is kept so that the next run retries. */
   @Override
   public synchronized void close() throws IOException {
     if (!isClosed) {
-      keys.remove(endpoints);
-      probes.close();
       isClosed = true;
+      probes.close();
+      try {
+        keys.remove(endpoints);
+      } catch (IOException e) {
+        ledger.keep();
+        Throwable[] reasons = e.getSuppressed();
+        throw new IOException(
+            e.getMessage() + "; the next run will try again", reasons.length == 0 ? e : reasons[0]);
+      }
     }
   }
 }

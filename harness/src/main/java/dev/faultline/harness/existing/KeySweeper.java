@@ -14,43 +14,68 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
-/** Removes the keys that a killed run has left in a cluster which runs on. */
+/** Removes the data that a crashed run left in an existing cluster. */
 public final class KeySweeper implements Sweeper {
 
   private static final String KIND = "keys";
 
-  /** The system of runs that did not note it. */
-  private static final String ETCD = "etcd";
+  /** Old ledgers do not record the system. */
+  private static final String DEFAULT_SYSTEM = "etcd";
+
+  /** Only a prefix of this form is swept, so a damaged ledger cannot widen the deletion. */
+  private static final Pattern RUN_PREFIX = Pattern.compile("faultline/\\d+-[\\w.-]+/");
 
   private final Systems systems;
 
-  /** Knows systems by what scenarios call them. */
+  /**
+   * What is needed to load a system again.
+   *
+   * @param system its name, or the absolute path of its file
+   * @param plugins the jars that its driver needs
+   */
+  public record SystemSource(String system, List<Path> plugins) {}
+
+  /** Loads systems. */
   public interface Systems {
 
-    /**
-     * Returns what {@code question} makes of {@code system}, whose classes are there until then.
-     */
-    <T> T ask(String system, Function<SystemUnderTest, T> question);
+    /** Applies {@code action} to the system. Its classes are available until the action returns. */
+    <T> T ask(SystemSource source, Function<SystemUnderTest, T> action);
   }
 
   public KeySweeper(Systems systems) {
     this.systems = systems;
   }
 
-  /** Notes that the run is about to write keys that begin with {@code prefix}. */
+  /**
+   * Returns a key prefix for a new run. A run's ID is unique only on one machine: two CI containers
+   * can have the same process ID in the same second. The random part keeps their keys apart.
+   */
+  static String newPrefix(String runId) {
+    return "faultline/%s-%08x/".formatted(runId, new SecureRandom().nextInt());
+  }
+
+  /** Records that the run is about to write keys that start with {@code prefix}. */
   static void note(
-      RunLedger ledger, String prefix, List<InetSocketAddress> endpoints, String system)
+      RunLedger ledger, String prefix, List<InetSocketAddress> endpoints, SystemSource source)
       throws IOException {
-    ledger.note(
-        KIND,
-        prefix,
-        String.join(",", endpoints.stream().map(NodeAddresses::text).toList()),
-        URLEncoder.encode(system, StandardCharsets.UTF_8)); // It may be a path with blanks.
+    List<String> words = new ArrayList<>();
+    words.add(prefix);
+    words.add(String.join(",", endpoints.stream().map(NodeAddresses::text).toList()));
+    // Paths may contain blanks, which separate the words of a ledger.
+    words.add(URLEncoder.encode(source.system(), StandardCharsets.UTF_8));
+    for (Path plugin : source.plugins()) {
+      words.add(URLEncoder.encode(plugin.toString(), StandardCharsets.UTF_8));
+    }
+    ledger.note(KIND, words.toArray(String[]::new));
   }
 
   @Override
@@ -60,8 +85,8 @@ public final class KeySweeper implements Sweeper {
 
   @Override
   public List<String> sweep(List<String> words) throws IOException {
-    if (words.size() < 2) {
-      return List.of(); // Torn before anything was written.
+    if (words.size() < 2 || !RUN_PREFIX.matcher(words.getFirst()).matches()) {
+      return List.of(); // The line is incomplete, so the run had not written anything yet.
     }
     Map<String, InetSocketAddress> endpoints = new LinkedHashMap<>();
     for (String endpoint : words.get(1).split(",", -1)) {
@@ -71,22 +96,31 @@ public final class KeySweeper implements Sweeper {
           new InetSocketAddress(InetAddresses.forString(parts.getHost()), parts.getPort()));
     }
     String prefix = words.getFirst();
-    String system =
-        words.size() < 3 ? ETCD : URLDecoder.decode(words.get(2), StandardCharsets.UTF_8);
+    List<String> decoded =
+        words.stream()
+            .skip(2)
+            .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8))
+            .toList();
+    SystemSource source =
+        new SystemSource(
+            decoded.isEmpty() ? DEFAULT_SYSTEM : decoded.getFirst(),
+            decoded.stream().skip(1).map(Path::of).toList());
     try {
       systems.ask(
-          system,
+          source,
           known -> {
             try {
-              ExistingCluster.keysOf(known, prefix).orElseThrow().remove(endpoints);
+              ExistingCluster.keysOf(known, prefix)
+                  .orElseThrow(() -> new IOException("the system no longer supports cleanup"))
+                  .remove(endpoints);
               return prefix;
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
           });
-    } catch (UncheckedIOException | UserError e) { // Its file may be gone by now.
-      throw new SweepPostponedException("keys below " + prefix, e);
+    } catch (UncheckedIOException | UserError e) { // The system file may have been deleted.
+      throw new SweepPostponedException("keys under " + prefix, e);
     }
-    return List.of("keys below " + words.getFirst());
+    return List.of("keys under " + prefix);
   }
 }

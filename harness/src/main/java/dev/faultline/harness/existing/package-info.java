@@ -1,11 +1,14 @@
 /**
- * Clusters that run already and go on afterwards: only clients and probes of ours speak to them.
+ * Support for {@code --cluster existing}: clusters that someone else operates.
  *
- * <p>What clients write has keys below a prefix of the run's own, and is removed at the end. A
- * harness that is killed leaves it to the next run, as every {@linkplain
- * dev.faultline.harness.ledger.RunLedger ledger} does.
+ * <p>Each run gets a unique key prefix. {@link dev.faultline.harness.existing.ExistingCluster}
+ * opens clients only through the system's {@link dev.faultline.harness.system.Keyspace} for that
+ * prefix, and refuses a system that has none. The keyspace enforces the limit for its protocol:
+ * {@code ScopeInterceptor} for etcd, {@code SqlCheck} for SQL, {@code HttpKeyspace} for HTTP and
+ * {@code StoreKeyspace} for key-value drivers.
  *
- * <p>{@code ExistingClusterIT} holds it.
+ * <p>The run's data is removed when it ends. The prefix is recorded in the {@linkplain
+ * dev.faultline.harness.ledger.RunLedger ledger} first, so after a crash the next run removes it.
  */
 @NullMarked
 package dev.faultline.harness.existing;

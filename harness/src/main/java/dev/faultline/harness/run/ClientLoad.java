@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.interpreter.Interpreter;
 import dev.faultline.harness.interpreter.InterpreterSettings;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
@@ -12,6 +13,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Step;
+import dev.faultline.workloads.generator.WithoutClusterWide;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -106,12 +108,20 @@ final class ClientLoad {
     underway =
         interpreter
             .run(
-                request
-                    .workload()
-                    .mainPhase(nodes, request.scenario().load().concurrency())
+                permitted(
+                        request
+                            .workload()
+                            .mainPhase(nodes, request.scenario().load().concurrency()))
                     .stagger(request.scenario().load().rate()))
             .thenAccept(this::note);
     return underway;
+  }
+
+  /** On an existing cluster, operations such as compaction would affect other applications. */
+  private Generator permitted(Generator operations) {
+    return request.scenario().cluster().kind() == ClusterKind.EXISTING
+        ? new WithoutClusterWide(operations)
+        : operations;
   }
 
   CompletionStage<?> end() {
@@ -128,9 +138,7 @@ final class ClientLoad {
   CompletionStage<?> look(Set<String> gone, boolean recovered) {
     interpreter.renewClients();
     Generator reads =
-        request
-            .workload()
-            .finalPhase(nodes, keys)
+        permitted(request.workload().finalPhase(nodes, keys))
             .onThreads(thread -> !gone.contains(nodes.get(thread % nodes.size())));
     Generator bounded = recovered ? reads : reads.timeLimit(LOOK_AT_RUINS);
     return interpreter

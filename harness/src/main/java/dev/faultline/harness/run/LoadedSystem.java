@@ -8,6 +8,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.existing.ExistingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -245,6 +246,9 @@ record LoadedSystem(
    * @throws UserError naming them
    */
   static void refuseWhatIsMissing(RunRequest run) {
+    if (run.scenario().cluster().kind() == ClusterKind.EXISTING) {
+      ExistingCluster.validate(run.system());
+    }
     Set<Class<? extends Operation>> known;
     try (ClientFactory clients = clients(run.system(), run.scenario())) {
       known = clients.supports(); // They are never opened, since no node is there yet.

@@ -10,6 +10,7 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandPlace;
 import dev.faultline.harness.docker.DockerCluster;
 import dev.faultline.harness.existing.ExistingCluster;
+import dev.faultline.harness.existing.KeySweeper;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.RealScheduler;
@@ -151,7 +152,8 @@ final class LocalEnvironment implements RunEnvironment {
         case EXISTING ->
             ExistingCluster.of(
                 layout,
-                request.scenario().cluster().system(),
+                new KeySweeper.SystemSource(
+                    request.scenario().cluster().system(), request.scenario().cluster().plugins()),
                 request.scenario().cluster().endpoints(),
                 ledger);
         case SIMULATED -> throw new IllegalStateException("simulations have a world of their own");

@@ -10,6 +10,10 @@ import dev.faultline.harness.ledger.OrphanSweeper;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.nemesis.FaultSweeper;
 import dev.faultline.harness.process.ProcessSweeper;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary.KeptData;
@@ -27,7 +31,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The files that a run begins with and leaves: ledgers, its directory, the data of its nodes. */
@@ -42,7 +48,7 @@ record RunFiles(RunRequest request, RunListener listener) {
                       new ProcessSweeper(),
                       new DiskSweeper(),
                       new DockerSweeper(),
-                      new KeySweeper(Preparation::ask),
+                      new KeySweeper(RunFiles::ask),
                       new FaultSweeper()))
               .sweep();
       if (!ended.isEmpty()) {
@@ -54,6 +60,14 @@ record RunFiles(RunRequest request, RunListener listener) {
           "Take it away by hand, or name another place for ledgers with FAULTLINE_STATE.",
           e);
     }
+  }
+
+  private static <T> T ask(KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
+    String plugins = String.join(",", source.plugins().stream().map(Path::toString).toList());
+    GivenOptions options =
+        GivenOptions.ofOptions(
+            Map.of(ClusterSettings.SYSTEM, source.system(), ClusterSettings.PLUGIN, plugins));
+    return Preparation.ask(Scenario.resolve(options), action);
   }
 
   /** Makes the directory of the run, and keeps there what was decided. */

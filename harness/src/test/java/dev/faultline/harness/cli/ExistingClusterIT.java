@@ -4,8 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.process.Ports;
+import dev.faultline.harness.system.Keyspace;
+import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.workloads.client.Client;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.etcd.EtcdOperation;
+import dev.faultline.workloads.etcd.EtcdTransport;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,17 +30,25 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs against an etcd that was there before and has to be the same afterwards. */
+/** Runs against an etcd that holds another application's data, which must stay unchanged. */
 class ExistingClusterIT {
 
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]*)\"");
+  private static final Pattern LEASE = Pattern.compile("\"ID\":\"(\\d+)\"");
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @TempDir Path directory;
@@ -41,7 +59,7 @@ class ExistingClusterIT {
   @BeforeEach
   void startEtcd() throws IOException {
     Path program = new Program("etcd", "").onPath().orElse(null);
-    assumeTrue(program != null, "there is no etcd");
+    assumeTrue(program != null, "etcd is not installed");
     Ports ports = new Ports(new Random());
     endpoint = "127.0.0.1:" + ports.next();
     String peer = "http://127.0.0.1:" + ports.next();
@@ -62,7 +80,7 @@ class ExistingClusterIT {
         .atMost(PATIENCE)
         .ignoreExceptions()
         .until(() ->
-            answer("put", "{\"key\": \"%s\", \"value\": \"%1$s\"}".formatted(coded("k1")))
+            answer("kv/put", "{\"key\": \"%s\", \"value\": \"%1$s\"}".formatted(coded("k1")))
                 .contains("revision"));
   }
 
@@ -80,7 +98,7 @@ class ExistingClusterIT {
 
   private String answer(String what, String body) throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint + "/v3/kv/" + what))
+        HttpRequest.newBuilder(URI.create("http://" + endpoint + "/v3/" + what))
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     return http.send(request, BodyHandlers.ofString()).body();
@@ -88,7 +106,7 @@ class ExistingClusterIT {
 
   private List<String> keys() throws IOException, InterruptedException {
     String all =
-        answer("range", "{\"key\": \"AA==\", \"range_end\": \"AA==\", \"keys_only\": true}");
+        answer("kv/range", "{\"key\": \"AA==\", \"range_end\": \"AA==\", \"keys_only\": true}");
     return KEY.matcher(all)
         .results()
         .map(key -> new String(Base64.getDecoder().decode(key.group(1)), StandardCharsets.UTF_8))
@@ -107,24 +125,115 @@ class ExistingClusterIT {
     return HarnessProcess.run(directory, Map.of(), options.toArray(String[]::new));
   }
 
-  @Test
-  void nothingButTheKeysOfTheRunIsTouched() throws Exception {
-    HarnessProcess harness = run("3s");
-    assertThat(harness.status()).as(harness.said()).isZero();
-    assertThat(harness.out()).contains("etcd 3", "existing, direct");
+  private List<String> leases() throws IOException, InterruptedException {
+    return LEASE.matcher(answer("lease/leases", "{}")).results().map(id -> id.group(1)).toList();
+  }
+
+  /** Gives the other application a lease, and an old revision that a compaction would discard. */
+  private void addHistoryAndLease() throws IOException, InterruptedException {
+    answer("lease/grant", "{\"ID\": 7, \"TTL\": 3600}");
+    // The watch workload only compacts once there are more than 100 revisions.
+    for (int i = 0; i < 110; i++) {
+      answer("kv/put", "{\"key\": \"%s\", \"lease\": 7}".formatted(coded("k1")));
+    }
+  }
+
+  private void assertUnchanged() throws IOException, InterruptedException {
+    assertThat(answer("kv/range", "{\"key\": \"%s\", \"revision\": 2}".formatted(coded("k1"))))
+        .contains("\"value\":\"" + coded("k1"));
     assertThat(keys()).containsExactly("k1");
-    assertThat(etcd.isAlive()).isTrue();
+    assertThat(leases()).containsExactly("7");
+  }
+
+  private void assertLeavesNoTrace(String workload, String duration) throws Exception {
+    addHistoryAndLease();
+    HarnessProcess harness = run(duration, "--workload=" + workload, "--rate=400", "--seed=1");
+    assertThat(harness.status()).as(harness.said()).isZero();
+    assertThat(harness.out()).contains("etcd 3", "existing");
+    assertUnchanged();
+    assertThat(Files.readString(harness.directory().resolve("history.ndjson")))
+        .doesNotContain("\"f\":\"compact\"", "did not send");
+  }
+
+  @Test
+  void aRunLeavesOtherKeysLeasesAndRevisionsUnchanged() throws Exception {
+    assertLeavesNoTrace("requests", "4s");
+  }
+
+  /** A plugin's workload can make any call, and need not declare that it is cluster-wide. */
+  @Test
+  void clientsDoNotSendRequestsThatReachBeyondTheRun() throws Exception {
+    addHistoryAndLease();
+    Keyspace keyspace = new EtcdDriver().below("faultline/test/").orElseThrow();
+    var nodes = Map.of("n1", Loopback.at(URI.create("http://" + endpoint).getPort()));
+    List<Function<io.etcd.jetcd.Client, CompletableFuture<?>>> calls =
+        List.of(
+            etcd -> etcd.getKVClient().compact(100),
+            etcd -> etcd.getLeaseClient().revoke(7),
+            etcd -> etcd.getLeaseClient().keepAliveOnce(7),
+            etcd -> etcd.getClusterClient().removeMember(1),
+            etcd -> etcd.getMaintenanceClient().listAlarms(),
+            etcd -> etcd.getAuthClient().roleAdd(EtcdTransport.bytes("role")));
+    try (ClientFactory clients = keyspace.clients(nodes, PATIENCE)) {
+      Client client = clients.open("n1").toCompletableFuture().join();
+      for (var call : calls) {
+        Operation operation =
+            EtcdOperation.of(
+                "custom",
+                null,
+                Json.NULL,
+                etcd ->
+                    etcd.call(raw ->
+                        call.apply(raw).<Outcome>thenApply(x -> new Outcome.Ok(Json.NULL, null))));
+        assertThat(client.invoke(operation).toCompletableFuture().join())
+            .isInstanceOfSatisfying(
+                Outcome.Fail.class,
+                fail -> assertThat(fail.error().message()).contains("did not send"));
+      }
+    }
+    assertUnchanged();
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @ValueSource(strings = {"register", "watch", "discovery", "lock", "fenced-lock", "election"})
+  void otherWorkloadsStayWithinTheirScope(String workload) throws Exception {
+    assertLeavesNoTrace(workload, "5s");
   }
 
   @Tag("nightly")
   @Test
-  void theNextRunRemovesTheKeysOfOneThatWasKilled() throws Exception {
-    run("5m").awaitMidRun().endForcibly();
-    assertThat(keys()).hasSizeGreaterThan(1).contains("k1");
+  void writesAndCompactionsOfAnotherApplicationAreNotViolations() throws Exception {
+    HarnessProcess harness = run("5s", "--workload=watch");
+    try (ScheduledExecutorService application = Executors.newSingleThreadScheduledExecutor()) {
+      Runnable writeAndCompact =
+          () -> {
+            try {
+              String put = answer("kv/put", "{\"key\": \"%s\"}".formatted(coded("w0")));
+              String revision = put.replaceFirst("(?s).*\"revision\":\"(\\d+).*", "$1");
+              answer("kv/compaction", "{\"revision\": " + revision + "}");
+            } catch (IOException | InterruptedException e) {
+              throw new IllegalStateException(e);
+            }
+          };
+      var task = application.scheduleWithFixedDelay(writeAndCompact, 0, 200, TimeUnit.MILLISECONDS);
+      assertThat(harness.status()).as(harness.said()).isZero();
+      assertThat(task.isDone()).as("the other application failed").isFalse();
+    }
+    assertThat(keys()).containsExactly("k1", "w0");
+  }
+
+  @Tag("nightly")
+  @Test
+  void theNextRunRemovesTheKeysAndLeasesOfOneThatWasKilled() throws Exception {
+    addHistoryAndLease();
+    HarnessProcess killed = run("5m", "--workload=requests");
+    await().atMost(PATIENCE).until(() -> leases().size() > 5 && keys().size() > 1);
+    killed.endForcibly();
     HarnessProcess next = run("1s");
     assertThat(next.status()).as(next.said()).isZero();
-    assertThat(next.err()).contains("keys below faultline/");
-    assertThat(keys()).containsExactly("k1");
+    assertThat(next.err()).contains("keys under faultline/");
+    assertUnchanged();
   }
 
   @Tag("nightly")

@@ -27,6 +27,14 @@ public sealed interface Operation {
   /** Tells whether this never changes the system. */
   boolean isReadOnly();
 
+  /**
+   * Reports whether this affects the whole cluster and not only some keys, as a compaction does.
+   * With {@code --cluster existing}, such operations are left out of the workload.
+   */
+  default boolean isClusterWide() {
+    return false;
+  }
+
   /** Reads {@code key}, linearizably. */
   record Read(String key) implements Operation {
     @Override

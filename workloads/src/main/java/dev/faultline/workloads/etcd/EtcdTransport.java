@@ -43,6 +43,11 @@ public interface EtcdTransport {
             .commit());
   }
 
+  /** Reports whether other applications use the cluster, and so may compact it at any time. */
+  default boolean isShared() {
+    return false;
+  }
+
   /** Has {@code task} run on any thread, once {@code delay} is over. */
   default void later(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);

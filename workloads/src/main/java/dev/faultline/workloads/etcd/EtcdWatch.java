@@ -9,6 +9,7 @@ import dev.faultline.workloads.revisions.RevisionOperation.Follow;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.common.exception.CompactedException;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -26,9 +28,48 @@ record EtcdWatch(Follow watch) {
   CompletionStage<Outcome> perform(EtcdTransport etcd) {
     Session session = new Session(watch);
     return etcd.call(client -> session.follow(client.getWatchClient(), etcd))
+        .thenCompose(end -> checkForCompaction(end, session.responses, etcd))
         .thenApply(end ->
             new Outcome.Ok(
                 told(session.responses), new Json.Obj(Map.of(Follow.END, Json.of(end.word())))));
+  }
+
+  /**
+   * Detects a compaction by another application. etcd omits an event's previous value if that value
+   * has been compacted. The checker accepts this only if the history shows a compaction, so such a
+   * watch is reported as ended by one.
+   */
+  private CompletionStage<End> checkForCompaction(
+      End end, List<WatchResponse> responses, EtcdTransport etcd) {
+    Optional<KeyValue> incomplete =
+        etcd.isShared() && watch.previous()
+            ? responses.stream()
+                .flatMap(response -> response.getEvents().stream())
+                .filter(EtcdWatch::lacksPreviousValue)
+                .map(WatchEvent::getKeyValue)
+                .findFirst()
+            : Optional.empty();
+    if (incomplete.isEmpty()) {
+      return CompletableFuture.completedFuture(end);
+    }
+    KeyValue changed = incomplete.get();
+    GetOption before = GetOption.builder().withRevision(changed.getModRevision() - 1).build();
+    return etcd.call(client -> client.getKVClient().get(changed.getKey(), before))
+        .handle((unused, failure) -> {
+          if (failure == null) {
+            return end;
+          }
+          if (CallFailure.of(failure).status().equals("OUT_OF_RANGE")) {
+            return End.COMPACTED;
+          }
+          throw CallFailure.of(failure);
+        });
+  }
+
+  /** Version 1 is the creation of a key, which has no previous value. */
+  private static boolean lacksPreviousValue(WatchEvent event) {
+    return event.getKeyValue().getVersion() != 1
+        && (event.getPrevKV() == null || event.getPrevKV().getModRevision() == 0);
   }
 
   /** Why a watch is over. */

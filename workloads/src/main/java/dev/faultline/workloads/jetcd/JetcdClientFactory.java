@@ -30,7 +30,6 @@ import io.vertx.core.internal.VertxWrapper;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -63,7 +62,7 @@ public final class JetcdClientFactory implements ClientFactory {
   private final Map<String, InetSocketAddress> endpoints;
   private final Duration deadline;
   private final @Nullable SslContext tls;
-  private final String prefix;
+  private final @Nullable EtcdScope scope;
   private final Vertx vertx = Vertx.vertx(small());
   private final ExecutorService opener =
       Executors.newSingleThreadExecutor(
@@ -93,22 +92,27 @@ public final class JetcdClientFactory implements ClientFactory {
    */
   public JetcdClientFactory(
       Map<String, InetSocketAddress> endpoints, Duration deadline, @Nullable SSLContext tls) {
-    this(endpoints, deadline, tls, "");
+    this(endpoints, deadline, tls, null);
   }
 
-  /** Creates a factory for clients all of whose keys begin with {@code prefix}; see the other. */
+  /**
+   * Creates a factory whose clients are confined to {@code scope}: they add its prefix to every key
+   * and send no request that reaches beyond it.
+   *
+   * @param scope null if the run has the whole cluster to itself
+   */
   public JetcdClientFactory(
       Map<String, InetSocketAddress> endpoints,
       Duration deadline,
       @Nullable SSLContext tls,
-      String prefix) {
+      @Nullable EtcdScope scope) {
     if (deadline.isNegative() || deadline.isZero()) {
       throw new IllegalArgumentException("deadline must be positive, not " + deadline);
     }
     this.endpoints = Collections.unmodifiableMap(new LinkedHashMap<>(endpoints));
     this.deadline = deadline;
     this.tls = tls == null ? null : http2(tls);
-    this.prefix = prefix;
+    this.scope = scope;
   }
 
   /** Returns what makes clients speak HTTP/2 over the TLS of {@code context}. */
@@ -145,7 +149,8 @@ public final class JetcdClientFactory implements ClientFactory {
         .thenApply(connection ->
             new Punctual(
                 new EtcdClient(
-                    new JetcdTransport(() -> connect(address), connection, this::call, deadline)),
+                    new JetcdTransport(
+                        () -> connect(address), connection, this::call, deadline, scope != null)),
                 timer,
                 deadline.plus(GRACE)));
   }
@@ -218,9 +223,12 @@ public final class JetcdClientFactory implements ClientFactory {
     if (tls != null) {
       builder.sslContext(tls).authority(authority(address)); // Which the certificate has to name.
     }
+    if (scope != null) {
+      // gRPC calls the interceptor that was added first last, so this one is next to the wire.
+      builder.namespace(ByteSequence.from(scope.prefix())).interceptor(new ScopeInterceptor(scope));
+    }
     return builder
         .target(target(address))
-        .namespace(ByteSequence.from(prefix, StandardCharsets.UTF_8))
         .vertx(new SharedVertx(vertx))
         // Calls are made on threads of ours already; without an executor, each client starts some.
         .executorService(MoreExecutors.newDirectExecutorService())

@@ -23,6 +23,7 @@ final class JetcdTransport implements EtcdTransport {
   private final Supplier<CompletableFuture<Client>> connector;
   private final Executor caller;
   private final Duration deadline;
+  private final boolean shared;
   private CompletableFuture<Client> connection;
   private boolean inDoubt;
   private boolean closed;
@@ -34,16 +35,24 @@ final class JetcdTransport implements EtcdTransport {
    *     without blocking
    * @param caller where calls begin, which may take a while if the connection is not up
    * @param deadline what a call has from its beginning to its end, connecting included
+   * @param shared whether other applications use the cluster too
    */
   JetcdTransport(
       Supplier<CompletableFuture<Client>> connector,
       Client connection,
       Executor caller,
-      Duration deadline) {
+      Duration deadline,
+      boolean shared) {
     this.connector = connector;
     this.connection = CompletableFuture.completedFuture(connection);
     this.caller = caller;
     this.deadline = deadline;
+    this.shared = shared;
+  }
+
+  @Override
+  public boolean isShared() {
+    return shared;
   }
 
   @Override

@@ -63,6 +63,11 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     return request.word().equals(StoreRequest.GET);
   }
 
+  @Override
+  public boolean isClusterWide() {
+    return request.word().equals(StoreRequest.COMPACT);
+  }
+
   /** That a lease does not last is an answer like any other: it has to be true. */
   @Override
   public CompletionStage<Outcome> perform(EtcdTransport etcd) {

@@ -152,6 +152,11 @@ public sealed interface RevisionOperation extends Operation.Other {
   }
 
   @Override
+  default boolean isClusterWide() {
+    return this instanceof Compact;
+  }
+
+  @Override
   default boolean isReadOnly() {
     return switch (this) {
       case Follow unused -> true;

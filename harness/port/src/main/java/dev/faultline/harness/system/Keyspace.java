@@ -7,21 +7,23 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The keys of a system that begin with a prefix: a run's own, where other keys are somebody else's.
- * See {@link SystemDriver#below}.
+ * The data of one run in a system that also holds other people's data. See {@link
+ * SystemDriver#below}.
  */
 public interface Keyspace {
 
   /**
-   * Returns clients that read and write there alone, and do not know it; else as {@link
-   * SystemDriver#clients}.
+   * Returns clients like those of {@link SystemDriver#clients} that are confined to this keyspace.
+   * They must add the prefix to every key, and must fail any operation that would reach beyond it
+   * without sending it. That includes every request with a cluster-wide effect.
    */
   ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout);
 
   /**
-   * Removes all keys that are there, through whichever node does it; blocks.
+   * Removes everything that the clients created, through any node that can. Blocks. After a crash,
+   * a later run calls this on a new keyspace with the same prefix.
    *
-   * @throws IOException if none does
+   * @throws IOException if no node could remove it
    */
   void remove(Map<String, InetSocketAddress> endpoints) throws IOException;
 }

@@ -29,7 +29,7 @@ record StoreKeyspace(StoreDriver driver, String prefix) implements Keyspace {
     Plugins.showClassesOf(driver);
     NodesInTurn.ask(
         endpoints,
-        "the keys below " + prefix + " are still there",
+        "could not remove the keys under " + prefix,
         (unused, node) -> driver.remove(prefix, node));
   }
 

@@ -52,9 +52,10 @@ public interface SystemDriver {
   }
 
   /**
-   * Returns the keys that begin with {@code prefix}, to which clients can be kept in a system that
-   * has keys of other people too; empty if they cannot. {@code prefix} has letters, digits, dots,
-   * dashes and slashes.
+   * Returns a keyspace that confines clients to the keys starting with {@code prefix}, or empty if
+   * this driver cannot. {@code --cluster existing} requires one. {@code prefix} consists of
+   * letters, digits, dots, dashes, underscores and slashes. This method must not contact the
+   * system.
    */
   default Optional<Keyspace> below(String prefix) {
     return Optional.empty();

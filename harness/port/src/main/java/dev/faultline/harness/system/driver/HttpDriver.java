@@ -2,6 +2,7 @@ package dev.faultline.harness.system.driver;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
@@ -80,7 +81,7 @@ public record HttpDriver(
 
     /** Says of which type the body is, as services want to be told that read JSON. */
     private boolean isJson() {
-      return body.startsWith("{") || body.startsWith("[");
+      return (body.startsWith("{") && !body.startsWith("{prefix}")) || body.startsWith("[");
     }
   }
 
@@ -152,13 +153,18 @@ public record HttpDriver(
     return Optional.of(new HttpDriver(requests, answers, headers, context, remove, prefix));
   }
 
-  /** Operations of the file's own may name keys that are not known here. */
+  /**
+   * {@inheritDoc}
+   *
+   * @throws UserError if a request of the system file could reach keys without the prefix
+   */
   @Override
   public Optional<Keyspace> below(String own) {
+    // Custom operations may use keys that are not known here.
     return remove == null || !FUNCTIONS.containsAll(requests.keySet())
         ? Optional.empty()
         : Optional.of(
-            new HttpKeyspace(new HttpDriver(requests, answers, headers, tls, remove, own), remove));
+            HttpKeyspace.of(new HttpDriver(requests, answers, headers, tls, remove, own), remove));
   }
 
   /** Sends a request that is about no single key, and returns the answer; blocks. */
@@ -170,7 +176,7 @@ public record HttpDriver(
           HttpRequest.newBuilder(
                   URI.create(sender.connect(node) + request.path().replace("{prefix}", prefix)))
               .timeout(timeout);
-      headers.forEach(asked::header);
+      addHeaders(asked, request);
       String body = request.body().replace("{prefix}", prefix);
       return sender.send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)));
     } catch (InterruptedException e) {
@@ -240,11 +246,7 @@ public record HttpDriver(
         HttpRequest.Builder asked =
             HttpRequest.newBuilder(uri)
                 .timeout(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-        headers.forEach(asked::header);
-        if (request.isJson()
-            && headers.keySet().stream().noneMatch(CONTENT_TYPE::equalsIgnoreCase)) {
-          asked.header(CONTENT_TYPE, "application/json");
-        }
+        addHeaders(asked, request);
         HttpResponse<String> answer =
             operation.isReadOnly()
                 ? send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)))
@@ -339,10 +341,17 @@ public record HttpDriver(
     }
   }
 
+  private void addHeaders(HttpRequest.Builder builder, Request request) {
+    headers.forEach(builder::header);
+    if (request.isJson() && headers.keySet().stream().noneMatch(CONTENT_TYPE::equalsIgnoreCase)) {
+      builder.header(CONTENT_TYPE, "application/json");
+    }
+  }
+
   private String filledIn(String template, Operation operation) {
     Map<String, String> arguments = FileRules.argumentsOf(operation);
     if (!prefix.isEmpty()) {
-      arguments.computeIfPresent("key", (unused, key) -> prefix + key);
+      arguments.computeIfPresent("key", (unused, key) -> HttpKeyspace.prefixed(prefix, key));
     }
     return VARIABLE
         .matcher(template)

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodesInTurn;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
@@ -8,17 +9,65 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
- * The keys of a service that begin with a prefix.
+ * The keys of one run in a shared HTTP service.
  *
- * @param driver begins all keys so
- * @param remove the request that removes them
+ * @param driver adds the run's prefix to every key
+ * @param remove the request that deletes all keys with that prefix
  */
 record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
 
   private static final Duration REMOVED_WITHIN = Duration.ofSeconds(5);
   private static final int NOT_FOUND = 404;
+
+  /** Servers resolve this path segment, which would lead out of the prefix. */
+  private static final Pattern PARENT = Pattern.compile("(?i)(^|/)(\\.|%2e){2}($|[/?])");
+
+  /** Characters that cannot end a path segment, a query parameter or a JSON string. */
+  private static final Pattern SAFE_KEY = Pattern.compile("[\\w.:/-]+");
+
+  /**
+   * Returns the keyspace of {@code driver}.
+   *
+   * @throws UserError if a request is not limited by the key or the prefix
+   */
+  static HttpKeyspace of(HttpDriver driver, Request remove) {
+    driver.requests().forEach((name, request) -> requireVariable(name, request, "{key}"));
+    requireVariable("remove", remove, "{prefix}");
+    return new HttpKeyspace(driver, remove);
+  }
+
+  private static void requireVariable(String name, Request request, String variable) {
+    String path = request.path().split("#", 2)[0]; // A fragment is never sent.
+    String problem;
+    if (!path.contains(variable) && !request.body().contains(variable)) {
+      problem = "does not contain " + variable + ". Add it to the path or the body";
+    } else if (PARENT.matcher(path).find()) {
+      problem = "has '..' in its path. Remove it";
+    } else {
+      return;
+    }
+    throw new UserError(
+        "http." + name,
+        "'%s %s' %s: on an existing cluster, a request must be limited to the run's own keys"
+            .formatted(request.method(), request.path(), problem));
+  }
+
+  /**
+   * Returns {@code key} with the prefix.
+   *
+   * @throws IllegalArgumentException if a server could resolve the result to a key without it
+   */
+  static String prefixed(String prefix, String key) {
+    if (!SAFE_KEY.matcher(key).matches() || PARENT.matcher(key).find()) {
+      throw new IllegalArgumentException(
+          "key '%s' is not allowed on an existing cluster; use letters, digits and _ . : / -, without '..'"
+              .formatted(key));
+    }
+    return prefix + key;
+  }
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
@@ -29,11 +78,11 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
   public void remove(Map<String, InetSocketAddress> endpoints) throws IOException {
     NodesInTurn.ask(
         endpoints,
-        "the keys below " + driver.prefix() + " are still there",
+        "could not remove the keys under " + driver.prefix(),
         (unused, node) -> {
           int status = driver.ask(node, remove, REMOVED_WITHIN).statusCode();
           if (status / 100 != 2 && status != NOT_FOUND) { // There may have been none.
-            throw new IOException(node + " answered " + status);
+            throw new IOException(node + " responded with HTTP status " + status);
           }
         });
   }

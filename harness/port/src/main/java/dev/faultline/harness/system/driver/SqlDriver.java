@@ -218,6 +218,16 @@ public record SqlDriver(
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    return clients(endpoints, timeout, unused -> {});
+  }
+
+  /** Configures a new connection before a client uses it. */
+  interface ConnectionSetup {
+    void apply(Connection database) throws SQLException;
+  }
+
+  ClientFactory clients(
+      Map<String, InetSocketAddress> endpoints, Duration timeout, ConnectionSetup setup) {
     Set<Class<? extends Operation>> known = new LinkedHashSet<>();
     if (!own.isEmpty()) {
       known.addAll(FileRules.OPERATIONS);
@@ -228,7 +238,8 @@ public record SqlDriver(
     if (!statements.containsKey("cas")) {
       known.remove(Operation.CompareAndSet.class);
     }
-    return new BlockingClients<>(this, new Transactions(endpoints), known, endpoints, timeout);
+    return new BlockingClients<>(
+        this, new Transactions(endpoints, setup), known, endpoints, timeout);
   }
 
   @Override
@@ -276,20 +287,28 @@ public record SqlDriver(
   /** Carries out each operation as a transaction. */
   private final class Transactions implements BlockingClients.Library<Connection> {
     private final Map<String, InetSocketAddress> nodes;
+    private final ConnectionSetup setup;
     private boolean prepared = prepare.isEmpty();
 
-    Transactions(Map<String, InetSocketAddress> nodes) {
+    Transactions(Map<String, InetSocketAddress> nodes, ConnectionSetup setup) {
       this.nodes = nodes;
+      this.setup = setup;
     }
 
     @Override
     public Connection connect(InetSocketAddress node) throws SQLException {
       Connection database = SqlDriver.this.connect(node, nodes);
-      database.setAutoCommit(false);
-      if (isolation != null) {
-        database.setTransactionIsolation(isolation);
+      try {
+        setup.apply(database);
+        database.setAutoCommit(false);
+        if (isolation != null) {
+          database.setTransactionIsolation(isolation);
+        }
+        return database;
+      } catch (SQLException e) {
+        BlockingClients.Library.close(database);
+        throw e;
       }
-      return database;
     }
 
     /** Makes the tables, through the first node that lets it and as soon as it does. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodesInTurn;
 import dev.faultline.harness.system.driver.SqlDriver.Statement;
@@ -7,67 +8,123 @@ import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
- * Tables of a run's own, in the place of those that a file names.
+ * The tables of one run in a shared database. Two independent measures protect the other tables:
+ * {@link SqlCheck} rewrites every statement to use names that only this run has, and {@link
+ * SqlSchema} puts those names in a schema of their own where the server allows it.
  *
- * @param driver uses them by their own names
+ * @param driver has the rewritten statements
  */
-record SqlKeyspace(SqlDriver driver) implements Keyspace {
+record SqlKeyspace(SqlDriver driver, SqlNames names, SqlSchema schema) implements Keyspace {
 
-  /** Returns tables that are called after {@code prefix}, for statements such as {@code all}. */
-  static SqlKeyspace of(SqlDriver all, String prefix) {
-    // Names of tables are short, and take few characters.
-    String beginning = "faultline_" + Integer.toHexString(prefix.hashCode()) + "_";
-    Pattern named =
-        Pattern.compile(
-            all.tables().stream()
-                .map(Pattern::quote)
-                .collect(Collectors.joining("|", "\\b(", ")\\b")));
-    UnaryOperator<String> renamed = sql -> named.matcher(sql).replaceAll(beginning + "$1");
-    UnaryOperator<Statement> renaming =
-        one -> new Statement(renamed.apply(one.sql()), one.parameters());
-    Map<String, Statement> statements = new LinkedHashMap<>(all.statements());
-    statements.replaceAll((unused, one) -> renaming.apply(one));
-    Map<String, List<Statement>> own = new LinkedHashMap<>(all.own());
-    own.replaceAll((unused, several) -> several.stream().map(renaming).toList());
+  /** With these URL parameters, H2 and MariaDB run SQL on every new connection. */
+  private static final Pattern RUNS_SQL = Pattern.compile("(?i)[;?&]\\s*init(sql)?\\s*=");
+
+  /** The SQLSTATE for "no database selected". */
+  private static final String NO_DATABASE = "3D000";
+
+  /**
+   * Returns the keyspace of the run with this key prefix. Does not connect to the database.
+   *
+   * @throws UserError if a statement cannot be shown to use only the run's tables
+   */
+  static SqlKeyspace of(SqlDriver original, String prefix) {
+    if (RUNS_SQL.matcher(original.url()).find()) {
+      throw new UserError(
+          "jdbc.url", "SQL in the URL is not allowed on an existing cluster; move it to 'prepare'");
+    }
+    SqlNames names = new SqlNames(prefix, original.tables());
+    for (String sql : original.prepare()) {
+      check("jdbc.prepare", sql, text -> names.addCreatedBy(SqlToken.split(text)));
+    }
+    List<String> prepare =
+        original.prepare().stream().map(sql -> confine("jdbc.prepare", sql, names)).toList();
+    Map<String, Statement> statements = new LinkedHashMap<>(original.statements());
+    statements.replaceAll((key, statement) -> confine("jdbc." + key, statement, names));
+    Map<String, List<Statement>> custom = new LinkedHashMap<>(original.own());
+    custom.replaceAll((name, list) ->
+        list.stream().map(one -> confine("operation or rule '" + name + "'", one, names)).toList());
+    if (original.leads() != null) {
+      check("jdbc.leads", original.leads(), SqlCheck::requireReadOnly);
+    }
     return new SqlKeyspace(
         new SqlDriver(
-            all.driver(),
-            all.url(),
-            all.isolation(),
-            all.prepare().stream().map(renamed).toList(),
+            original.driver(),
+            original.url(),
+            original.isolation(),
+            prepare,
             statements,
-            own,
-            all.rolledBack(),
-            all.leads(),
-            all.tables().stream().map(table -> beginning + table).toList()));
+            custom,
+            original.rolledBack(),
+            original.leads(),
+            original.tables()),
+        names,
+        new SqlSchema(names.schema()));
+  }
+
+  private static Statement confine(String where, Statement statement, SqlNames names) {
+    return new Statement(confine(where, statement.sql(), names), statement.parameters());
+  }
+
+  private static String confine(String where, String sql, SqlNames names) {
+    try {
+      return SqlCheck.confine(sql, names);
+    } catch (IllegalArgumentException e) {
+      throw refusal(where, sql, e);
+    }
+  }
+
+  private static void check(String where, String sql, Consumer<String> check) {
+    try {
+      check.accept(sql);
+    } catch (IllegalArgumentException e) {
+      throw refusal(where, sql, e);
+    }
+  }
+
+  private static UserError refusal(String where, String sql, IllegalArgumentException reason) {
+    return new UserError(
+        where,
+        "cannot run \"%s\" on an existing cluster: %s. Nothing was changed. See docs/how-to/sql.md for the statements that are allowed."
+            .formatted(sql.strip().replaceAll("\\s+", " "), reason.getMessage()));
   }
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return driver.clients(endpoints, timeout);
+    return driver.clients(endpoints, timeout, schema::enter);
   }
 
   @Override
   public void remove(Map<String, InetSocketAddress> endpoints) throws IOException {
     NodesInTurn.ask(
         endpoints,
-        "the tables " + driver.tables() + " are still there",
-        (unused, node) -> { // A standby refuses.
-          try (Connection database = driver.connect(node, endpoints);
-              java.sql.Statement statement = database.createStatement()) {
-            for (String table : driver.tables()) {
-              statement.execute("drop table if exists " + table);
+        "could not drop the schema " + names.schema() + " or the tables with that prefix",
+        (unused, node) -> { // On a standby this fails, and the next node is tried.
+          try (Connection database = driver.connect(node, endpoints)) {
+            if (!schema.drop(database)) {
+              dropObjects(database);
             }
           }
         });
+  }
+
+  private void dropObjects(Connection database) throws SQLException {
+    try {
+      for (String drop : names.dropStatements(driver.prepare())) {
+        SqlSchema.execute(database, drop);
+      }
+    } catch (SQLException e) {
+      if (!NO_DATABASE.equals(e.getSQLState())) { // Then nothing can have been created either.
+        throw e;
+      }
+    }
   }
 }

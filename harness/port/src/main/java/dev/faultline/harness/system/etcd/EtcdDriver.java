@@ -1,17 +1,13 @@
 package dev.faultline.harness.system.etcd;
 
-import com.google.protobuf.ByteString;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.NodesInTurn;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.jetcd.EtcdScope;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -21,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Speaks to any system that serves the etcd v3 API. */
 public class EtcdDriver implements SystemDriver {
-
-  private static final Duration REMOVED_WITHIN = Duration.ofSeconds(5);
 
   private final @Nullable SSLContext tls;
 
@@ -53,43 +47,7 @@ public class EtcdDriver implements SystemDriver {
 
   @Override
   public Optional<Keyspace> below(String prefix) {
-    return Optional.of(
-        new Keyspace() {
-
-          @Override
-          public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-            return new JetcdClientFactory(endpoints, timeout, tls, prefix);
-          }
-
-          @Override
-          public void remove(Map<String, InetSocketAddress> endpoints) throws IOException {
-            EtcdDriver.this.remove(prefix, endpoints);
-          }
-        });
-  }
-
-  private void remove(String prefix, Map<String, InetSocketAddress> endpoints) throws IOException {
-    DeleteRangeRequest request =
-        DeleteRangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(prefix))
-            .setRangeEnd(ByteString.copyFromUtf8(endOf(prefix)))
-            .build();
-    try (EtcdChannels channels = new EtcdChannels(endpoints, tls)) {
-      NodesInTurn.ask(
-          endpoints,
-          "the keys below " + prefix + " are still there",
-          (node, unused) ->
-              channels
-                  .call(node, KVGrpc.getDeleteRangeMethod(), request, REMOVED_WITHIN)
-                  .toCompletableFuture()
-                  .join());
-    }
-  }
-
-  /** Returns the first key that is greater than all which begin with {@code prefix}. */
-  private static String endOf(String prefix) {
-    int last = prefix.length() - 1;
-    return prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
+    return Optional.of(new EtcdKeyspace(new EtcdScope(prefix), tls));
   }
 
   @Override

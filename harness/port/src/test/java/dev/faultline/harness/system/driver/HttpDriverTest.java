@@ -295,6 +295,32 @@ class HttpDriverTest {
   }
 
   @Test
+  void aRequestThatIsNotLimitedToThePrefixIsRefused() {
+    String safe = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
+    for (String file :
+        List.of(
+            safe.replace("/kv/{prefix}", "/kv/"),
+            safe.replace("/kv/{prefix}", "/kv/{prefix}/../.."),
+            safe.replace("PUT /kv/{key}", "PUT /kv/config"))) {
+      assertThatExceptionOfType(UserError.class)
+          .isThrownBy(() -> ((DrivenSystem) system(file)).driver().below("run/"))
+          .withMessageContaining("existing cluster");
+    }
+  }
+
+  @Test
+  void aKeyThatLeavesThePrefixIsNotSent() throws Exception {
+    String file = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
+    Keyspace keys = ((DrivenSystem) system(file)).driver().below("run/").orElseThrow();
+    try (ClientFactory clients =
+        keys.clients(Map.of("n1", server.getAddress()), Duration.ofSeconds(20))) {
+      Client client = clients.open("n1").toCompletableFuture().get();
+      assertThat(invoke(client, new Operation.Write("../app", 7))).isInstanceOf(Outcome.Fail.class);
+    }
+    assertThat(heard).isEmpty();
+  }
+
+  @Test
   void aMistakeIsShownWhereItStands() {
     assertThatExceptionOfType(UserError.class)
         .isThrownBy(() -> system(FILE.replace("GET /kv/{key}", "/kv/{key}")))

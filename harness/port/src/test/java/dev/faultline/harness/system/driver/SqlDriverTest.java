@@ -283,7 +283,6 @@ class SqlDriverTest {
       assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.NULL));
       invoke(open(clients), new Operation.Write("k", 2));
     }
-    assertThat(tables()).hasSize(2).contains("KV");
     own.remove(NODES);
     assertThat(tables()).containsExactly("KV");
     try (ClientFactory clients = system(FILE).clients(NODES, Duration.ofSeconds(30))) {

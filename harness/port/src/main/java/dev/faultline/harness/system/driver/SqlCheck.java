@@ -1,0 +1,373 @@
+package dev.faultline.harness.system.driver;
+
+import com.google.errorprone.annotations.FormatMethod;
+import dev.faultline.harness.system.driver.SqlToken.Kind;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Checks that an SQL statement uses only the objects of one run, and renames them.
+ *
+ * <p>This is an allow-list over tokens, not a parser, and it rejects what it cannot classify:
+ *
+ * <ol>
+ *   <li>The statement must be a single one, of a known kind.
+ *   <li>Wherever the grammar expects a table, index or sequence, there must be an unqualified name
+ *       of the run. That name is replaced by the run's unique one.
+ *   <li>Only known built-in functions may be called, because a function can do anything.
+ * </ol>
+ *
+ * <p>All methods throw {@link IllegalArgumentException} with the reason for a rejection.
+ */
+final class SqlCheck {
+
+  private static final Pattern DATA =
+      Pattern.compile("(\\( )*(select|with|values|insert|update|delete|merge|replace|upsert) .*");
+
+  private static final Pattern DEFINITION =
+      Pattern.compile(
+          "(create (unlogged )?table|create (unique )?index|create sequence|alter table \\S* add"
+              + "|drop (table|index|sequence|view)|truncate|lock table(?=.* mode )) .*");
+
+  private static final Pattern VIEW = Pattern.compile("create (or replace )?view .*");
+
+  private static final Pattern SET_TRANSACTION =
+      Pattern.compile(
+          "set transaction( (isolation|level|serializable|repeatable|read|committed|uncommitted"
+              + "|write|only|not|deferrable|,))+ ");
+
+  /** The state of the statement, or of one pair of parentheses or brackets in it. */
+  private static final class Frame {
+    /** Whether the next name is a table, an index or a sequence. */
+    boolean expectsObject;
+
+    /** Whether a comma introduces another table. */
+    boolean inTableList;
+
+    boolean hasJoin;
+
+    /** Whether {@code FROM} separates a function's arguments here. */
+    boolean fromIsArgument;
+  }
+
+  private final List<SqlToken> tokens;
+  private final SqlNames names;
+  private final boolean isDefinition;
+  private final Deque<Frame> frames = new ArrayDeque<>(List.of(new Frame()));
+
+  /** Common table expressions. They are renamed too, so that none can stand for a real table. */
+  private final Set<String> expressions = new HashSet<>();
+
+  /** The positions of tokens that are known to name an object. */
+  private final Set<Integer> objects = new HashSet<>();
+
+  private SqlCheck(List<SqlToken> tokens, SqlNames names, boolean isDefinition) {
+    this.tokens = tokens;
+    this.names = names;
+    this.isDefinition = isDefinition;
+  }
+
+  /** Returns {@code sql} without comments, and with the server-side names of the run's objects. */
+  static String confine(String sql, SqlNames names) {
+    List<SqlToken> tokens = single(sql);
+    String outline = tokens.stream().map(t -> t.keyword() + " ").collect(Collectors.joining());
+    boolean isDefinition = DEFINITION.matcher(outline).matches();
+    SqlCheck check = new SqlCheck(tokens, names, isDefinition);
+    if (!SET_TRANSACTION.matcher(outline).matches()) {
+      require(
+          isDefinition || DATA.matcher(outline).matches() || VIEW.matcher(outline).matches(),
+          "this kind of statement may affect more than the run's tables");
+      check.scan();
+    }
+    return check.renamed();
+  }
+
+  /** Checks that {@code sql} changes nothing. It may read any table. */
+  static void requireReadOnly(String sql) {
+    List<SqlToken> tokens = single(sql);
+    require(
+        !tokens.isEmpty() && tokens.getFirst().is("select", "show"),
+        "it must be a SELECT or SHOW statement");
+    for (int i = 1; i < tokens.size(); i++) {
+      SqlToken token = tokens.get(i);
+      require(
+          !token.is("into", "insert", "update", "delete", "merge", "nextval", "next")
+              && !SqlWords.FORBIDDEN.contains(token.keyword()),
+          "%s may change data",
+          token.text());
+      if (token.is("(") && tokens.get(i - 1).isName()) {
+        requireBuiltIn(tokens.get(i - 1), i > 1 && tokens.get(i - 2).is("."));
+      }
+    }
+  }
+
+  private static List<SqlToken> single(String sql) {
+    List<SqlToken> tokens = SqlToken.split(sql);
+    require(
+        tokens.stream().noneMatch(token -> token.is(";")),
+        "it contains several statements; write them as a list");
+    return tokens;
+  }
+
+  private void scan() {
+    for (int i = 0; i < tokens.size(); i++) {
+      if (definesExpression(i)) {
+        expressions.add(at(i).name());
+        objects.add(i);
+      }
+    }
+    for (int i = 0; i < tokens.size(); i++) {
+      SqlToken token = at(i);
+      Frame frame = frames.element();
+      require(
+          i == 0 || !SqlWords.FORBIDDEN.contains(token.keyword()),
+          "%s is not allowed inside a statement; quote it if it is a column",
+          token.text());
+      if (token.is("(", "[")) {
+        open(i, frame);
+      } else if (token.is(")", "]")) {
+        require(frames.size() > 1, "its parentheses are unbalanced");
+        frames.pop();
+      } else if (frame.expectsObject && !token.is("select", "with", "values")) {
+        object(i, frame);
+      } else if (token.is(".")) {
+        qualifiedColumn(i);
+      } else if (!at(i - 1).is(".")) {
+        frame.expectsObject = false;
+        keyword(i, frame);
+      }
+    }
+    if (at(0).is("create") && (at(1).is("table") || at(2).is("table"))) {
+      tableOptions();
+    }
+  }
+
+  /** Matches {@code name [(columns)] AS [[NOT] MATERIALIZED] (} in a {@code WITH} clause. */
+  private boolean definesExpression(int i) {
+    if (isDefinition || !at(i).isName() || !at(i - 1).is("with", "recursive", ",")) {
+      return false;
+    }
+    int next = at(i + 1).is("(") ? closing(i + 1) + 1 : i + 1;
+    return at(next).is("as") && at(next + 1).is("(", "not", "materialized");
+  }
+
+  private void open(int i, Frame outer) {
+    SqlToken before = at(i - 1);
+    if (at(i).is("(") && before.isName() && !objects.contains(i - 1)) {
+      if (SqlWords.SEQUENCE_FUNCTIONS.contains(before.keyword()) && !at(i - 2).is(".")) {
+        require(
+            at(i + 2).is(")", ",") && names.contains(at(i + 1).name()),
+            "the argument of %s must be a sequence that 'prepare' creates",
+            before.text());
+        objects.add(i + 1);
+      } else if (!namesColumnList(i - 1, outer)) {
+        requireBuiltIn(before, at(i - 2).is("."));
+      }
+    }
+    Frame inner = new Frame();
+    inner.expectsObject = outer.expectsObject;
+    inner.inTableList = outer.expectsObject;
+    inner.fromIsArgument = SqlWords.FUNCTIONS_WITH_FROM.contains(before.keyword());
+    outer.expectsObject = false;
+    frames.push(inner);
+  }
+
+  /** Matches an alias as in {@code (...) AS t(a, b)}, and MySQL's {@code KEY name (a, b)}. */
+  private boolean namesColumnList(int i, Frame frame) {
+    return isDefinition
+        ? at(i - 1).is("key", "index", "unique")
+        : frame.inTableList && at(i - 1).is("as") && at(i - 2).is(")");
+  }
+
+  private static void requireBuiltIn(SqlToken function, boolean isQualified) {
+    require(
+        !isQualified && SqlWords.isCallable(function.keyword()),
+        "%s() is not a built-in function that is known to be harmless",
+        function.text());
+  }
+
+  /** Handles a token at a position where a table, an index or a sequence is expected. */
+  private void object(int i, Frame frame) {
+    SqlToken token = at(i);
+    if (token.is("if", "not", "exists", "only", "lateral", "table")) {
+      return;
+    }
+    frame.expectsObject = false;
+    require(
+        !at(i + 1).is("."),
+        "%s.%s is a qualified name; use the name without a schema or database",
+        token.text(),
+        at(i + 2).text());
+    boolean isSource = at(i - 1).is("from", "join", ",", "lateral") && !at(i - 2).is("delete");
+    if (token.isName() && (names.contains(token.name()) || expressions.contains(token.name()))) {
+      objects.add(i);
+    } else if (token.is("on") && at(i - 1).is("index")) {
+      frame.expectsObject = true; // An index without a name.
+    } else {
+      boolean isBuiltIn =
+          at(i + 1).is("(") ? SqlWords.TABLE_FUNCTIONS.contains(token.keyword()) : token.is("dual");
+      require(
+          isBuiltIn && isSource && !isDefinition,
+          "%s does not belong to the run; list each table under 'tables', and create it in 'prepare'",
+          token.text());
+    }
+  }
+
+  /** Outside table positions, the only qualified names allowed are {@code table.column}. */
+  private void qualifiedColumn(int dot) {
+    SqlToken qualifier = at(dot - 1);
+    if (!qualifier.isName() && at(dot + 1).kind() == Kind.NUMBER) {
+      return; // A fraction such as .5
+    }
+    boolean isKnown = qualifier.is("excluded", "new", "old");
+    for (int i = 0; i < tokens.size() && !isKnown; i++) {
+      isKnown = at(i).isName() && at(i).name().equals(qualifier.name()) && !at(i + 1).is(".");
+    }
+    require(
+        isKnown
+            && !isDefinition
+            && !at(dot + 2).is(".")
+            && !Set.of("nextval", "currval").contains(at(dot + 1).name()),
+        "%s.%s is a qualified name; use the name without a schema or database",
+        qualifier.text(),
+        at(dot + 1).text());
+    if (names.contains(qualifier.name()) || expressions.contains(qualifier.name())) {
+      objects.add(dot - 1);
+    }
+  }
+
+  /** Tracks where the grammar expects the name of a table, an index or a sequence. */
+  private void keyword(int i, Frame frame) {
+    SqlToken previous = at(i - 1);
+    SqlToken next = at(i + 1);
+    switch (at(i).keyword()) {
+      case "from" -> {
+        if (!frame.fromIsArgument && !(previous.is("distinct") && at(i - 2).is("is", "not"))) {
+          startTableList(frame);
+        }
+      }
+      case "join", "straight_join", "apply" -> {
+        frame.hasJoin = true;
+        startTableList(frame);
+      }
+      case "using" -> {
+        if (!isDefinition && !(frame.hasJoin && next.is("("))) {
+          startTableList(frame);
+        }
+      }
+      case "update" -> {
+        if (previous.is("for", "key", "on") || next.is("set")) {
+          frame.inTableList = false;
+        } else {
+          startTableList(frame);
+        }
+      }
+      case "table", "truncate" -> {
+        frame.expectsObject = true;
+        frame.inTableList = !at(0).is("create", "alter");
+      }
+      case "index", "sequence", "view" -> {
+        if (at(0).is("create", "drop") && previous.is("create", "drop", "unique", "replace")) {
+          frame.expectsObject = frames.size() == 1;
+          frame.inTableList = at(0).is("drop");
+        }
+      }
+      case "into", "references" -> frame.expectsObject = true;
+      case "like" -> frame.expectsObject = isDefinition && next.kind() != Kind.STRING;
+      case "on" -> frame.expectsObject = isDefinition && !next.is("delete", "update", "conflict");
+      case "for" -> frame.expectsObject = previous.is("value"); // NEXT VALUE FOR sequence
+      case "," -> {
+        require(!at(0).is("alter") || frames.size() > 1, "use one ALTER TABLE for each change");
+        frame.expectsObject = frame.inTableList;
+      }
+      case "delete" ->
+          require(previous.is("on", "then") || next.is("from"), "write DELETE FROM table");
+      case "insert", "merge", "upsert", "replace" -> {
+        // Without INTO, the target table would not be recognized as one.
+        int into = next.is("or") ? i + 3 : next.is("ignore") ? i + 2 : i + 1;
+        boolean isOtherUse = previous.is("then", "or") || (i > 0 && next.is("("));
+        require(isOtherUse || at(into).is("into"), "write %s INTO table", at(i).text());
+      }
+      case "select", "with", "values" -> {
+        frame.fromIsArgument = false;
+        frame.inTableList &= at(i).is("with") && !previous.is("(");
+      }
+      case "where", "set", "group", "order", "having", "limit", "returning" ->
+          // Some of these are valid aliases, and index hints contain FOR ORDER BY.
+          frame.inTableList &= previous.is("as", "for") || next.is(",");
+      default -> {}
+    }
+  }
+
+  private static void startTableList(Frame frame) {
+    frame.expectsObject = true;
+    frame.inTableList = true;
+  }
+
+  /** Some table options link a table to other tables, other servers or files. */
+  private void tableOptions() {
+    int i = 0;
+    while (i < tokens.size() && !objects.contains(i)) {
+      i++;
+    }
+    require(at(i + 1).is("("), "CREATE TABLE must list its columns");
+    for (i = closing(i + 1) + 1; i < tokens.size(); i++) {
+      SqlToken previous = at(i - 1).is("=") ? at(i - 2) : at(i - 1);
+      require(
+          SqlWords.TABLE_OPTIONS.contains(at(i).keyword())
+              || at(i).kind() == Kind.NUMBER
+              || previous.is("charset", "set", "collate"),
+          "the table option %s may affect more than this table",
+          at(i).text());
+    }
+  }
+
+  private String renamed() {
+    StringBuilder sql = new StringBuilder();
+    for (int i = 0; i < tokens.size(); i++) {
+      SqlToken token = at(i);
+      // A column named like a table is renamed too, in every statement alike.
+      boolean isOwn =
+          objects.contains(i)
+              || (token.isName()
+                  && names.contains(token.name())
+                  && !SqlWords.isBuiltIn(token.name()));
+      sql.append(token.space());
+      if (!isOwn) {
+        sql.append(token.text());
+      } else if (token.kind() == Kind.STRING) {
+        sql.append('\'').append(names.onServer(token.name())).append('\'');
+      } else {
+        // A quoted name needs no blanks around it, but its replacement does.
+        String blank = token.kind() == Kind.QUOTED_NAME ? " " : "";
+        sql.append(blank).append(names.onServer(token.name())).append(blank);
+      }
+    }
+    return sql.toString();
+  }
+
+  private int closing(int opening) {
+    int i = opening;
+    for (int depth = 1; depth > 0 && i < tokens.size(); ) {
+      i++;
+      depth += at(i).is("(") ? 1 : at(i).is(")") ? -1 : 0;
+    }
+    return i;
+  }
+
+  private SqlToken at(int i) {
+    return i >= 0 && i < tokens.size() ? tokens.get(i) : SqlToken.NONE;
+  }
+
+  @FormatMethod
+  private static void require(boolean condition, String reason, Object... arguments) {
+    if (!condition) {
+      throw new IllegalArgumentException(reason.formatted(arguments));
+    }
+  }
+}

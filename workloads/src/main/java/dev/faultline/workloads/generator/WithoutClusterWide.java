@@ -1,0 +1,40 @@
+package dev.faultline.workloads.generator;
+
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+
+/**
+ * Omits the {@linkplain Operation#isClusterWide cluster-wide} operations of a generator. They never
+ * reach a client or the history. The inner generator sees each of them fail at once, so it does not
+ * wait for a result.
+ */
+public record WithoutClusterWide(Generator inner) implements Wrapper {
+
+  private static final Outcome SKIPPED =
+      new Outcome.Fail(new OperationError("skipped", "it would affect the whole cluster", true));
+
+  /** A generator that produces nothing else must not keep the caller in an endless loop. */
+  private static final long PAUSE_NANOS = 1_000_000;
+
+  @Override
+  public Generator around(Generator next) {
+    return new WithoutClusterWide(next);
+  }
+
+  @Override
+  public Step emit(Context context, Invocation invocation, Generator rest) {
+    Operation operation = invocation.operation();
+    if (!operation.isClusterWide()) {
+      return new Step.Emit(invocation, around(rest));
+    }
+    long now = context.nowNanos();
+    int thread = invocation.thread();
+    int process = context.process(thread);
+    Generator after =
+        rest.update(context, new OperationEvent.Invoked(now, thread, process, operation))
+            .update(
+                context, new OperationEvent.Completed(now, thread, process, operation, SKIPPED));
+    return new Step.Pending(around(after), now + PAUSE_NANOS);
+  }
+}
