@@ -24,8 +24,22 @@ public record CheckResult(
     long elapsedNanos,
     long peakBytes) {
 
+  /** The detail that counts violations of the simulator's invariants; absent if there are none. */
+  public static final String INVARIANT_VIOLATIONS = "invariantViolations";
+
+  /** The name under which people see those violations. */
+  public static final String INVARIANTS = "invariants";
+
   public CheckResult {
     findings = List.copyOf(findings);
+  }
+
+  /**
+   * Returns the checker's name for people. This is {@link #checker}, except that violations of the
+   * simulator's invariants, which are stored under {@code logs}, are shown as {@code invariants}.
+   */
+  public String displayName() {
+    return details.members().containsKey(INVARIANT_VIOLATIONS) ? INVARIANTS : checker;
   }
 
   /** Returns the same result, or UNKNOWN if it depends on what {@code doubt} says. */
@@ -40,12 +54,12 @@ public record CheckResult(
       }
       without = why;
     }
-    String reason = doubt.what() + " (without it: " + without + ")";
+    String reason = doubt.what() + " (otherwise the result would be: " + without + ")";
     return new CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
   }
 
-  /** Returns the findings that break a promise, worst first. */
+  /** Returns the findings that are violations, worst first. */
   public List<Finding> violations() {
     return findings.stream()
         .filter(finding -> finding.severity() == Finding.Severity.VIOLATION)

@@ -49,7 +49,7 @@ public interface Checker {
       return byFile;
     }
     String reason =
-        "%s; by the order of the file it is %s, by the times %s; say which is right with --ordered-by %s or --ordered-by %s"
+        "%s; the history is %s in file order and %s in timestamp order; choose with --ordered-by %s or --ordered-by %s"
             .formatted(
                 other.where(),
                 byFile.verdict().word(),

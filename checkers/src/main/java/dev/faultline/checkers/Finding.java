@@ -5,19 +5,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that a checker has to show.
+ * A violation or warning that a checker reports, with its evidence.
  *
- * <p>Programs compare findings by their kind and by what they are about. The claim is for people,
- * and a later release may say it in better words.
+ * <p>Programs compare findings by {@code kind} and {@code about}. The {@code claim} is for people,
+ * and its wording may change between releases.
  *
- * @param severity whether it breaks a promise or only deserves a look
- * @param kind the {@linkplain Kind#word word} for what happened, such as {@code stale-read}; empty
- *     if the checker has no kinds
- * @param claim what happened, as one plain sentence with times, processes and values
+ * @param severity whether it is a violation or only a warning
+ * @param kind the stored {@linkplain Kind#word name} of the anomaly, such as {@code stale-read};
+ *     empty if the checker has no kinds
+ * @param claim the {@linkplain Kind#headline headline}: the anomaly's name, then one sentence with
+ *     the clients, values and times
  * @param key the key that it is about, or null
- * @param about what else it is about
+ * @param about the nodes, terms, revisions and values involved
  * @param events indexes into the history of every event needed to see it, ascending
  * @param lines further lines of evidence, such as log lines; often empty
+ * @param impossibleEvent the one of {@code events} that has the impossible result, such as the
+ *     completion of a stale read; null if the checker singles out none
  */
 public record Finding(
     Severity severity,
@@ -26,19 +29,20 @@ public record Finding(
     @Nullable String key,
     About about,
     List<Integer> events,
-    List<String> lines) {
+    List<String> lines,
+    @Nullable Integer impossibleEvent) {
 
   /** How bad a finding is. */
   public enum Severity {
-    /** A promise was broken. */
+    /** The system violated a guarantee. */
     VIOLATION,
-    /** Worth a look; no promise was broken. */
+    /** Worth a look, but no guarantee was violated. */
     WARNING
   }
 
   /**
-   * What can be found. Each checker has an enum of its own; the names of its constants are stored,
-   * so they stay.
+   * A type of anomaly. Each checker lists its kinds in an enum. The names of the constants are
+   * stored and feed the identifiers of findings, so they must not change.
    */
   public interface Kind {
 
@@ -49,6 +53,20 @@ public record Finding(
     default String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
+
+    /**
+     * Returns the anomaly's usual name for people, such as {@code Stale read}. It is never stored
+     * as an identifier. The default is derived from {@link #word}.
+     */
+    default String title() {
+      String words = word().replace('-', ' ');
+      return words.isEmpty() ? words : Character.toUpperCase(words.charAt(0)) + words.substring(1);
+    }
+
+    /** Returns the claim for a finding of this kind: its title, a colon and {@code sentence}. */
+    default String headline(String sentence) {
+      return title() + ": " + sentence;
+    }
   }
 
   public Finding {
@@ -56,7 +74,19 @@ public record Finding(
     lines = List.copyOf(lines);
   }
 
-  /** Creates one of a checker that has no kinds. */
+  /** Creates a finding that singles out no event. */
+  public Finding(
+      Severity severity,
+      String kind,
+      String claim,
+      @Nullable String key,
+      About about,
+      List<Integer> events,
+      List<String> lines) {
+    this(severity, kind, claim, key, about, events, lines, null);
+  }
+
+  /** Creates a finding of a checker that has no kinds. */
   public Finding(
       Severity severity,
       String claim,
@@ -66,7 +96,7 @@ public record Finding(
     this(severity, "", claim, key, About.NOTHING, events, lines);
   }
 
-  /** Creates one that is about its key and its events alone. */
+  /** Creates a finding that is only about its key and its events. */
   public Finding(
       Severity severity,
       Kind kind,
@@ -77,12 +107,22 @@ public record Finding(
     this(severity, kind.word(), claim, key, About.NOTHING, events, lines);
   }
 
-  /** Returns the same finding, which is about {@code more}. */
+  /** Returns a copy that is about {@code more}. */
   public Finding with(About more) {
-    return new Finding(severity, kind, claim, key, more, events, lines);
+    return new Finding(severity, kind, claim, key, more, events, lines, impossibleEvent);
   }
 
-  /** Tells whether it is of this kind. */
+  /** Returns a copy with {@code evidence} as its further lines. */
+  public Finding withLines(List<String> evidence) {
+    return new Finding(severity, kind, claim, key, about, events, evidence, impossibleEvent);
+  }
+
+  /** Returns a copy that marks {@code event} as the impossible result; null marks none. */
+  public Finding withImpossibleEvent(@Nullable Integer event) {
+    return new Finding(severity, kind, claim, key, about, events, lines, event);
+  }
+
+  /** Returns whether it is of this kind. */
   public boolean is(Kind one) {
     return kind.equals(one.word());
   }

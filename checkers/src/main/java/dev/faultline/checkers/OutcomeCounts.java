@@ -93,9 +93,9 @@ public record OutcomeCounts(long ok, long fail, long info) {
     return ok + fail + info;
   }
 
-  /** Returns, for people: {@code ok 3,507 fail 1,137 info 41}. */
+  /** Returns, for people: {@code ok 3,507 fail 1,137 unknown 41}. */
   public String words() {
-    return String.format(Locale.ROOT, "ok %,d  fail %,d  info %,d", ok, fail, info);
+    return String.format(Locale.ROOT, "ok %,d  fail %,d  unknown %,d", ok, fail, info);
   }
 
   /** Returns {@code {"ok": 3507, "fail": 1137, "info": 41}}. */

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** What a history has to say for a claim. */
+/** Builds findings from the events of a history, and names their clients and times. */
 public record Witness(History history) {
 
   /** Returns when {@code event} was, for people; its place, if the history has no times. */
@@ -21,17 +22,25 @@ public record Witness(History history) {
     return Objects.requireNonNullElse(history.key(invocation), "");
   }
 
-  public String process(int event) {
-    return "process " + history.process(event);
+  /** Returns the name of the client of {@code event}, such as {@code client 3}. */
+  public String client(int event) {
+    return history.clientName(history.process(event));
   }
 
   /**
-   * Returns a finding.
+   * Returns a violation whose headline is the title of {@code kind}, the sentence and the key.
    *
    * @param key the lock or election that it is about; empty if it has no name
-   * @param events an event of each operation that proves it; negative ones are left out
+   * @param events an event of each operation that proves it, the operation with the impossible
+   *     result last; negative ones are ignored
    */
-  public Finding violation(Finding.Kind kind, String key, String claim, int... events) {
+  public Finding violation(Finding.Kind kind, String key, String sentence, int... events) {
+    String claim = kind.headline(key.isEmpty() ? sentence : sentence + " (key " + key + ")");
+    return finding(kind, key, claim, events);
+  }
+
+  /** Like {@link #violation}, for a {@code claim} that is already a whole headline. */
+  public Finding finding(Finding.Kind kind, String key, String claim, int... events) {
     List<Integer> whole =
         Arrays.stream(events)
             .filter(event -> event >= 0)
@@ -42,11 +51,17 @@ public record Witness(History history) {
             .boxed()
             .toList();
     return new Finding(
-        Finding.Severity.VIOLATION,
-        kind,
-        key.isEmpty() ? claim : key + ": " + claim,
-        key.isEmpty() ? null : key,
-        whole,
-        List.of());
+            Finding.Severity.VIOLATION, kind, claim, key.isEmpty() ? null : key, whole, List.of())
+        .withImpossibleEvent(lastResult(events));
+  }
+
+  /** Returns the completion of the last of {@code events}, or its invocation if it has none. */
+  private @Nullable Integer lastResult(int... events) {
+    for (int i = events.length - 1; i >= 0; i--) {
+      if (events[i] >= 0) {
+        return Math.max(events[i], history.counterpart(events[i]));
+      }
+    }
+    return null;
   }
 }

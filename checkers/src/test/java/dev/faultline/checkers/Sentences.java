@@ -4,6 +4,8 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.logs.LogsChecker;
+import dev.faultline.checkers.transactions.models.Anomaly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -15,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What findings say to people: the file {@code sentences.txt} has it all, by kind. {@code
- * -Dsentences.write=true} adds what is said now: read it before it is kept. Delete the file first,
- * and what is said no more is gone.
+ * Compares headlines with {@code sentences.txt}, which lists them by kind. {@code
+ * -Dsentences.write=true} adds new headlines to the file; review them before you commit. Delete the
+ * file first to drop those that no test produces any more.
  */
 public final class Sentences {
 
@@ -28,6 +30,9 @@ public final class Sentences {
   /** Asserts that {@code finding} is of {@code kind}, and says what the file has. */
   public static void check(Finding.Kind kind, Finding finding) {
     assertThat(finding.kind()).as(finding.claim()).isEqualTo(kind.word());
+    if (finding.impossibleEvent() != null) {
+      assertThat(finding.events()).as(finding.claim()).contains(finding.impossibleEvent());
+    }
     check(kind, finding.claim());
   }
 
@@ -41,6 +46,13 @@ public final class Sentences {
 
   /** Asserts that the file has {@code sentence} among those of {@code kind}. */
   public static synchronized void check(Finding.Kind kind, String sentence) {
+    // Transactions and exits may have a more specific title than their kind.
+    if (kind instanceof Anomaly || kind == LogsChecker.Trouble.EXITED) {
+      assertThat(sentence).matches("(?s)[A-Z][a-z -]+( \\([\\w-]+\\))?: .+");
+    } else {
+      assertThat(sentence).startsWith(kind.title() + ": ");
+    }
+    assertThat(sentence).doesNotContainPattern("process \\d");
     try {
       if (Boolean.getBoolean("sentences.write")) {
         add(kind.word(), sentence);

@@ -5,36 +5,46 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.checkers.logs.LogsChecker;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a finding is, apart from seed, time, nodes, keys and values. Two runs of one system and
- * workload whose findings have the same kind most likely show the same bug. Immutable.
+ * The identity of a finding, without its seed, times, nodes, keys and values. Two runs of one
+ * system and workload whose findings have the same kind probably show the same bug. Immutable.
  *
- * @param violation the kind that the checker gave it, and after a colon which one of that kind it
- *     is: {@code stale-read}, {@code exited unasked: leader-completeness}
+ * <p>Both components are stored and feed the {@code F-...} identifiers, so they never change when a
+ * message is reworded. Show {@link #title} and {@link #displayName} to people.
+ *
+ * @param violation the checker's word for the anomaly, then optionally a colon and which instance
+ *     it is: {@code stale-read}, {@code exited unasked: leader-completeness}
  */
 public record FindingKind(String checker, String violation) {
 
-  /** Where a broken promise goes on to tell what breaks it. */
+  /** The part of an invariant violation that describes the particular breach. */
   private static final Pattern PARTICULARS = Pattern.compile(", but .*", Pattern.DOTALL);
 
-  /** Checkers whose findings are in the words of the system's own programs. */
+  /** Checkers whose findings quote the system under test. */
   private static final List<String> SAID_BY_NODES =
       List.of("logs", AssertionsChecker.NAME, CommandsChecker.NAME);
 
-  /** Checkers whose findings have names that users gave: of assertions, test commands, rules. */
+  /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
   private static final List<String> NAMED_BY_USERS =
       List.of(AssertionsChecker.NAME, CommandsChecker.NAME, "rules");
+
+  /** How the reason of a crash begins: with a Java class name, or with a preceding power loss. */
+  private static final Pattern CRASH_REASON =
+      Pattern.compile(
+          "(?:[\\w#$]+\\.)*[A-Z][\\w#$]*(?:Exception|Error)\\b|(?:[\\w#]+\\.)+[A-Z]|it had lost its power");
 
   private static final Pattern NUMBER = Pattern.compile("\\d[\\d,.]*( (ns|us|ms|s|min))?");
   private static final Pattern NAME_OR_VALUE = Pattern.compile("\\b([a-z]#|null\\b)");
 
-  /** Also takes what earlier releases kept, and returns what that is called today. */
+  /** Also accepts a kind that an earlier release stored, and translates it to the current one. */
   public FindingKind {
     Objects.requireNonNull(checker, "checker");
     violation = EarlierKinds.today(checker, violation);
@@ -46,15 +56,17 @@ public record FindingKind(String checker, String violation) {
     return new FindingKind(parts[0], parts.length == 1 ? "" : parts[1]);
   }
 
-  /** Returns the kind of the most telling thing that {@code result} has to show. */
+  /** Returns the kind of the first violation in {@code result}, or else of its summary. */
   public static FindingKind of(CheckResult result) {
     return result.violations().stream()
         .findFirst()
         .map(finding -> of(result, finding))
-        .orElseGet(() -> new FindingKind(result.checker(), EarlierKinds.of(result.summary())));
+        .orElseGet(() ->
+            new FindingKind(
+                result.checker(), EarlierKinds.of(EarlierReasons.of(result.summary()))));
   }
 
-  /** Returns every kind of broken promise in {@code results}, the most telling first. */
+  /** Returns the kind of every violation in {@code results}, the most important first. */
   public static List<FindingKind> allIn(List<CheckResult> results) {
     return results.stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
@@ -113,12 +125,40 @@ public record FindingKind(String checker, String violation) {
     return allIn(results).stream().anyMatch(this::resembles);
   }
 
-  /** Returns the kinds by which earlier releases have kept this one. */
+  /** Returns the names under which earlier releases stored this kind. */
   public List<String> earlierViolations() {
     return EarlierKinds.namesOf(checker, violation);
   }
 
-  /** Returns it in one line, for people: {@code linearizable: stale-read}. */
+  /**
+   * Returns the name for people: {@code Stale read}, {@code Invariant violated:
+   * leader-completeness}. A kind that is not built in is returned as it is stored.
+   */
+  public String title() {
+    String[] parts = violation.split(": ", 2);
+    Optional<String> title =
+        isInvariantViolation()
+            ? Optional.of(LogsChecker.INVARIANT_VIOLATED)
+            : KindTitles.of(parts[0]);
+    return title.map(name -> parts.length == 1 ? name : name + ": " + parts[1]).orElse(violation);
+  }
+
+  /** Returns the checker's name for people; see {@link CheckResult#displayName}. */
+  public String displayName() {
+    return isInvariantViolation() ? CheckResult.INVARIANTS : checker;
+  }
+
+  /**
+   * Crashes and invariant violations are stored as one kind; only the reason distinguishes them.
+   */
+  private boolean isInvariantViolation() {
+    String exited = LogsChecker.Trouble.EXITED.word() + ": ";
+    return checker.equals("logs")
+        && violation.startsWith(exited)
+        && !CRASH_REASON.matcher(violation.substring(exited.length())).lookingAt();
+  }
+
+  /** Returns the stored form: {@code linearizable: stale-read}. */
   @Override
   public String toString() {
     return checker + ": " + violation;

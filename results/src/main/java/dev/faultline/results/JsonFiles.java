@@ -121,7 +121,7 @@ public final class JsonFiles {
     }
   }
 
-  /** Findings of earlier releases have neither a kind nor a word of what they are about. */
+  /** The members that findings stored by earlier releases may lack. */
   private interface FindingMembers {
     @JsonProperty(isRequired = OptBoolean.FALSE)
     @JsonSetter(nulls = Nulls.AS_EMPTY)
@@ -130,6 +130,9 @@ public final class JsonFiles {
     @JsonProperty(isRequired = OptBoolean.FALSE)
     @JsonSetter(nulls = Nulls.AS_EMPTY)
     About about();
+
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+    @Nullable Integer impossibleEvent();
   }
 
   /** How severities are called in files. */

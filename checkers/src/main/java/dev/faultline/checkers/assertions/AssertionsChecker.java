@@ -38,11 +38,23 @@ public final class AssertionsChecker implements Checker {
   /** The member of a result's details that says which assertions were reached, and which not. */
   private static final String REACHED = "reached";
 
-  enum Broken implements Finding.Kind {
-    /** What must hold each time did not. */
-    BROKEN_ASSERTION,
-    /** What must never be reached was. */
-    REACHED_UNREACHABLE
+  /** The ways in which an assertion can fail. */
+  public enum Broken implements Finding.Kind {
+    /** A condition that must always hold was false. */
+    BROKEN_ASSERTION("Assertion failed"),
+    /** Code that is marked as unreachable was executed. */
+    REACHED_UNREACHABLE("Unreachable code reached");
+
+    private final String title;
+
+    Broken(String title) {
+      this.title = title;
+    }
+
+    @Override
+    public String title() {
+      return title;
+    }
   }
 
   /** Something that was told, and the event that notes it; -1 if none does. */
@@ -72,7 +84,7 @@ public final class AssertionsChecker implements Checker {
           .next(files(recording.logDirectory()))
           .forEach(assertion -> all.add(new Told(assertion, -1)));
     } catch (IOException e) {
-      return new Judgement(List.of(), "", "what was asserted cannot be read: " + e)
+      return new Judgement(List.of(), "", "the nodes' assertion output cannot be read: " + e)
           .by(NAME, startNanos);
     }
     all.removeIf(told -> told.assertion.outcome() == Outcome.NEARER);
@@ -92,7 +104,7 @@ public final class AssertionsChecker implements Checker {
     return new Judgement(
             broken.values().stream().map(told -> finding(told, history, faults)).toList(),
             praise(reached),
-            all.isEmpty() ? "nothing was asserted" : null)
+            all.isEmpty() ? "no node reported any assertion" : null)
         .with(REACHED, new Json.Obj(reached))
         .by(NAME, startNanos);
   }
@@ -174,7 +186,7 @@ public final class AssertionsChecker implements Checker {
 
   private static String praise(Map<String, Json> reached) {
     long never = reached.values().stream().filter(was -> was.equals(Json.of(false))).count();
-    return "no assertion was broken; %d of %d were reached"
+    return "no assertion failed; %d of %d were reached"
         .formatted(reached.size() - never, reached.size());
   }
 
@@ -187,32 +199,29 @@ public final class AssertionsChecker implements Checker {
         first.event < 0
             ? "at the end of the run"
             : "at " + Times.moment(history.timeNanos(first.event));
+    Broken kind = isReached ? Broken.REACHED_UNREACHABLE : Broken.BROKEN_ASSERTION;
     String claim =
-        isReached
-            ? "%s reached '%s' %s, which must never be"
-                .formatted(assertion.node(), assertion.message(), when)
-            : "%s broke its assertion '%s' %s"
-                .formatted(assertion.node(), assertion.message(), when);
+        kind.headline("'%s' on %s %s".formatted(assertion.message(), assertion.node(), when));
     List<String> lines = new ArrayList<>();
     if (!assertion.place().isEmpty()) {
-      lines.add("in " + assertion.place());
+      lines.add("location: " + assertion.place());
     }
     if (!assertion.details().equals(Json.NULL)) {
-      lines.add("with " + JsonWriter.toString(assertion.details()));
+      lines.add("details: " + JsonWriter.toString(assertion.details()));
     }
     if (first.event >= 0) {
-      lines.add("under " + active(faults, first.event));
+      lines.add("active faults: " + active(faults, first.event));
     }
     if (all.size() > 1) {
       lines.add(
           all.stream()
               .skip(1)
               .map(told -> told.assertion.node())
-              .collect(Collectors.joining(", ", "later on ", " too")));
+              .collect(Collectors.joining(", ", "later also on: ", "")));
     }
     return new Finding(
             Finding.Severity.VIOLATION,
-            isReached ? Broken.REACHED_UNREACHABLE : Broken.BROKEN_ASSERTION,
+            kind,
             claim,
             null,
             all.stream().map(Told::event).filter(event -> event >= 0).toList(),
@@ -220,7 +229,8 @@ public final class AssertionsChecker implements Checker {
         .with(
             About.NOTHING
                 .withWhich(assertion.message())
-                .withNodes(all.stream().map(told -> told.assertion.node()).toArray(String[]::new)));
+                .withNodes(all.stream().map(told -> told.assertion.node()).toArray(String[]::new)))
+        .withImpossibleEvent(first.event < 0 ? null : first.event);
   }
 
   private static String active(FaultWindows faults, int event) {
@@ -232,6 +242,6 @@ public final class AssertionsChecker implements Checker {
                     && fault.isActiveBetween(event, event))
             .map(fault -> (fault.fault() + " " + String.join(", ", fault.targets())).strip())
             .collect(Collectors.joining("; "));
-    return active.isEmpty() ? "no fault" : active;
+    return active.isEmpty() ? "none" : active;
   }
 }

@@ -79,7 +79,7 @@ public final class CombinedVerdict {
       return refuted.getLast();
     }
     String reason =
-        "INVALID as %s, but the history does not tell whether that is meant: %s"
+        "INVALID as %s, but the history does not show whether that is the intended model. %s"
             .formatted(recognition.candidates().getFirst().name(), refuted.getFirst().summary());
     return undecided(recognition, refuted.getFirst(), reason);
   }
@@ -100,12 +100,12 @@ public final class CombinedVerdict {
 
   private static CheckResult unrecognised(Recognition recognition) {
     if (recognition.functions().isEmpty()) {
-      return unknown(UNRECOGNISED, "the history has no operation of a client", NOTHING);
+      return unknown(UNRECOGNISED, "the history contains no client operations", NOTHING);
     }
     String reason =
-        "no object is known that has the functions "
+        "no built-in model has the operations "
             + String.join(", ", recognition.functions())
-            + " with such values";
+            + " with these values";
     return unknown(UNRECOGNISED, reason, NOTHING.with(CANDIDATES, NOTHING));
   }
 
@@ -115,8 +115,8 @@ public final class CombinedVerdict {
     String demanding = recognition.candidates().getFirst().name();
     String reason =
         result.verdict() instanceof Verdict.Unknown(String why)
-            ? "INVALID as " + demanding + ", and not decided as " + allowed.name() + ": " + why
-            : "VALID as %s, INVALID as %s, and the history does not tell which is meant: %s"
+            ? "INVALID as " + demanding + ", and undecided as " + allowed.name() + ": " + why
+            : "VALID as %s, INVALID as %s, and the history does not show which model is intended. %s"
                 .formatted(allowed.name(), demanding, refuted.summary());
     return undecided(recognition, refuted, reason);
   }

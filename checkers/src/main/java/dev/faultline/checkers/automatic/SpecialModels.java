@@ -38,11 +38,13 @@ public final class SpecialModels {
   /** Returns each model's name with its operations. */
   public static Map<String, String> descriptions() {
     Map<String, String> models = new LinkedHashMap<>();
-    models.put("kafka", "send, poll, txn of both, assign, subscribe: logs with offsets");
-    models.put("broadcast", "broadcast x, read; in the end every node has all");
-    models.put("g-set", "add x, read; the same (Maelstrom); g-set=10 settles within 10 s");
-    models.put("g-counter", "add n, read; in the end every node has the sum");
-    models.put("pn-counter", "the same, and n may be below 0");
+    models.put("kafka", "send, poll, txn, assign, subscribe; logs with offsets");
+    models.put("broadcast", "broadcast x, read; every node eventually has every message");
+    models.put(
+        "g-set",
+        "add x, read; eventually consistent set (Maelstrom); g-set=10 converges within 10 s");
+    models.put("g-counter", "add n, read; every node eventually has the sum");
+    models.put("pn-counter", "a g-counter in which n may be negative");
     return models;
   }
 }

@@ -42,9 +42,23 @@ public final class CommandsChecker implements Checker {
   /** A screen has no room for more; the whole output is in the logs. */
   private static final int LAST_LINES = 4;
 
-  enum Failure implements Finding.Kind {
-    FAILED_COMMAND,
-    BROKEN_HISTORY
+  /** The ways in which a test command can show a violation. */
+  public enum Failure implements Finding.Kind {
+    /** A command exited with a code other than 0. */
+    FAILED_COMMAND("Test command failed"),
+    /** A history that a command recorded is INVALID. */
+    BROKEN_HISTORY("Invalid recorded history");
+
+    private final String title;
+
+    Failure(String title) {
+      this.title = title;
+    }
+
+    @Override
+    public String title() {
+      return title;
+    }
   }
 
   /** What the histories that commands left have come to. */
@@ -97,9 +111,11 @@ public final class CommandsChecker implements Checker {
                     commands.size(),
                     switch (histories.count) {
                       case 0 -> "";
-                      case 1 -> ", and the history that they recorded holds";
+                      case 1 -> ", and the history that they recorded is valid";
                       default ->
-                          ", and the " + histories.count + " histories that they recorded hold";
+                          ", and the "
+                              + histories.count
+                              + " histories that they recorded are valid";
                     }),
             succeeded == 0
                 ? "no test command succeeded"
@@ -115,15 +131,17 @@ public final class CommandsChecker implements Checker {
     return new Finding(
             Finding.Severity.VIOLATION,
             Failure.FAILED_COMMAND,
-            "%s ended with exit code %s at %s"
-                .formatted(
-                    command,
-                    error.code().substring(EXIT.length()),
-                    Times.moment(history.timeNanos(event))),
+            Failure.FAILED_COMMAND.headline(
+                "%s exited with code %s at %s"
+                    .formatted(
+                        command,
+                        error.code().substring(EXIT.length()),
+                        Times.moment(history.timeNanos(event)))),
             null,
             List.of(event),
             lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()))
-        .with(About.NOTHING.withWhich(command));
+        .with(About.NOTHING.withWhich(command))
+        .withImpossibleEvent(event);
   }
 
   private static Histories histories(@Nullable Path logs, Budget budget) {
@@ -143,7 +161,8 @@ public final class CommandsChecker implements Checker {
         }
       }
     } catch (IOException e) {
-      unknown = Optional.of("what test commands recorded cannot be read: " + e.getMessage());
+      unknown =
+          Optional.of("a history that a test command recorded cannot be read: " + e.getMessage());
     }
     return new Histories(count, findings, unknown);
   }
@@ -154,7 +173,7 @@ public final class CommandsChecker implements Checker {
     return new Finding(
             Finding.Severity.VIOLATION,
             Failure.BROKEN_HISTORY,
-            name + ": " + result.summary(),
+            Failure.BROKEN_HISTORY.headline(name + ": " + result.summary()),
             null,
             List.of(),
             List.of())

@@ -59,7 +59,7 @@ final class Ascent<N extends Comparable<N>> {
   /** Returns what is wrong with two answers of which the one {@code before} told more. */
   Finding fall(int before, int after) {
     String claim =
-        "%s at %s, though %s at %s"
+        "%s at %s, although %s at %s"
             .formatted(
                 deeds.apply(after),
                 witness.at(witness.history().counterpart(after)),

@@ -2,20 +2,31 @@ package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Finding;
 
-/** What can be wrong with locks, elections and fencing tokens. */
+/** The violations that the checkers of locks, fencing tokens and elections report. */
 public enum CoordinationAnomaly implements Finding.Kind {
-  /** Two processes had one lock, or led, at once. */
-  TWO_HOLDERS,
-  /** A lease was gone before its time was over. */
-  LOST_LEASE,
-  /** An observer heard that nobody leads while a process did. */
-  MISSED_LEADER,
-  /** A lock gave out a token that was not greater than the one before. */
-  STALE_TOKEN,
-  /** What was done with a token took effect after what was done with a greater one. */
-  STALE_ACCESS,
-  /** An observer heard a leader or a word after a later one had been heard. */
-  STALE_WORD,
-  /** An observer heard a word that no leader had said. */
-  GARBAGE_WORD
+  /** Two clients held one lock, or were leader, at the same time. */
+  TWO_HOLDERS("Mutual exclusion violated"),
+  /** A lease was gone before its time to live had passed. */
+  LOST_LEASE("Lease expired early"),
+  /** An observer saw no leader while there was one. */
+  MISSED_LEADER("Missed leader"),
+  /** A lock issued a token that was not greater than the previous one. */
+  STALE_TOKEN("Stale fencing token"),
+  /** An access with a token took effect after an access with a greater token. */
+  STALE_ACCESS("Fencing violated"),
+  /** A client saw a leader or a leader's value after a later one had been seen. */
+  STALE_WORD("Stale leader observation"),
+  /** An observer saw a value that no leader had proclaimed. */
+  GARBAGE_WORD("Unknown leader value");
+
+  private final String title;
+
+  CoordinationAnomaly(String title) {
+    this.title = title;
+  }
+
+  @Override
+  public String title() {
+    return title;
+  }
 }

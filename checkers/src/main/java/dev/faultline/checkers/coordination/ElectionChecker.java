@@ -61,9 +61,10 @@ public final class ElectionChecker implements Checker {
     String missing = history.hasTimes() ? succession(history) : LockChecker.NO_TIMES;
     return new Judgement(
             findings,
-            "%s led one after the other, and none of %s to observers was out of date"
-                .formatted(Counted.of(led, "leader"), Counted.of(words.observations, "answer")),
-            led == 0 ? "nobody was ever elected" : missing)
+            "%s held office one at a time, and none of %s was stale"
+                .formatted(
+                    Counted.of(led, "leader"), Counted.of(words.observations, "observation")),
+            led == 0 ? "no leader was ever elected" : missing)
         .with("leaders", led)
         .with("observations", words.observations)
         .by(NAME, startNanos);
@@ -136,7 +137,7 @@ public final class ElectionChecker implements Checker {
       long begin = history.timeNanos(answers.getValue().getFirst());
       long nanos = history.timeNanos(answers.getValue().getLast()) - begin;
       if (nanos > longestLeaseNanos + LATEST_NANOS) {
-        return "%snobody could follow the last leader for %s after %s, though all was healed and its lease lasts %s; a lease may last longer, as each new leader of the cluster counts it anew"
+        return "%sno candidate could replace the last leader for %s after %s, although all faults were healed and its lease is %s; this is inconclusive because each new cluster leader restarts the lease"
             .formatted(
                 answers.getKey().isEmpty() ? "" : answers.getKey() + ": ",
                 Times.span(nanos),

@@ -38,9 +38,9 @@ public final class FencingChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     var reading = new Reading(recording.history());
-    String missing = reading.writes == 0 ? "nothing was ever written" : null;
+    String missing = reading.writes == 0 ? "no fenced write ever succeeded" : null;
     String claim =
-        "%s grew from one holder to the next, and none of %s came after one with a greater token; %s refused"
+        "%s increased from holder to holder, and none of %s followed a write with a greater token; %s refused"
             .formatted(
                 Counted.of(reading.tokens, "token"),
                 Counted.of(reading.writes, "write"),
@@ -122,8 +122,8 @@ public final class FencingChecker implements Checker {
       String deed =
           f.equals(Vocabulary.READ)
               ? " read "
-              : f.equals(Vocabulary.FENCED_LOCK.acquire()) ? " got " : " wrote with ";
-      return witness.process(event) + deed + token;
+              : f.equals(Vocabulary.FENCED_LOCK.acquire()) ? " received " : " wrote with ";
+      return witness.client(event) + deed + token;
     }
   }
 }

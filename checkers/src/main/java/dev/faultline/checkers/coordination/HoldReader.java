@@ -97,9 +97,9 @@ final class HoldReader {
       }
       if (history.timeNanos(event) < leasedUntil()) {
         String claim =
-            "%s was told at %s that its lease is gone, which it had renewed at %s for %s"
+            "%s was told at %s that its lease had expired, although it had renewed the lease at %s for %s"
                 .formatted(
-                    witness.process(event),
+                    witness.client(event),
                     witness.at(event),
                     witness.at(renewal),
                     Times.span(ttlNanos));

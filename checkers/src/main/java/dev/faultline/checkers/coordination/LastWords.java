@@ -132,7 +132,7 @@ final class LastWords {
                 witness.violation(
                     CoordinationAnomaly.GARBAGE_WORD,
                     key,
-                    "%s at %s, which nobody had said"
+                    "%s at %s, but no leader had proclaimed that value"
                         .formatted(heard(answer.event()), witness.at(answer.event())),
                     answer.event())));
   }
@@ -145,7 +145,7 @@ final class LastWords {
       int order = after.word().compareTo(before.word());
       if (order < 0 || (order != 0 && before.revision() == after.revision())) {
         String claim =
-            "%s at revision %d, though %s at revision %d"
+            "%s at revision %d, although %s at revision %d"
                 .formatted(
                     heard(after.event()),
                     after.revision(),
@@ -164,10 +164,10 @@ final class LastWords {
     String f = history.f(event);
     String deed =
         f.equals(Vocabulary.OBSERVE)
-            ? " heard word %d of leader %d"
+            ? " saw value %d of leader %d"
             : f.equals(Vocabulary.ELECTION.write())
-                ? " proclaimed word %d as leader %d"
-                : " was elected with word %d as leader %d";
-    return witness.process(event) + deed.formatted(word.word(), word.leader());
+                ? " proclaimed value %d as leader %d"
+                : " was elected with value %d as leader %d";
+    return witness.client(event) + deed.formatted(word.word(), word.leader());
   }
 }

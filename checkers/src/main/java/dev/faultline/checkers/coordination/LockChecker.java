@@ -24,9 +24,9 @@ public final class LockChecker implements Checker {
 
   public static final String NAME = "locks";
 
-  static final String NEVER_HELD = "no process ever got a lock";
+  static final String NEVER_HELD = "no client ever acquired a lock";
 
-  static final String NO_TIMES = "the history has no times, and leases last for a time";
+  static final String NO_TIMES = "the history has no timestamps, which are needed to check leases";
 
   @Override
   public String name() {
@@ -41,7 +41,7 @@ public final class LockChecker implements Checker {
     List<Finding> findings = violations(history, read, Vocabulary.LOCK);
     long held = read.holds.values().stream().mapToLong(List::size).sum();
     String claim =
-        "%s held %s, never by two processes at once"
+        "%s held %s, never by two clients at once"
             .formatted(
                 Counted.of(read.holds.size(), "lock was", "locks were"), Counted.of(held, "time"));
     return new Judgement(findings, claim, held == 0 ? NEVER_HELD : missing(history, read))
@@ -58,7 +58,9 @@ public final class LockChecker implements Checker {
         read.holds.values().stream()
             .flatMap(List::stream)
             .anyMatch(hold -> hold.renewal() != Hold.NONE || !hold.writes().isEmpty());
-    return isKnown ? null : "nobody had a lease or wrote, so that any lock may have been over";
+    return isKnown
+        ? null
+        : "no lock holder had a lease or wrote anything, so any lock may have expired";
   }
 
   /** Returns what is wrong with locks: for each one what shows first, in the order in time. */

@@ -20,8 +20,8 @@ record LockExplainer(Witness witness, Vocabulary words) {
     String claim =
         "%s %s at %s, %s"
             .formatted(
-                witness.process(second.told()),
-                isOffice() ? "was elected" : "got the lock",
+                witness.client(second.told()),
+                isOffice() ? "was elected" : "acquired the lock",
                 witness.at(second.told()),
                 late < 0 ? hadIt(first, second) : wentOn(first, late));
     return witness.violation(
@@ -29,36 +29,36 @@ record LockExplainer(Witness witness, Vocabulary words) {
         key,
         claim,
         first.asked(),
-        second.asked(),
         first.renewal(),
+        second.asked(),
         late);
   }
 
   private String wentOn(Hold first, int write) {
-    return "and %s, which %s at %s, %s at %s as if it still %s%s"
+    return "but %s, which %s at %s, %s at %s as if it still %s%s"
         .formatted(
-            witness.process(write),
-            isOffice() ? "had been" : "had got it",
+            witness.client(write),
+            isOffice() ? "was elected" : "acquired it",
             witness.at(first.told()),
-            isOffice() ? "spoke" : "wrote",
+            isOffice() ? "proclaimed a value" : "wrote",
             witness.at(write),
-            isOffice() ? "led" : "had it",
-            lease(first, ": its lease of %s was last renewed at %s"));
+            isOffice() ? "were the leader" : "held the lock",
+            lease(first, "; its lease of %s was last renewed at %s"));
   }
 
   private String hadIt(Hold first, Hold second) {
-    String holder = witness.process(first.told());
-    if (holder.equals(witness.process(second.told()))) {
-      return "though it had not given up what it got at %s%s"
+    String holder = witness.client(first.told());
+    if (holder.equals(witness.client(second.told()))) {
+      return "although it had not released what it acquired at %s%s"
           .formatted(
               witness.at(first.told()), lease(first, ", and had renewed its lease of %s at %s"));
     }
-    return "though %s %s at %s%s"
+    return "while %s had %s since %s%s"
         .formatted(
             holder,
-            isOffice() ? "had been" : "had got it",
+            isOffice() ? "led" : "held it",
             witness.at(first.told()),
-            lease(first, " and renewed its lease of %s at %s"));
+            lease(first, " and had renewed its lease of %s at %s"));
   }
 
   /**
@@ -79,9 +79,9 @@ record LockExplainer(Witness witness, Vocabulary words) {
     String claim =
         "%s and %s both %s at revision %s"
             .formatted(
-                witness.process(twins.first().told()),
-                witness.process(twins.second().told()),
-                isOffice() ? "led" : "had the lock",
+                witness.client(twins.first().told()),
+                witness.client(twins.second().told()),
+                isOffice() ? "led" : "held the lock",
                 JsonWriter.toString(witness.history().value(twins.second().told())));
     return witness.violation(
         CoordinationAnomaly.TWO_HOLDERS, key, claim, twins.first().asked(), twins.second().asked());
@@ -89,11 +89,11 @@ record LockExplainer(Witness witness, Vocabulary words) {
 
   Finding vacancy(String key, Hold leader, int event) {
     String claim =
-        "%s heard at %s that nobody leads, though %s had been elected at %s%s"
+        "%s saw no leader at %s, although %s was elected at %s%s"
             .formatted(
-                witness.process(event),
+                witness.client(event),
                 witness.at(event),
-                witness.process(leader.told()),
+                witness.client(leader.told()),
                 witness.at(leader.told()),
                 lease(leader, " and renewed its lease of %s at %s"));
     return witness.violation(

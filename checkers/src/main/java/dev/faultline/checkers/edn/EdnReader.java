@@ -120,7 +120,7 @@ public final class EdnReader extends EdnScanner {
   private void expectEnd() throws IOException {
     skip(0);
     if (peek() != END) {
-      throw error("something follows the list", "the end of the file");
+      throw error("unexpected text after the list", "the end of the file");
     }
   }
 
@@ -141,7 +141,7 @@ public final class EdnReader extends EdnScanner {
         discard(nesting + 1); // What is told about a value is no part of it.
         yield value(nesting + 1);
       }
-      case ')', ']', '}' -> throw error("'" + (char) c + "' closes nothing", "a value");
+      case ')', ']', '}' -> throw error("unmatched '" + (char) c + "'", "a value");
       default -> atom();
     };
   }
@@ -185,7 +185,7 @@ public final class EdnReader extends EdnScanner {
           throw new SyntaxException(
               keyLine,
               keyColumn,
-              "the map key " + text + " is given twice",
+              "the map key " + text + " appears twice",
               "expected each key once");
         }
         name = withMark(name, mark);
@@ -236,7 +236,7 @@ public final class EdnReader extends EdnScanner {
     // A tag does not change its value: #jepsen.history.Op{...} is a map.
     String tag = token();
     if (tag.isEmpty()) {
-      throw error("'#' is followed by nothing that is known", "a tag or a set");
+      throw error("unknown syntax after '#'", "a tag or a set");
     }
     tags.add(tag);
     return value(nesting + 1);

@@ -153,7 +153,7 @@ abstract class EdnScanner {
   private Json word() throws IOException {
     String token = token();
     if (token.isEmpty()) {
-      throw error("'" + Character.toString(peek()) + "' begins no value", "a value");
+      throw error("'" + Character.toString(peek()) + "' cannot start a value", "a value");
     }
     return switch (token) {
       case "nil" -> Json.NULL;
@@ -167,7 +167,7 @@ abstract class EdnScanner {
     skip();
     int first = read();
     if (first == END) {
-      throw error("the file ends within a character", "one after the \\");
+      throw error("the file ends within a character", "a character after the \\");
     }
     return Json.of(Character.toString(first) + token());
   }
@@ -206,7 +206,7 @@ abstract class EdnScanner {
     for (int i = 0; i < UNICODE_DIGITS; i++) {
       int digit = Character.digit(read(), HEX);
       if (digit < 0) {
-        throw error("\\u is not followed by four hexadecimal digits", "such as \\u00e9");
+        throw error("\\u is not followed by four hexadecimal digits", "an escape such as \\u00e9");
       }
       code = code * HEX + digit;
     }

@@ -85,7 +85,7 @@ final class CounterContent extends Content {
         add(event, Synonyms.argument(f, history.value(event)), sums);
       }
     } else if (!isRead(f)) {
-      unsuitable = checker.name() + " does not know the function " + f;
+      unsuitable = checker.name() + " does not support the operation " + f;
     } else if (history.type(event) == EventType.OK) {
       long value = value(event);
       if (value < sums.least || value > sums.most) {
@@ -93,7 +93,7 @@ final class CounterContent extends Content {
             witness.violation(
                 EventualAnomaly.IMPOSSIBLE_SUM,
                 witness.key(event),
-                "%s told %d at %s, though all that had begun by then make %s"
+                "%s returned %d at %s, but the additions begun by then can only sum to %s"
                     .formatted(
                         node(event), value, witness.at(event), between(sums.least, sums.most)),
                 event));
@@ -103,11 +103,12 @@ final class CounterContent extends Content {
 
   private void add(int invocation, Json argument, Sums sums) {
     if (!(argument instanceof Json.Int(long amount))) {
-      unsuitable = "only whole numbers can be added to a " + checker.name();
+      unsuitable = "only integers can be added to a " + checker.name();
       return;
     }
     if (amount < 0 && !checker.name().equals(EventualChecker.BOTH_WAYS)) {
-      unsuitable = "a " + checker.name() + " only grows; say --model " + EventualChecker.BOTH_WAYS;
+      unsuitable =
+          "a " + checker.name() + " cannot decrease; use --model " + EventualChecker.BOTH_WAYS;
     }
     int completion = history.counterpart(invocation);
     EventType end = completion < 0 ? EventType.INFO : history.type(completion);
@@ -134,7 +135,7 @@ final class CounterContent extends Content {
       case Json.Int(long value) -> value;
       case Json.Null unused -> 0;
       default -> {
-        unsuitable = "a read of a " + checker.name() + " must be answered with a whole number";
+        unsuitable = "a read of a " + checker.name() + " must return an integer";
         yield 0;
       }
     };
@@ -149,7 +150,7 @@ final class CounterContent extends Content {
     }
     long open = sums.unanswered.values().stream().mapToInt(Integer::intValue).sum();
     String claim =
-        "%s ended with %d at %s, though what was acknowledged makes %d%s"
+        "%s returned %d in its final read at %s, but the acknowledged additions sum to %d%s"
             .formatted(
                 node(event),
                 value(event),
@@ -157,13 +158,13 @@ final class CounterContent extends Content {
                 sums.acknowledged,
                 open == 0
                     ? ""
-                    : ", and with %s without an answer %s"
+                    : ", or with %s of unknown outcome to %s"
                         .formatted(
                             Counted.of(open, "addition"), between(sums.lowest, sums.highest)));
     findings.add(witness.violation(EventualAnomaly.WRONG_SUM, key, claim, event));
   }
 
   private static String between(long least, long most) {
-    return least == most ? Long.toString(least) : "from " + least + " to " + most;
+    return least == most ? Long.toString(least) : "between " + least + " and " + most;
   }
 }

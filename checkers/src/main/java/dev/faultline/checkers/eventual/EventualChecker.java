@@ -74,12 +74,12 @@ public record EventualChecker(String name, Duration settling) implements Checker
     Collection<Integer> reads = finalReads(content, lastChange, calmNanos);
     reads.forEach(content::mustBeAll);
     String missing = reads.isEmpty() ? missing(calmNanos) : null;
-    String nothing = content.acknowledged() == 0 ? "nothing was ever added" : missing;
+    String nothing = content.acknowledged() == 0 ? "no addition was ever acknowledged" : missing;
     String claim =
         "each of %s %s %s"
             .formatted(
                 Counted.of(reads.size(), "final read"),
-                counts ? "is the sum of" : "has all of",
+                counts ? "is the sum of" : "contains all",
                 Counted.of(content.acknowledged(), noun));
     return new Judgement(
             content.findings, claim, content.unsuitable == null ? nothing : content.unsuitable)
@@ -134,13 +134,13 @@ public record EventualChecker(String name, Duration settling) implements Checker
   private String missing(long calmNanos) {
     String why = "no node was read after the last change";
     if (calmNanos == Long.MAX_VALUE) {
-      why = "a fault was never removed, so that nodes may not have heard of everything";
+      why = "a fault was never healed, so the nodes may not have converged";
     } else if (!settling.isZero()) {
       why =
           "no node was read %d s or more after the last change and the last fault"
               .formatted(settling.toSeconds());
     }
-    return "%s; end with a read of each node, or say after how many seconds all of them know all: --model %s=1"
+    return "%s; end the history with a read of each node, or give the convergence time in seconds, as in --model %s=1"
         .formatted(why, name);
   }
 
@@ -174,7 +174,7 @@ public record EventualChecker(String name, Duration settling) implements Checker
     /** Returns who answered: a node, or what the process talked to. */
     final String node(int event) {
       String node = history.node(history.counterpart(event));
-      return node == null ? witness.process(event) : node;
+      return node == null ? witness.client(event) : node;
     }
   }
 }

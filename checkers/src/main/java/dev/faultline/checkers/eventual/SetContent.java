@@ -73,7 +73,7 @@ final class SetContent extends Content {
       }
     } else if (!isRead(f)) {
       unsuitable =
-          f.equals(TOPOLOGY) ? unsuitable : checker.name() + " does not know the function " + f;
+          f.equals(TOPOLOGY) ? unsuitable : checker.name() + " does not support the operation " + f;
     } else if (history.type(event) == EventType.OK) {
       elements(event).forEach(value -> read(event, key, value));
     }
@@ -84,7 +84,7 @@ final class SetContent extends Content {
       case Json.Array(List<Json> values) -> values;
       case Json.Null unused -> List.of();
       default -> {
-        unsuitable = "a read of " + checker.name() + " must be answered with a list";
+        unsuitable = "a read of " + checker.name() + " must return a list";
         yield List.of();
       }
     };
@@ -97,12 +97,12 @@ final class SetContent extends Content {
           witness.violation(
               EventualAnomaly.GARBAGE_READ,
               key,
-              told(event, value) + ", which nobody had added",
+              told(event, value) + ", but no client added it",
               event));
     } else if (fate.failed) {
       String claim =
           told(event, value)
-              + ", though adding it had failed at "
+              + ", but its addition failed at "
               + witness.at(history.counterpart(fate.invocation));
       findings.add(
           witness.violation(EventualAnomaly.ABORTED_READ, key, claim, fate.invocation, event));
@@ -111,7 +111,7 @@ final class SetContent extends Content {
           witness.violation(
               EventualAnomaly.DUPLICATE_ELEMENT,
               key,
-              "%s told twice of %s at %s, though it had been added once"
+              "%s returned %s twice at %s, but it was added only once"
                   .formatted(node(event), JsonWriter.toString(value), witness.at(event)),
               fate.invocation,
               event));
@@ -124,7 +124,7 @@ final class SetContent extends Content {
   }
 
   private String told(int event, Json value) {
-    return node(event) + " told of " + JsonWriter.toString(value) + " at " + witness.at(event);
+    return node(event) + " returned " + JsonWriter.toString(value) + " at " + witness.at(event);
   }
 
   @Override
@@ -144,18 +144,16 @@ final class SetContent extends Content {
     Fate fate = lost.getFirst().getValue();
     boolean read = isRead(history.f(fate.known));
     String claim =
-        "%s lacks %s at the end, at %s, though %s at %s%s"
+        "%s did not return %s in its final read at %s, although %s at %s%s"
             .formatted(
                 node(event),
                 JsonWriter.toString(value),
                 witness.at(asked),
                 read
-                    ? node(fate.known) + " had told of it"
-                    : witness.process(fate.known) + " had added it",
+                    ? node(fate.known) + " had returned it"
+                    : witness.client(fate.known) + " had added it",
                 witness.at(fate.known),
-                lost.size() == 1
-                    ? ""
-                    : " (" + Counted.of(lost.size(), "element") + " missing there)");
+                lost.size() == 1 ? "" : " (" + Counted.of(lost.size(), "element") + " missing)");
     findings.add(
         witness.violation(
             EventualAnomaly.MISSING_ELEMENT, key, claim, fate.invocation, fate.known, event));

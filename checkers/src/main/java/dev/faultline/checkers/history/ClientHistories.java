@@ -81,9 +81,9 @@ final class ClientHistories extends MadeText {
       if (history.size() > 1 && HistoryBuilder.toldTime(history, history.size() - 1) == 0) {
         throw new HistoryFormatException(
             file,
-            "its events have no times, so nothing tells which of them came before those of "
+            "its events have no timestamps, so they cannot be ordered relative to those of "
                 + files.get(file.equals(files.getFirst()) ? 1 : 0).getFileName(),
-            "record times, or write all events to one file in the order in which they happen");
+            "record timestamps, or write all events to one file in the order in which they happen");
       }
       clients.add(new Client(file, history));
     }

@@ -67,11 +67,7 @@ final class DbcopSessions {
       return new ByteArrayInputStream(sessions.events().getBytes(UTF_8));
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
-          file,
-          e.line(),
-          e.column(),
-          e.problem(),
-          e.remedyOr("these are sessions of dbcop, in JSON"));
+          file, e.line(), e.column(), e.problem(), e.remedyOr("expected dbcop sessions in JSON"));
     }
   }
 

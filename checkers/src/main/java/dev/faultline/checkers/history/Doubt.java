@@ -13,8 +13,8 @@ public record Doubt(String what, boolean ofValid) {
   static Doubt ofArguments(long operations) {
     return new Doubt(
         operations
-            + (operations == 1 ? " operation that was" : " operations that were")
-            + " not answered may have written a value that the history does not tell",
+            + (operations == 1 ? " operation" : " operations")
+            + " of unknown outcome may have written a value that the history does not record",
         false);
   }
 }

@@ -140,9 +140,9 @@ final class EventFile {
   /** Returns what to do about a line that is no JSON, or about a file that is nothing like it. */
   private String remedy(LineInput piece) {
     if (!isInLines) {
-      return "events are JSON objects";
+      return "each event must be a JSON object";
     }
     boolean foreign = index == 0 && piece.bytes()[0] != '{';
-    return foreign ? HistoryFormat.KNOWN : "each line of a history is one JSON object";
+    return foreign ? HistoryFormat.KNOWN : "each line of a history must be one JSON object";
   }
 }

@@ -397,7 +397,7 @@ final class EventMaker {
     return new IllegalHistoryException(
         member,
         "member \"" + member + "\" is missing",
-        REQUIRED + "; if another member tells it, say so with --member NAME=" + member);
+        REQUIRED + "; if it has another name in this file, use --member NAME=" + member);
   }
 
   private static IllegalHistoryException expected(String name, String what, Json found) {

@@ -64,8 +64,7 @@ record EventOrderResolver(
             ? null
             : new OtherOrder(
                 atOnce,
-                "no operation tells when it began, so that by their times all may have run at"
-                    + " once");
+                "no operation has a start time, so by their timestamps all may have been concurrent");
     return chosen.equals(Optional.of(EventOrder.TIME))
         ? atOnce
         : filled(LoneCompletions.inTurn(events), new HistoryBuilder())

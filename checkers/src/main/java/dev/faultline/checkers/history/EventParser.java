@@ -75,8 +75,7 @@ final class EventParser {
         throw new IllegalHistoryException(
             "index",
             "index is " + told + " after " + index,
-            "events are in the order in which they happened: sort the lines by index, or leave it"
-                + " out");
+            "events must be in the order in which they happened: sort the lines by index, or omit the index");
       }
       index = told;
     }

@@ -78,9 +78,15 @@ public interface History {
   /** Returns the process of event {@code index}, {@link Event#NEMESIS} for the nemesis. */
   int process(int index);
 
-  /** Returns what people call {@code process}: {@code process 3}, or the name that it was given. */
+  /** Returns {@code process 3}, or the name that the history's file gives to {@code process}. */
   default String processName(int process) {
     return "process " + process;
+  }
+
+  /** Returns the name for people: {@code client 3}, or the name that the history's file gives. */
+  default String clientName(int process) {
+    String name = processName(process);
+    return name.equals("process " + process) ? "client " + process : name;
   }
 
   /** Returns the type of event {@code index}. */

@@ -19,7 +19,7 @@ public enum HistoryFormat {
 
   /** What to tell those who have something else. */
   static final String KNOWN =
-      "a history is NDJSON (one JSON object a line), another JSON, EDN (Jepsen's history.edn), a"
+      "a history must be NDJSON (one JSON object per line), JSON, EDN (Jepsen's history.edn), a"
           + " Jepsen log, or a table with a header such as process,type,f,key,value";
 
   /**

@@ -166,7 +166,9 @@ public final class HistoryImport {
       if (beginning.isBlank() && isBlank(in)) {
         throw in.isCutOff()
             ? new HistoryFormatException(
-                file, "the gzip data end before any text", "copy or download the file again")
+                file,
+                "the gzip file is truncated before its first byte of text",
+                "copy or download the file again")
             : new HistoryFormatException(file, "the file is empty", HistoryFormat.KNOWN);
       }
       return beginning;

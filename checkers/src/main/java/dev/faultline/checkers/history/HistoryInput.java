@@ -50,11 +50,11 @@ public final class HistoryInput extends FilterInputStream {
       0    28b52ffd      compressed with zstd  unpack it with unzstd
       0    04224d18      compressed with lz4   unpack it with unlz4
       0    5d0000        compressed with lzma  unpack it with unlzma -k
-      0    504b0304      a zip archive         unpack it with unzip, and name the history in it
-      0    504b0506      an empty zip archive  name a history
-      0    377abcaf271c  a 7-Zip archive       unpack it with 7z x, and name the history in it
-      257  7573746172    a tar archive         unpack it with tar -xf, and name the history in it
-      0    4a455053454e  Jepsen's own test.jepsen  name the history.edn beside it
+      0    504b0304      a zip archive         unpack it with unzip, and pass the history file inside
+      0    504b0506      an empty zip archive  pass a history file
+      0    377abcaf271c  a 7-Zip archive       unpack it with 7z x, and pass the history file inside
+      257  7573746172    a tar archive         unpack it with tar -xf, and pass the history file inside
+      0    4a455053454e  Jepsen's binary test.jepsen  pass the history.edn next to it
       """;
 
   private static final String MARK = "\ufeff";
@@ -96,12 +96,13 @@ public final class HistoryInput extends FilterInputStream {
   static InputStream bytes(Path file) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
     if (attributes.isDirectory()) {
-      throw new HistoryFormatException(file, "it is a directory without a history", "name a file");
+      throw new HistoryFormatException(
+          file, "the directory contains no history", "pass a history file");
     }
     if (!attributes.isRegularFile()) {
       throw new HistoryFormatException(
           file,
-          "it is no regular file, and a history is read more than once",
+          "it is not a regular file, and a history must be readable more than once",
           "copy it to a file first");
     }
     return Files.newInputStream(file);
@@ -141,7 +142,7 @@ public final class HistoryInput extends FilterInputStream {
 
   static HistoryFormatException notUtf8(Path file) {
     return new HistoryFormatException(
-        file, "it is not UTF-8", "convert it, such as with iconv -f WINDOWS-1252 -t UTF-8");
+        file, "it is not UTF-8", "convert it, for example with iconv -f WINDOWS-1252 -t UTF-8");
   }
 
   private static InputStream text(Path file, BufferedInputStream in) throws IOException {
@@ -213,7 +214,7 @@ public final class HistoryInput extends FilterInputStream {
     } catch (CharacterCodingException e) {
       HistoryFormatException damaged =
           new HistoryFormatException(
-              file, "the text begins as UTF-16 and is damaged", "save it as UTF-8");
+              file, "the text starts as UTF-16 but is malformed", "save it as UTF-8");
       damaged.initCause(e);
       throw damaged;
     }
@@ -267,7 +268,7 @@ public final class HistoryInput extends FilterInputStream {
       HistoryFormatException damaged =
           new HistoryFormatException(
               file,
-              "the gzip data are damaged after %s bytes of text (%s)"
+              "the gzip data is corrupt after %s bytes of text (%s)"
                   .formatted(read, cause.getMessage()),
               "copy or download the file again");
       damaged.initCause(cause);

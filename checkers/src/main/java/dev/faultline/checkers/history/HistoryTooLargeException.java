@@ -3,7 +3,7 @@ package dev.faultline.checkers.history;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Signals a history that does not fit into the memory of this process. */
+/** Signals a history that does not fit in the memory of this process. */
 public final class HistoryTooLargeException extends IOException {
 
   private static final long serialVersionUID = 1L;
@@ -13,10 +13,10 @@ public final class HistoryTooLargeException extends IOException {
   HistoryTooLargeException(Path file, OutOfMemoryError cause) {
     super(
         file
-            + " does not fit into the "
+            + " does not fit in the "
             + (Runtime.getRuntime().maxMemory() >> MEGABYTE_BITS)
-            + " MB of this process; give it more (such as -Xmx8g), or the history as NDJSON, which"
-            + " is checked key by key where it is too large for memory",
+            + " MB heap; raise it (for example -Xmx8g), or convert the history to NDJSON, which is"
+            + " checked one key at a time when it is too large for memory",
         cause);
   }
 }

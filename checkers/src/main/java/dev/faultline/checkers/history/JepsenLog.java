@@ -111,7 +111,10 @@ final class JepsenLog {
       }
       if (events.isEmpty()) {
         throw new SyntaxException(
-            1, 1, "no line is an operation", "expected INFO  jepsen.util - 0 :invoke :read nil");
+            1,
+            1,
+            "the log contains no operations",
+            "expected INFO  jepsen.util - 0 :invoke :read nil");
       }
       return events.build(file, in.isCutOff(), order);
     }
@@ -127,7 +130,7 @@ final class JepsenLog {
           file,
           1,
           matcher.start("type"),
-          "the type :" + matcher.group("type") + " is none",
+          "unknown type :" + matcher.group("type"),
           "it must be :invoke, :ok, :fail or :info");
     }
     String value = matcher.group("value");

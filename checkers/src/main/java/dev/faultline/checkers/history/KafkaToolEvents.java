@@ -148,10 +148,10 @@ final class KafkaToolEvents {
         if (known.size() > count) {
           throw new HistoryFormatException(
               file,
-              ("a consumer was given only %s of the %s messages that were acknowledged at offsets"
-                      + " %s to %s of %s, and which ones is not told")
+              ("a consumer received only %s of the %s messages that were acknowledged at offsets"
+                      + " %s to %s of %s, and its output does not show which")
                   .formatted(count, known.size(), first, last, partition(summary)),
-              "call kafka-verifiable-consumer with --verbose, so that it prints them");
+              "run kafka-verifiable-consumer with --verbose to print them");
         }
         List<Json> messages = new ArrayList<>();
         known.forEach((offset, value) -> messages.add(Json.array(Json.of(offset), value)));

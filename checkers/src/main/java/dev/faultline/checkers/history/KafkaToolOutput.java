@@ -77,7 +77,8 @@ final class KafkaToolOutput {
           take(JsonReader.parse(lines.bytes(), 0, lines.length()), lines);
         } catch (SyntaxException e) {
           if (lines.isTerminated()) { // Else its writer was killed.
-            throw lines.malformed(file, e, "the tools print one JSON object a line");
+            throw lines.malformed(
+                file, e, "expected one JSON object per line, as Kafka's verifiable tools print");
           }
         }
       }
@@ -116,8 +117,8 @@ final class KafkaToolOutput {
               file,
               1,
               1,
-              "the messages above are not those of this poll: several consumers print here",
-              "have each one print to a file of its own, and name their folder");
+              "the preceding messages do not belong to this poll: several consumers wrote to this file",
+              "give each consumer a separate output file, and pass their directory");
         }
         events.polls.add(new KafkaToolEvents.Poll(tool, given));
         given = new LinkedHashMap<>();

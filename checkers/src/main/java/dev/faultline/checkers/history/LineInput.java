@@ -91,8 +91,10 @@ public final class LineInput {
           file,
           1,
           1,
-          closed ? "something follows the array" : "expected an object, found '" + (char) c + "'",
-          "events are JSON objects, one after the other or in one array");
+          closed
+              ? "unexpected text after the array"
+              : "expected an object, found '" + (char) c + "'",
+          "events must be JSON objects, either in sequence or in one array");
     }
     terminated = isWhole();
     cutOff = !terminated;

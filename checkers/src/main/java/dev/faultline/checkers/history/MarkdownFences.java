@@ -75,8 +75,11 @@ final class MarkdownFences extends MadeText {
     if (foundAt > 0) {
       throw new HistoryFormatException(
           file,
-          "it has several histories, in the fences at lines " + foundAt + " and " + opened,
-          "copy the one that you mean into a file of its own");
+          "it contains several histories, in the code blocks at lines "
+              + foundAt
+              + " and "
+              + opened,
+          "copy the one to check into a separate file");
     }
     foundAt = opened;
     return text;

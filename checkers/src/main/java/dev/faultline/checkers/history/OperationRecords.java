@@ -78,7 +78,7 @@ final class OperationRecords {
           Json.Obj record = (Json.Obj) JsonReader.parse(objects.bytes(), 0, objects.length());
           records.add(record, objects.line(), objects.column());
         } catch (SyntaxException e) {
-          throw objects.malformed(file, e, "events are JSON objects");
+          throw objects.malformed(file, e, "each event must be a JSON object");
         } catch (IllegalHistoryException e) {
           throw objects.malformed(file, 1, 1, e.problem(), e.remedy());
         }
@@ -220,8 +220,8 @@ final class OperationRecords {
   private Outcome outcome(Map<String, Json> members, Map<String, Json> unread) {
     if (!(members.get("f") instanceof Json.Text(String told))) {
       throw malformed(
-          "the operation tells no function by its name",
-          "an input is like {\"op\":\"write\",\"key\":\"x\",\"value\":3}");
+          "the input does not name an operation",
+          "expected an input such as {\"op\":\"write\",\"key\":\"x\",\"value\":3}");
     }
     String f = told.toLowerCase(Locale.ROOT);
     boolean asks = ASKING.contains(Synonyms.usual(f));

@@ -114,7 +114,7 @@ final class OperationTable extends MadeText {
     List<Cell> cells = cells(line.stripTrailing(), known.delimiter());
     while (cells == null) {
       if (!lines.next()) {
-        throw malformed(first, 1, "a quote is opened and not closed", "close it with a quote");
+        throw malformed(first, 1, "unterminated quoted field", "add the closing quote");
       }
       line += "\n" + lines.text();
       cells = cells(line.stripTrailing(), known.delimiter());
@@ -138,12 +138,12 @@ final class OperationTable extends MadeText {
         throw malformed(
             line,
             cells.get(i).column(),
-            "'" + text + "' stands in a column without a name",
+            "'" + text + "' is in a column that has no header",
             "the header has "
                 + header.names().size()
-                + " columns; put quotes around what has a '"
+                + " columns; quote any value that contains '"
                 + header.delimiter()
-                + "' in it");
+                + "'");
       }
       JsonWriter.appendString(object.append(object.isEmpty() ? "{" : ","), name);
       JsonWriter.append(object.append(':'), value(text));
@@ -173,8 +173,8 @@ final class OperationTable extends MadeText {
         throw malformed(
             lines.line(),
             1,
-            "two columns are called '" + name + "'",
-            "give each a name of its own");
+            "two columns are named '" + name + "'",
+            "give each column a unique name");
       }
     }
   }

@@ -41,8 +41,7 @@ final class Pairing {
       throw new IllegalHistoryException(
           "time",
           "time decreases from " + lastTimeNanos + " to " + event.timeNanos(),
-          "say what tells their order, their places or their times (check --ordered-by file or"
-              + " --ordered-by time)");
+          "choose the order of events with check --ordered-by file or --ordered-by time");
     }
     Waiting invoked = event.isNemesis() ? null : waiting.get(event.process());
     if (event.isNemesis()) {
@@ -76,8 +75,8 @@ final class Pairing {
           "process",
           "process %s invokes again although its operation of event %s has not completed"
               .formatted(event.process(), invoked.index()),
-          "a process waits for one operation at a time; complete the first, with info if it is not"
-              + " known what became of it, or give both events of each operation one id");
+          "a process may have only one operation in progress; complete the first (with type info if"
+              + " its outcome is unknown), or give both events of each operation the same id");
     }
   }
 
@@ -87,7 +86,9 @@ final class Pairing {
           "f",
           "process %s completes %s but invoked %s"
               .formatted(completion.process(), completion.f(), invoked.f()),
-          "a completion repeats the function of its invocation (event " + invoked.index() + ")");
+          "a completion must repeat the function of its invocation (event "
+              + invoked.index()
+              + ")");
     }
     if (completion.key() != null && !Objects.equals(completion.key(), invoked.key())) {
       throw new IllegalHistoryException(
@@ -97,7 +98,7 @@ final class Pairing {
                   completion.process(),
                   completion.key(),
                   invoked.key() == null ? "none" : invoked.key()),
-          "a completion repeats the key of its invocation (event " + invoked.index() + ")");
+          "a completion must repeat the key of its invocation (event " + invoked.index() + ")");
     }
   }
 }

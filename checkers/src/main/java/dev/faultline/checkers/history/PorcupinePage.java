@@ -57,8 +57,8 @@ final class PorcupinePage {
       if (understood == null) {
         throw new HistoryFormatException(
             file,
-            "Porcupine's page says \"" + description + "\", and not what was done and answered",
-            "have the model's DescribeOperation say it like get('x') -> 'a', put('x', 'a') or"
+            "cannot parse the operation \"" + description + "\" in this Porcupine visualization",
+            "make the model's DescribeOperation return text such as get('x') -> 'a', put('x', 'a') or"
                 + " cas(1, 2) -> ok, or write the operations themselves to a file as JSON");
       }
       described.add(understood);
@@ -110,8 +110,8 @@ final class PorcupinePage {
     if (data < 0) {
       throw new HistoryFormatException(
           file,
-          "it is a page for browsers, and none of Porcupine's",
-          "name the history of which it was made, such as the history.edn beside it");
+          "it is an HTML page, but not a Porcupine visualization",
+          "pass the history that it was generated from, such as the history.edn next to it");
     }
     int end = page.indexOf('\n', data);
     Json shown;
@@ -120,8 +120,8 @@ final class PorcupinePage {
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
           file,
-          "the operations in Porcupine's page are damaged: " + e.problem(),
-          "copy the page again, or have it written again");
+          "the operations in this Porcupine visualization are malformed: " + e.problem(),
+          "copy or generate the page again");
     }
     List<Json> operations = new ArrayList<>();
     // Before there were annotations, the partitions stood alone.

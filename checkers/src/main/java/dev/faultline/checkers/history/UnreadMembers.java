@@ -168,9 +168,9 @@ final class UnreadMembers {
         (one ? "member " : "members ")
             + String.join(", ", names)
             + (one ? " differs" : " differ")
-            + " from operation to operation, and it is not known what "
-            + (one ? "it means" : "they mean")
-            + "; say it with --member "
+            + " between operations, and "
+            + (one ? "its" : "their")
+            + " meaning is unknown; specify it with --member "
             + names.getFirst().replace("\"", "")
             + "=key, or =value, =answer, =success, =error, =nothing";
     return Optional.of(new Doubt(what, ofValid));

@@ -63,7 +63,7 @@ public final class JsonReader extends JsonScanner {
   public void expectEnd() {
     skipSpace();
     if (peek() != END) {
-      throw unexpected("nothing more");
+      throw unexpected("the end of the input");
     }
   }
 
@@ -149,7 +149,10 @@ public final class JsonReader extends JsonScanner {
       if (members.putIfAbsent(name, value(depth + 1)) != null) {
         Place place = placeAt(start);
         throw new SyntaxException(
-            place.line(), place.column(), "member \"" + name + "\" is given twice", "give it once");
+            place.line(),
+            place.column(),
+            "member \"" + name + "\" appears twice",
+            "remove one of them");
       }
       skipSpace();
     }

@@ -79,8 +79,7 @@ final class Beginnings {
     }
     if (!known) {
       undecided =
-          ("%s at the beginning of %s %s given to no consumer, and whether it is lost depends on"
-                  + " where consumers begin: say --model kafka=earliest or --model kafka=latest")
+          "%s at the start of %s %s never polled, which is data loss only if consumers start at the earliest offset; use --model kafka=earliest or --model kafka=latest"
               .formatted(
                   Counted.of(missing.size(), "message"),
                   log.key.isEmpty() ? "the log" : log.key,
@@ -94,12 +93,11 @@ final class Beginnings {
           log,
           message.offset,
           () ->
-              ("%s is lost: %s was told that it is at offset %d, and the first that a consumer was"
-                      + " given is offset %d, by %s")
+              "message %s was assigned offset %d according to %s, but the first offset ever polled is %d, by %s"
                   .formatted(
                       Complaints.text(message.value),
-                      complaints.who(message.toldBy),
                       message.offset,
+                      complaints.who(message.toldBy),
                       first.offset,
                       complaints.who(first.polledBy)),
           message.sentBy,

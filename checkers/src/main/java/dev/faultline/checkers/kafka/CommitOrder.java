@@ -62,14 +62,14 @@ record CommitOrder(History history, Partitions partitions, Complaints complaints
           "#%d %s #%d"
               .formatted(
                   history.place(cycle.node(place + 1)),
-                  cycle.kind(place) == Dependency.WR ? "was given a message of" : "began after",
+                  cycle.kind(place) == Dependency.WR ? "polled a message from" : "began after",
                   history.place(cycle.node(place))));
     }
     complaints.add(
         LogAnomaly.CYCLE,
         null,
         Complaints.NOWHERE,
-        () -> "operations saw each other before they were committed: " + String.join(", ", steps),
+        () -> "transactions depend on each other in a cycle: " + String.join(", ", steps),
         operations);
   }
 }

@@ -41,12 +41,11 @@ final class Complaints {
   void add(LogAnomaly kind, @Nullable Log log, long offset, Supplier<String> claim, int... events) {
     List<Finding> shown = findings.computeIfAbsent(kind, unused -> new ArrayList<>());
     if (shown.size() < MOST_SHOWN) {
-      String text = claim.get() + " (" + kind.word() + ")";
-      Finding bare = witness.violation(kind, log == null ? "" : log.key, text, events);
+
+      Finding bare = witness.violation(kind, log == null ? "" : log.key, claim.get(), events);
       List<String> around =
           log == null || offset == NOWHERE ? List.of() : List.of(log.around(offset));
-      shown.add(
-          new Finding(bare.severity(), kind, bare.claim(), bare.key(), bare.events(), around));
+      shown.add(bare.withLines(around));
     }
     counts.merge(kind, 1L, Long::sum);
   }
@@ -61,9 +60,9 @@ final class Complaints {
     return new Json.Obj(all);
   }
 
-  /** Returns who did what {@code event} is of, and when: {@code process 3 at 1.204 s}. */
+  /** Returns the client and the time of {@code event}: {@code client 3 (at 1.204 s)}. */
   String who(int event) {
-    return witness.process(event) + " at " + witness.at(event);
+    return witness.client(event) + " (at " + witness.at(event) + ")";
   }
 
   static String text(Json value) {

@@ -117,13 +117,13 @@ final class Consumers {
             last,
             next,
             () ->
-                "%s is lost: %s was told that it is at offset %d, %s, and %s was ever given it"
+                "message %s was assigned offset %d according to %s, but %s, and %s ever polled it"
                     .formatted(
                         Complaints.text(message.value),
-                        complaints.who(message.toldBy),
                         message.offset,
+                        complaints.who(message.toldBy),
                         moved(last, next),
-                        message.polledInVain ? "only a transaction that was aborted" : "nobody"),
+                        message.polledInVain ? "only an aborted transaction" : "no consumer"),
             message.sentBy);
       }
     }
@@ -134,7 +134,7 @@ final class Consumers {
           log,
           last,
           next,
-          () -> moved(last, next) + ", though there is a message at offset " + skipped,
+          () -> moved(last, next) + ", although there is a message at offset " + skipped,
           -1);
     } else if (passedOver) {
       jumps++;
@@ -148,7 +148,7 @@ final class Consumers {
   }
 
   private String moved(Position last, Position next) {
-    return "%s was given offset %d after offset %d"
+    return "%s polled offset %d after offset %d"
         .formatted(complaints.who(next.event()), next.offset(), last.offset());
   }
 

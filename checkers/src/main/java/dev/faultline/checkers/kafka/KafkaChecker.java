@@ -104,11 +104,10 @@ public record KafkaChecker(List<String> settings) implements Checker {
     if (duplicates > 0) {
       remarks.add(
           Counted.of(duplicates, "is", "are")
-              + " there twice, as producers may write it that try again (--model kafka=idempotent"
-              + " forbids it)");
+              + " duplicated, which producer retries can cause (--model kafka=idempotent forbids it)");
     }
     String claim =
-        "%s of %s polled in order, and none is lost%s"
+        "%s in %s polled in order, none lost%s"
             .formatted(
                 Counted.of(polled, "message"),
                 Counted.of(partitions.logs.size(), "log"),
@@ -130,7 +129,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
         .map(LogOperation::f)
         .filter(f -> !LogOperation.isKnown(f))
         .reduce((first, last) -> last)
-        .map(f -> "a log does not know the function " + f)
+        .map(f -> "model kafka does not support the operation " + f)
         .orElse(polled == 0 ? "no message was ever polled" : null);
   }
 
@@ -148,7 +147,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
                 log,
                 message.offset,
                 () ->
-                    "%s was sent once, by %s, and is in the log twice"
+                    "message %s was sent once, by %s, but is in the log twice"
                         .formatted(Complaints.text(message.value), complaints.who(message.sentBy)),
                 message.sentBy,
                 message.polledBy));

@@ -3,22 +3,29 @@ package dev.faultline.checkers.kafka;
 import dev.faultline.checkers.Finding;
 
 /** What can be wrong with a log, the worst first; with the names that Jepsen's reports use. */
-enum LogAnomaly implements Finding.Kind {
-  LOST_WRITE("lost-write"),
-  INCONSISTENT_OFFSETS("inconsistent-offsets"),
-  ABORTED_READ("G1a"),
-  UNSENT_READ("unsent-read"),
-  PRECOMMITTED_READ("precommitted-read"),
-  CYCLE("G1c"),
-  NONMONOTONIC_SEND("nonmonotonic-send"),
-  NONMONOTONIC_POLL("nonmonotonic-poll"),
-  POLL_SKIP("poll-skip"),
-  DUPLICATE("duplicate");
+public enum LogAnomaly implements Finding.Kind {
+  LOST_WRITE("lost-write", "Lost write"),
+  INCONSISTENT_OFFSETS("inconsistent-offsets", "Inconsistent offsets"),
+  ABORTED_READ("G1a", "Dirty read (G1a)"),
+  UNSENT_READ("unsent-read", "Read of an unsent message"),
+  PRECOMMITTED_READ("precommitted-read", "Read before commit"),
+  CYCLE("G1c", "Circular information flow (G1c)"),
+  NONMONOTONIC_SEND("nonmonotonic-send", "Non-monotonic send"),
+  NONMONOTONIC_POLL("nonmonotonic-poll", "Non-monotonic poll"),
+  POLL_SKIP("poll-skip", "Skipped message"),
+  DUPLICATE("duplicate", "Duplicate message");
 
   private final String word;
+  private final String title;
 
-  LogAnomaly(String word) {
+  LogAnomaly(String word, String title) {
     this.word = word;
+    this.title = title;
+  }
+
+  @Override
+  public String title() {
+    return title;
   }
 
   @Override

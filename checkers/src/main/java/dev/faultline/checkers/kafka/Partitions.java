@@ -76,7 +76,7 @@ final class Partitions {
           log,
           Complaints.NOWHERE,
           () ->
-              "%s was told offset %d for what it sent, after offset %d had been told to %s"
+              "a send by %s was assigned offset %d, after offset %d had been returned to %s"
                   .formatted(complaints.who(completion), offset, greater, complaints.who(other)),
           other,
           completion);
@@ -125,13 +125,13 @@ final class Partitions {
     String why = "";
     if (message.sentBy < 0 ? offset >= log.begin : message.sentBy > completion) {
       kind = LogAnomaly.UNSENT_READ;
-      why = "which nobody had sent by then";
+      why = "but no producer had sent it by then";
     } else if (message.sentBy >= 0 && message.failed && committedOnly) {
       kind = LogAnomaly.ABORTED_READ;
-      why = "though sending it had failed, to " + complaints.who(message.sentBy);
+      why = "but its send by " + complaints.who(message.sentBy) + " failed";
     } else if (message.sentBy == invocation && !message.repeated && committedOnly) {
       kind = LogAnomaly.PRECOMMITTED_READ;
-      why = "which it had sent itself in the same transaction, before that was committed";
+      why = "which it had sent in the same, still uncommitted transaction";
     }
     if (kind != null) {
       String reason = why;
@@ -140,7 +140,7 @@ final class Partitions {
           log,
           offset,
           () ->
-              "%s was given %s, %s"
+              "%s polled message %s, %s"
                   .formatted(complaints.who(completion), Complaints.text(message.value), reason),
           message.sentBy,
           completion);
@@ -163,11 +163,11 @@ final class Partitions {
             each.log(),
             each.offset(),
             () ->
-                "%s is lost: %s was told that it is at offset %d, where %s was given %s"
+                "message %s was assigned offset %d according to %s, but %s polled %s at that offset"
                     .formatted(
                         Complaints.text(message.value),
-                        complaints.who(each.toldBy()),
                         each.offset(),
+                        complaints.who(each.toldBy()),
                         complaints.who(there.polledBy),
                         Complaints.text(there.value)),
             message.sentBy,
@@ -187,7 +187,7 @@ final class Partitions {
           log,
           Complaints.NOWHERE,
           () ->
-              "offset %d has two messages: %s, as %s was told, and %s"
+              "offset %d holds two messages: %s, according to %s, and %s"
                   .formatted(
                       offset,
                       Complaints.text(message.value),

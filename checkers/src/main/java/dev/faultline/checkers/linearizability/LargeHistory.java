@@ -108,8 +108,7 @@ public final class LargeHistory {
       history.outOfTime =
           String.format(
               Locale.ROOT,
-              "out of time after %s, while its events were counted, at event %,d of about %,d; give"
-                  + " the check more time",
+              "the check timed out after %s while counting events, at event %,d of about %,d; give the check more time",
               history.spent(),
               seen,
               Math.max(HistorySize.of(file).events(), seen));
@@ -173,7 +172,7 @@ public final class LargeHistory {
       report.unread(
           String.format(
               Locale.ROOT,
-              "out of time after %s, before %,d events were looked at; give the check more time",
+              "the check timed out after %s with %,d events unchecked; give the check more time",
               spent(),
               eventsLeft));
     }
@@ -272,7 +271,7 @@ public final class LargeHistory {
           limits.look(place);
           if (!event.isNemesis() && survey.isWanted(key) && part.has(key)) {
             if (builder.size() == places.length) {
-              throw new IOException(file + " was changed while it was checked");
+              throw new IOException(file + " changed during the check; check a copy of it");
             }
             places[builder.size()] = place;
             int unused = builder.append(event);
@@ -300,8 +299,7 @@ public final class LargeHistory {
   private String tooLarge(Part part) {
     return String.format(
         Locale.ROOT,
-        "%s: %,d events do not fit into memory; give the process more memory, or use fewer"
-            + " operations a key",
+        "%s: %,d events do not fit in memory; give the JVM more memory (-Xmx), or use fewer operations per key",
         survey.known.stream()
             .filter(key -> survey.isWanted(key) && part.has(key))
             .findFirst()

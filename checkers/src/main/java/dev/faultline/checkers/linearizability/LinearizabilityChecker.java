@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 public final class LinearizabilityChecker implements Checker {
 
   /** Why a history of which no client did anything is UNKNOWN. */
-  static final String NO_OPERATION = "the history has no operation of a client";
+  static final String NO_OPERATION = "the history contains no client operations";
 
   final Model<?> model;
 
@@ -128,11 +128,12 @@ public final class LinearizabilityChecker implements Checker {
       check = new ParallelKeyCheck(recording.history(), this, limits, report);
     } catch (BudgetSpentException unused) {
       return unknown(
-          report, "out of time before any operation was looked at; give the check more time");
+          report, "the check timed out before it examined any operation; give the check more time");
     } catch (OutOfMemoryError unused) {
       // All that was begun is garbage by now.
       return unknown(
-          report, "out of memory before any operation was looked at; give the process more memory");
+          report,
+          "the check ran out of memory before it examined any operation; give the JVM more memory (-Xmx)");
     }
     if (check.clientOperations() == 0) {
       return unknown(report, NO_OPERATION);

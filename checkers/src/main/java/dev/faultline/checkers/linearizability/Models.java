@@ -48,8 +48,8 @@ public final class Models {
       List.of(
           new Row(
               "cas-register",
-              "read, write v, cas [old, new]; cas-register=0 begins with 0,"
-                  + " cas-register=found with what each key held before",
+              "read, write v, cas [old, new]; cas-register=0 starts at 0,"
+                  + " cas-register=found at each key's existing value",
               initial -> Optional.of(new Register("cas-register", true, initial))),
           new Row(
               "register",
@@ -57,55 +57,53 @@ public final class Models {
               initial -> Optional.of(new Register("register", false, initial))),
           row(
               new VersionedRegister(),
-              "the same with the version in every answer (etcd's version)"),
+              "cas-register whose results include the key's version, as in etcd"),
           new Row(
               "multi-register",
               "txn [[\"r\", k, null], [\"w\", k, v]] over several registers",
               initial -> Optional.of(new MultiRegister(initial))),
           row(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
-          row(Semaphore.mutex(), "acquire, release; by whomever"),
-          row(Semaphore.ownedMutex(), "the same, released by the process that acquired it"),
-          row(Semaphore.reentrant(), "the same, and its owner may acquire it again"),
+          row(Semaphore.mutex(), "acquire, release; any client may release"),
+          row(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
+          row(Semaphore.reentrant(), "an owned mutex that its holder may acquire again"),
           new Row(
               "semaphore",
-              "acquire, release; by whomever; semaphore=3 has 3 permits",
+              "acquire, release by any client; semaphore=3 has 3 permits",
               permits -> permits(permits).map(Semaphore::of)),
           new Row(
               "owned-semaphore",
-              "the same, released by the process that acquired",
+              "a semaphore whose permits only their holders may release",
               permits -> permits(permits).map(Semaphore::owned)),
-          row(new FencedLock(), "acquire -> token, release; tokens grow"),
+          row(new FencedLock(), "acquire -> token, release; tokens must increase"),
           row(new Counter(), "add n, add-and-get n, read"),
           row(
               new Counter(Counter.Answer.SUM_AFTER),
-              "the same, and add is answered with the sum (INCR of Redis)"),
+              "a counter whose add returns the new sum (Redis INCR)"),
           row(
               new Counter(Counter.Answer.SUM_BEFORE),
-              "the same, answered with the sum before (Java's getAndAdd)"),
+              "a counter whose add returns the old sum (Java's getAndAdd)"),
           row(
               new NumberRegister(new Counter()),
-              "what cas-register and counter know, of one key (Redis)"),
+              "cas-register and counter operations on one key (Redis)"),
           row(
               new NumberRegister(new Counter(Counter.Answer.SUM_AFTER)),
-              "the same, and add is answered with the sum"),
+              "a number-register whose add returns the new sum"),
           row(new SetOfValues(), "add x, remove x, contains x, read"),
           row(Sequence.QUEUE, "enqueue x, dequeue; first in, first out"),
-          row(
-              new UnorderedQueue(false),
-              "enqueue x, dequeue, drain; in whatever order, nothing lost"),
+          row(new UnorderedQueue(false), "enqueue x, dequeue, drain; any order, no value lost"),
           row(
               new UnorderedQueue(true),
-              "the same, and values may come out again (Jepsen's total-queue)"),
+              "an unordered queue that may redeliver (Jepsen's total-queue)"),
           row(Sequence.STACK, "push x, pop"),
-          row(new UniqueIds(), "generate -> id; none twice"),
+          row(new UniqueIds(), "generate -> id; IDs must be unique"),
           row(new Echo(), "echo x -> x"),
           new Row(
               "bank",
-              "transfer {from, to, amount}, read -> {account: balance}; bank=100 holds 100",
+              "transfer {from, to, amount}, read -> {account: balance}; bank=100 has a total of 100",
               total -> bank("bank", total)),
           new Row(
               "overdraft-bank",
-              "the same, and balances may be below 0",
+              "a bank whose balances may be negative",
               total -> bank("overdraft-bank", total)),
           row(new EtcdKv(), "txn of get, put, delete and conditions over keys, with revisions"));
 

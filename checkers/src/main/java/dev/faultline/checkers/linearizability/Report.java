@@ -29,7 +29,7 @@ final class Report {
 
   /** The verdict on a history of which every operation was refused or may not have happened. */
   static final Verdict.Unknown NOTHING_TESTED =
-      new Verdict.Unknown("no operation is known to have succeeded, so that nothing was tested");
+      new Verdict.Unknown("no operation is known to have succeeded, so nothing was tested");
 
   /** How many violations are shrunk and explained; of further ones the keys are counted. */
   private static final int EXPLAINED_KEYS = 5;
@@ -153,8 +153,10 @@ final class Report {
   synchronized CheckResult result() {
     if (violations > 0) {
       String others =
-          violations == 1 ? "" : String.format(Locale.ROOT, " (%d keys violated)", violations);
-      String besides = unsuitable == null ? "" : "; besides, " + unsuitable.getMessage();
+          violations == 1
+              ? ""
+              : String.format(Locale.ROOT, "; %d keys have violations", violations);
+      String besides = unsuitable == null ? "" : "; also, " + unsuitable.getMessage();
       return result(Verdict.invalid(), findings().getFirst().claim() + others + besides);
     }
     if (unsuitable != null) {
@@ -163,7 +165,9 @@ final class Report {
     }
     if (firstUnknown != null) {
       String others =
-          unknownKeys == 1 ? "" : String.format(Locale.ROOT, " (%d such keys)", unknownKeys);
+          unknownKeys == 1
+              ? ""
+              : String.format(Locale.ROOT, " (%d keys are undecided)", unknownKeys);
       return result(Verdict.unknown(firstUnknown + others), firstUnknown + others);
     }
     if (!answered) {
@@ -179,7 +183,9 @@ final class Report {
             + Counted.of(keys, "key")
             + (redeliveries == 0
                 ? ""
-                : "; " + Counted.of(redeliveries, "value") + " came out again, as is allowed"));
+                : "; "
+                    + Counted.of(redeliveries, "value")
+                    + " redelivered, which the model allows"));
   }
 
   /** Returns the name of the object, with the value that it begins with if that is one. */
@@ -224,8 +230,8 @@ final class Report {
   private String reason(KeyResult key, SearchResult.GaveUp result) {
     return String.format(
         Locale.ROOT,
-        "%sout of %s after %s and %,d states, with an order for the first %,d completions of %,d"
-            + " operations; give the check more %s, or use fewer operations a key",
+        "%sthe search ran out of %s after %s and %,d states, having ordered the first %,d of %,d"
+            + " operations; give the check more %s, or use fewer operations per key",
         key.key() == null ? "" : key.key() + ": ",
         result.outOfMemory() ? "memory" : "time",
         Times.span(clock.getAsLong() - startNanos),

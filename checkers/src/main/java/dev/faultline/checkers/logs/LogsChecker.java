@@ -4,6 +4,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
@@ -28,38 +29,49 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of alarms in the nodes' logs; a node that exited unasked is INVALID, and so is one that
- * answered a request with a mistake in its own program.
+ * Reports node crashes, violations of the simulator's invariants and internal errors as INVALID,
+ * and panics and stack traces in the nodes' logs as warnings.
+ *
+ * <p>The simulator stops a node when an invariant is violated, so the history records both as an
+ * exit, and both are stored with the kind {@link Trouble#EXITED}.
  */
 public final class LogsChecker implements Checker {
 
-  /**
-   * What a node can have done. Of the first two, {@link About#which} is the reason that it gave.
-   */
+  /** The title of an exit that the simulator forced because an invariant was violated. */
+  public static final String INVARIANT_VIOLATED = "Invariant violated";
+
+  /** The kinds of finding. For the first two, {@link About#which} is the node's reason. */
   public enum Trouble implements Finding.Kind {
-    /** A node ended unasked; the reason may be the name of a promise that was broken. */
-    EXITED("exited unasked"),
-    /** A node answered a request with a mistake in its own program. */
-    INTERNAL_ERROR("answered a request with an internal error"),
-    /** A log has a line that deserves a look. */
-    ALARM("logged an alarm");
+    /** A node exited unexpectedly. The reason may be the name of a violated invariant. */
+    EXITED("exited unasked", "Node crashed"),
+    /** A node answered a request with an exception that indicates a bug in the node. */
+    INTERNAL_ERROR("answered a request with an internal error", "Internal error"),
+    /** A log contains a panic, a stack trace or a fatal message. */
+    ALARM("logged an alarm", "Error in log");
 
     private final String word;
+    private final String title;
 
-    Trouble(String word) {
+    Trouble(String word, String title) {
       this.word = word;
+      this.title = title;
     }
 
     @Override
     public String word() {
       return word;
     }
+
+    @Override
+    public String title() {
+      return title;
+    }
   }
 
   private static final int LAST_LINES = 20;
 
-  /** How histories of earlier releases tell that a promise was broken: by the reason alone. */
-  private static final Pattern BROKEN_PROMISE =
+  /** Older histories mark an invariant violation only by the form of the reason. */
+  private static final Pattern INVARIANT_REASON =
       Pattern.compile("(?!\\S+(?:Exception|Error)\\b).*, but .*", Pattern.DOTALL);
 
   @Override
@@ -72,9 +84,11 @@ public final class LogsChecker implements Checker {
     long startNanos = System.nanoTime();
     Path logs = recording.logDirectory();
     List<Finding> findings = new ArrayList<>();
-    FaultWindows.of(recording.history()).phases().stream()
-        .filter(phase -> phase.name().equals(Phase.EXITED))
-        .forEach(phase -> findings.add(exited(phase, logs)));
+    List<Phase> exited =
+        FaultWindows.of(recording.history()).phases().stream()
+            .filter(phase -> phase.name().equals(Phase.EXITED))
+            .toList();
+    exited.forEach(phase -> findings.add(exited(phase, logs)));
     int exits = findings.size();
     int errors = 0;
     Verdict verdict = exits > 0 ? Verdict.invalid() : Verdict.valid();
@@ -89,14 +103,19 @@ public final class LogsChecker implements Checker {
       }
     }
     int alarms = findings.size() - exits - errors;
+    Json.Obj details =
+        new Json.Obj(Map.of("exits", Json.of(exits)))
+            .with("internalErrors", Json.of(errors))
+            .with("alarms", Json.of(alarms));
+    long invariants = exited.stream().filter(LogsChecker::isInvariantViolation).count();
     return new CheckResult(
         name(),
         verdict,
         summary(findings, exits + errors, alarms, logs),
         findings,
-        new Json.Obj(Map.of("exits", Json.of(exits)))
-            .with("internalErrors", Json.of(errors))
-            .with("alarms", Json.of(alarms)),
+        invariants == 0
+            ? details
+            : details.with(CheckResult.INVARIANT_VIOLATIONS, Json.of(invariants)),
         System.nanoTime() - startNanos,
         0);
   }
@@ -109,7 +128,9 @@ public final class LogsChecker implements Checker {
     if (logs == null) {
       return "no logs were kept";
     }
-    return alarms == 0 ? "nothing alarming in the logs" : alarms + " kinds of alarm in the logs";
+    return alarms == 0
+        ? "no panics or stack traces in the logs"
+        : Counted.of(alarms, "distinct error") + " in the logs";
   }
 
   private static void addAlarms(Path logs, List<Finding> findings) throws IOException {
@@ -119,7 +140,7 @@ public final class LogsChecker implements Checker {
             new Finding(
                 Finding.Severity.WARNING,
                 Trouble.ALARM,
-                group.claim(),
+                Trouble.ALARM.headline(group.claim()),
                 null,
                 List.of(),
                 group.lines()));
@@ -127,22 +148,29 @@ public final class LogsChecker implements Checker {
     }
   }
 
+  private static boolean isInvariantViolation(Phase exit) {
+    return exit.value().members().get(Phase.ABOUT) instanceof Json.Obj
+        || INVARIANT_REASON.matcher(Members.text(exit.value(), "reason")).matches();
+  }
+
   private static Finding exited(Phase phase, @Nullable Path logs) {
     String told = Members.text(phase.value(), "node");
     String node = told.isEmpty() ? "?" : told;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
     String reason = Members.text(phase.value(), "reason");
-    // Who finds a promise broken need not be who broke it, and often all nodes have a part in it.
-    boolean isPromise = phase.value().members().get(Phase.ABOUT) instanceof Json.Obj;
+    // The node that detects an invariant violation need not have caused it, so it is not named.
+    boolean hasDetails = phase.value().members().get(Phase.ABOUT) instanceof Json.Obj;
     String claim =
-        isPromise || BROKEN_PROMISE.matcher(reason).matches()
-            ? "a promise was broken at " + Times.moment(phase.timeNanos()) + ": " + reason
-            : "node %s exited unasked at %s, code %s%s"
-                .formatted(
-                    node,
-                    Times.moment(phase.timeNanos()),
-                    code instanceof Json.Text(String word) ? word : JsonWriter.toString(code),
-                    reason.isEmpty() ? "" : ": " + reason);
+        isInvariantViolation(phase)
+            ? "%s: %s (at %s)"
+                .formatted(INVARIANT_VIOLATED, reason, Times.moment(phase.timeNanos()))
+            : Trouble.EXITED.headline(
+                "%s exited unexpectedly at %s with exit code %s%s"
+                    .formatted(
+                        node,
+                        Times.moment(phase.timeNanos()),
+                        code instanceof Json.Text(String word) ? word : JsonWriter.toString(code),
+                        reason.isEmpty() ? "" : ": " + reason));
     return new Finding(
             Finding.Severity.VIOLATION,
             Trouble.EXITED,
@@ -151,9 +179,10 @@ public final class LogsChecker implements Checker {
             List.of(phase.event()),
             lastLines(logs, node))
         .with(
-            isPromise
+            hasDetails
                 ? About.of(Members.member(phase.value(), Phase.ABOUT))
-                : About.NOTHING.withWhich(reason).withNodes(node));
+                : About.NOTHING.withWhich(reason).withNodes(node))
+        .withImpossibleEvent(phase.event());
   }
 
   private static List<String> lastLines(@Nullable Path logs, String node) {
@@ -163,7 +192,7 @@ public final class LogsChecker implements Checker {
     try {
       return new NodeAlarms(logs, node).lastLines(LAST_LINES);
     } catch (IOException e) {
-      return List.of("its log cannot be read: " + e);
+      return List.of("the node's log cannot be read: " + e);
     }
   }
 
@@ -221,18 +250,19 @@ public final class LogsChecker implements Checker {
         List<String> lines = new NodeAlarms(logs, kind.node()).around(kind.text());
         if (!lines.isEmpty()) {
           String claim =
-              "%s answered a request with an internal error at %s: %s"
+              "%s failed a request at %s with %s"
                   .formatted(
                       kind.node(), Times.moment(history.timeNanos(entry.getValue())), kind.text());
           findings.add(
               new Finding(
                       Finding.Severity.VIOLATION,
                       Trouble.INTERNAL_ERROR,
-                      claim,
+                      Trouble.INTERNAL_ERROR.headline(claim),
                       history.key(entry.getValue()),
                       List.of(entry.getValue()),
                       lines)
-                  .with(About.NOTHING.withWhich(kind.text()).withNodes(kind.node())));
+                  .with(About.NOTHING.withWhich(kind.text()).withNodes(kind.node()))
+                  .withImpossibleEvent(entry.getValue()));
         }
       }
       return findings;

@@ -201,7 +201,7 @@ final class NodeAlarms {
           .formatted(
               node,
               place,
-              count == 1 ? "" : ", the first of " + count + " alike",
+              count == 1 ? "" : " (first of " + count + " similar lines)",
               lines.getFirst().strip());
     }
 

@@ -57,7 +57,7 @@ final class AnswersOfAdditions {
       all.add(
           new Linearizable(
               model + (before ? "=before" : "=after"),
-              reason + ", and additions with the sum" + (before ? " before" : "")));
+              reason + ", and additions return the " + (before ? "old" : "new") + " sum"));
     }
     all.add(new Linearizable(model, reason));
     return all;

@@ -57,19 +57,20 @@ public final class Recogniser {
   private static final Set<ValueForm> VERSIONS = EnumSet.of(VERSIONED, UNVERSIONED, NOTHING);
 
   private static final Candidate UNORDERED =
-      new Linearizable("unordered-queue", "values come out in any order, and none is lost");
+      new Linearizable("unordered-queue", "values are delivered in any order, and none is lost");
 
   private static final Candidate AT_LEAST_ONCE =
-      new Linearizable("at-least-once-queue", "the same, and some may come out again");
+      new Linearizable(
+          "at-least-once-queue", "values are delivered in any order, possibly more than once");
 
   /** The last one is what a lock is taken for where only one can be named. */
   private static final List<Candidate> LOCKS =
       List.of(
-          new Linearizable("owned-mutex", "one has it, and only that one releases it"),
-          new Linearizable("reentrant-mutex", "who has it may acquire it again"),
-          new Linearizable("owned-semaphore", "several have it, and only they release it"),
-          new Linearizable("semaphore", "several have it, and anybody releases it"),
-          new Linearizable("mutex", "one has it, and anybody releases it"));
+          new Linearizable("owned-mutex", "one holder, and only the holder may release"),
+          new Linearizable("reentrant-mutex", "the holder may acquire it again"),
+          new Linearizable("owned-semaphore", "several holders, and only a holder may release"),
+          new Linearizable("semaphore", "several holders, and any client may release"),
+          new Linearizable("mutex", "one holder, and any client may release"));
 
   private static final Set<String> CHANGES = Set.of("write", "cas", "delete");
 
@@ -161,7 +162,8 @@ public final class Recogniser {
       return List.of();
     }
     if (shapes.containsKey("watch") && WATCHED.containsAll(shapes.keySet())) {
-      return List.of(new Special(new RevisionChecker(), "changes are watched from a revision on"));
+      return List.of(
+          new Special(new RevisionChecker(), "watches report changes from a given revision"));
     }
     if (sendsOrPolls && KafkaChecker.knows(functions)) {
       return List.of(new Special(KafkaChecker.usual(), "messages are sent to logs and polled"));
@@ -170,7 +172,7 @@ public final class Recogniser {
       return List.of(
           new Special(
               new EventualChecker("broadcast", EventualChecker.USUAL_SETTLING),
-              "in the end every node has all messages"));
+              "every node eventually has every message"));
     }
     if (shapes.values().stream().allMatch(Recogniser::isTransaction)) {
       return transactions();
@@ -193,7 +195,7 @@ public final class Recogniser {
         && (shapes.containsKey("write") || shapes.containsKey("cas"))
         && !shape("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
         && !shape("read").answersAny(COMPOUND)) {
-      return sums.candidates("number-register", "a register that is also counted in");
+      return sums.candidates("number-register", "a register that is also used as a counter");
     }
     if (calls("add", "remove", "delete", "contains", "read", "add-and-get")
         && !shape("add").takesAny(EnumSet.of(NOTHING))) {
@@ -206,13 +208,12 @@ public final class Recogniser {
       return locks();
     }
     if (calls("push", "pop")) {
-      return List.of(
-          new Linearizable("stack", "the last value that was put in comes out first"), UNORDERED);
+      return List.of(new Linearizable("stack", "last in, first out"), UNORDERED);
     }
     if (calls("echo")) {
-      return one("echo", "echo is answered with what was said");
+      return one("echo", "echo returns its argument");
     }
-    return calls("generate") ? one("unique-ids", "generate is answered with ids") : List.of();
+    return calls("generate") ? one("unique-ids", "generate returns IDs") : List.of();
   }
 
   private boolean calls(String... functions) {
@@ -251,13 +252,13 @@ public final class Recogniser {
 
   private List<Candidate> leased() {
     if (callsUnderLeases(Vocabulary.LOCK)) {
-      return List.of(new Special(new LockChecker(), "writes under locks that leases hold"));
+      return List.of(new Special(new LockChecker(), "writes under lease-based locks"));
     }
     if (callsUnderLeases(Vocabulary.ELECTION)) {
-      return List.of(new Special(new ElectionChecker(), "elections of leaders"));
+      return List.of(new Special(new ElectionChecker(), "leader elections"));
     }
     return callsUnderLeases(Vocabulary.FENCED_LOCK)
-        ? List.of(new Special(new FencingChecker(), "writes that show the token of a lock"))
+        ? List.of(new Special(new FencingChecker(), "writes that carry a fencing token"))
         : List.of();
   }
 
@@ -281,8 +282,8 @@ public final class Recogniser {
     String total = balances.beganOddly() ? "=" + InitialBalances.USUAL_TOTAL : "";
     String reason = "transfers between accounts, and reads of their balances";
     return List.of(
-        new Linearizable("bank" + total, reason + ", none of which may be below 0"),
-        new Linearizable("overdraft-bank" + total, reason + ", which may be below 0"));
+        new Linearizable("bank" + total, reason + ", none of which may be negative"),
+        new Linearizable("overdraft-bank" + total, reason + ", which may be negative"));
   }
 
   private List<Candidate> registers() {
@@ -299,8 +300,7 @@ public final class Recogniser {
         registers.add(
             new Linearizable(
                 "cas-register=found",
-                "the same in a database that was in use before: each key began with what was read"
-                    + " first"));
+                "a register in a database with existing data: each key starts at the value first read"));
       }
       return registers;
     }
@@ -311,10 +311,10 @@ public final class Recogniser {
     List<Candidate> candidates = new ArrayList<>();
     if (paired) {
       candidates.add(
-          new Linearizable("versioned-register", "reads can be told a version and a value"));
+          new Linearizable("versioned-register", "reads may return a version and a value"));
     }
     if (!shapes.containsKey("cas")) {
-      candidates.add(new Linearizable("set", "reads are told a list of what was written"));
+      candidates.add(new Linearizable("set", "reads return a list of the written values"));
     }
     return candidates;
   }
@@ -346,8 +346,7 @@ public final class Recogniser {
   private static Candidate register(String model, Json value, String reason) {
     String text = JsonWriter.toString(value);
     return new Linearizable(
-        value instanceof Json.Null ? model : model + "=" + text,
-        reason + ", " + text + " at first");
+        value instanceof Json.Null ? model : model + "=" + text, reason + ", initially " + text);
   }
 
   private List<Candidate> collections() {
@@ -359,13 +358,13 @@ public final class Recogniser {
       return shapes.containsKey("add-and-get")
           ? List.of()
           : orInTheEnd(
-              one("set", "elements are added, and reads are answered with lists"),
+              one("set", "elements are added, and reads return lists"),
               new EventualChecker("g-set", Duration.ZERO));
     }
     return shape("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
-        ? one("set", "what is added is no number")
+        ? one("set", "the added values are not numbers")
         : orInTheEnd(
-            sums.candidates("counter", "numbers are added, and reads are answered with numbers"),
+            sums.candidates("counter", "numbers are added, and reads return numbers"),
             new EventualChecker(EventualChecker.BOTH_WAYS, Duration.ZERO));
   }
 
@@ -373,7 +372,8 @@ public final class Recogniser {
   private List<Candidate> orInTheEnd(List<Candidate> upToDate, Checker inTheEnd) {
     List<Candidate> all = new ArrayList<>(upToDate);
     if (calls("add", "read") && !calls("add")) {
-      all.add(new Special(inTheEnd, "the same, and reads may be late until the end"));
+      all.add(
+          new Special(inTheEnd, "eventually consistent: only the final reads must be up to date"));
     }
     return all;
   }
@@ -381,17 +381,14 @@ public final class Recogniser {
   private List<Candidate> queues() {
     return shapes.containsKey("drain")
         ? List.of(UNORDERED, AT_LEAST_ONCE)
-        : List.of(
-            new Linearizable("queue", "values come out in the order in which they were put in"),
-            UNORDERED,
-            AT_LEAST_ONCE);
+        : List.of(new Linearizable("queue", "first in, first out"), UNORDERED, AT_LEAST_ONCE);
   }
 
   private List<Candidate> locks() {
     List<Candidate> locks = new ArrayList<>(LOCKS);
     if (shape("acquire").answersAny(EnumSet.of(INTEGER))
         && !shape("acquire").takesAny(EnumSet.of(INTEGER))) {
-      locks.addFirst(new Linearizable("fenced-lock", "each who acquires it gets a greater token"));
+      locks.addFirst(new Linearizable("fenced-lock", "each acquisition returns a greater token"));
     }
     return locks;
   }

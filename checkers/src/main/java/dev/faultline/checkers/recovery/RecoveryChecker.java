@@ -31,8 +31,20 @@ import java.util.stream.Collectors;
  */
 public final class RecoveryChecker implements Checker {
 
+  /** The only kind of finding of this checker. */
   public enum Failure implements Finding.Kind {
-    NOT_RECOVERED
+    NOT_RECOVERED("No recovery");
+
+    private final String title;
+
+    Failure(String title) {
+      this.title = title;
+    }
+
+    @Override
+    public String title() {
+      return title;
+    }
   }
 
   /** A harness as late as this shares its machine with nodes that get as little time. */
@@ -95,21 +107,23 @@ public final class RecoveryChecker implements Checker {
       return unknown("the history ends before the faults were healed");
     }
     if (faults.phase(Phase.EXITED).isPresent()) {
-      return unknown("recovery was not awaited, because a node had ended unasked");
+      return unknown(
+          "recovery was not checked, because a node crashed or an invariant was violated");
     }
     if (OutcomeCounts.of(history).ok() == 0) {
-      return unknown("a cluster that never answered can hardly recover");
+      return unknown("recovery cannot be checked, because no operation ever succeeded");
     }
     OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, heal.event());
     if (writes.ok() == 0 && writes.total() > 0) {
-      return unknown("a cluster that never took a write can hardly recover");
+      return unknown(
+          "recovery cannot be checked, because no write succeeded before the faults were healed");
     }
     return faults.phases().stream()
         .filter(phase -> phase.event() > heal.event() && END_OF_THE_WAIT.contains(phase.name()))
         .findFirst()
         .map(
             next -> othersGoOn(history, faults, heal, next).orElseGet(() -> noRecovery(heal, next)))
-        .orElseGet(() -> unknown("the history ends while the cluster was still to recover"));
+        .orElseGet(() -> unknown("the history ends before the wait for recovery was over"));
   }
 
   /** What another tool breaks while recovery is awaited is not for the system to get over. */
@@ -121,7 +135,7 @@ public final class RecoveryChecker implements Checker {
         .findFirst()
         .map(fault ->
             unknown(
-                "the cluster did not recover, while %s of another tool went on"
+                "the cluster did not recover while another tool's fault (%s) was still active"
                     .formatted(fault.detail())));
   }
 
@@ -137,17 +151,23 @@ public final class RecoveryChecker implements Checker {
     long tasks = number(next.value(), Phase.TASKS_PER_PROCESSOR);
     if (lateNanos >= TOO_LATE_NANOS || tasks >= TOO_MANY_TASKS) {
       return unknown(
-          "%s; the machine was too busy to blame it for that, %s"
+          "%s; this is inconclusive because the test machine was overloaded: %s"
               .formatted(
                   claim,
                   lateNanos >= TOO_LATE_NANOS
-                      ? "the harness itself was " + Times.span(lateNanos) + " late"
-                      : tasks + " tasks wanted each processor"));
+                      ? "Faultline itself ran " + Times.span(lateNanos) + " late"
+                      : tasks + " runnable tasks per CPU"));
     }
     List<Integer> events = List.of(heal.event(), next.event());
     Finding finding =
         new Finding(
-            Finding.Severity.VIOLATION, Failure.NOT_RECOVERED, claim, null, events, List.of());
+                Finding.Severity.VIOLATION,
+                Failure.NOT_RECOVERED,
+                Failure.NOT_RECOVERED.headline(claim),
+                null,
+                events,
+                List.of())
+            .withImpossibleEvent(next.event());
     return new Judgement(List.of(finding), "", null);
   }
 

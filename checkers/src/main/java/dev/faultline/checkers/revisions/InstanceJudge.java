@@ -217,7 +217,7 @@ final class InstanceJudge {
             violated(
                 RevisionAnomaly.LOST_LEASE,
                 event,
-                "was told by %2$s that %1$s is gone, " + renewal(instance),
+                "saw by %2$s that %1$s was removed, " + renewal(instance),
                 instance);
             instances.remove(name);
           }
@@ -239,10 +239,11 @@ final class InstanceJudge {
           instances.remove(instance.name);
         }
       } else if (instance.leftRevision != Write.UNKNOWN && revision >= instance.leftRevision) {
-        problem = "found %s at %s, though it had left at revision " + instance.leftRevision;
+        problem =
+            "found %s at %s, although it had deregistered at revision " + instance.leftRevision;
       } else if (isLongGone(instance, sent)) {
         problem =
-            "found %%s at %%s, which had last been heard of at %s and had %s to live"
+            "found %%s at %%s, although its last renewal was at %s with a time to live of %s"
                 .formatted(Times.moment(instance.lastWordNanos), Times.span(instance.ttlNanos));
       }
       if (problem != null) {
@@ -259,8 +260,7 @@ final class InstanceJudge {
    */
   private void violated(RevisionAnomaly kind, int event, String what, Instance instance) {
     String moment = Times.moment(history.timeNanos(event));
-    String claim =
-        "process " + history.process(event) + " " + what.formatted(instance.name, moment);
+    String claim = "client " + history.process(event) + " " + what.formatted(instance.name, moment);
     int other = instance.leave < 0 ? instance.lastRenewal : instance.leave;
     About about = About.NOTHING.withValue(instance.name, Json.NULL);
     violations.add(new BrokenPromise(kind, claim, about, other, history.counterpart(event)));
@@ -283,7 +283,7 @@ final class InstanceJudge {
   }
 
   private String renewal(Instance instance) {
-    return "which process %d had renewed at %s for %s"
+    return "although client %d had renewed it at %s for %s"
         .formatted(
             history.process(instance.lastRenewal),
             Times.moment(history.timeNanos(instance.lastRenewal)),

@@ -15,7 +15,7 @@ record ReadJudge(KnownChanges known) {
     if (read.revision() < read.floor()) {
       throw new BrokenPromise(
           RevisionAnomaly.STALE_REVISION,
-          "process %d read the state of revision %d, though revision %d had been told before it began"
+          "client %d read at revision %d, although revision %d had been returned before the read began"
               .formatted(read.process(), read.revision(), read.floor()),
           About.NOTHING.withRevisions(read.revision(), read.floor()),
           read.invocation());
@@ -36,7 +36,8 @@ record ReadJudge(KnownChanges known) {
     if (writer == null) {
       throw new BrokenPromise(
           RevisionAnomaly.GARBAGE_READ,
-          "process %d read %s, which nobody wrote".formatted(read.process(), text(key, value)),
+          "client %d read %s, but no client wrote that value"
+              .formatted(read.process(), text(key, value)),
           seen(read, key, value),
           read.invocation());
     }
@@ -69,7 +70,7 @@ record ReadJudge(KnownChanges known) {
       Write other = seen == null ? null : known.writer(beside, seen);
       if (seen != null && other != null && other != writer && other.changes.containsKey(key)) {
         String claim =
-            "process %d read %s, which process %d set together with %s, and %s, which process %d set together with %s"
+            "client %d read %s, which client %d wrote atomically with %s, and %s, which client %d wrote atomically with %s"
                 .formatted(
                     read.process(),
                     text(key, value),
@@ -103,11 +104,11 @@ record ReadJudge(KnownChanges known) {
                 .filter(other -> other.getValue().equals(read.found().get(other.getKey())))
                 .findFirst()
                 .map(other -> text(other.getKey(), other.getValue()))
-                .map(", together with %s, which it read"::formatted)
+                .map(", atomically with %s, which the read did return"::formatted)
                 .orElse("");
     return new BrokenPromise(
         together.isEmpty() ? RevisionAnomaly.STALE_READ : RevisionAnomaly.TORN_WRITE,
-        "%s, though process %d %s at %d%s"
+        "%s, although client %d %s at revision %d%s"
             .formatted(
                 told(read, key, seen), missed.process(), change, missed.revision(), together),
         seen(read, key, seen).withRevisions(read.revision(), missed.revision()),
@@ -120,11 +121,11 @@ record ReadJudge(KnownChanges known) {
   }
 
   static String told(Read read, String key, Json value) {
-    return "process %d read %s at revision %d"
+    return "client %d read %s at revision %d"
         .formatted(read.process(), text(key, value), read.revision());
   }
 
   static String text(String key, Json value) {
-    return value.equals(Json.NULL) ? "no " + key : key + " = " + JsonWriter.toString(value);
+    return value.equals(Json.NULL) ? key + " as empty" : key + "=" + JsonWriter.toString(value);
   }
 }

@@ -81,7 +81,10 @@ public final class ReportedWatches {
     boolean isValid = judge.findings.isEmpty();
     String summary =
         isValid
-            ? operations.summary() + "; " + Counted.of(watches, "watch", "watches") + " agreed"
+            ? operations.summary()
+                + "; "
+                + Counted.of(watches, "watch", "watches")
+                + " consistent with them"
             : judge.findings.getFirst().claim();
     return new CheckResult(
         operations.checker(),
@@ -126,7 +129,7 @@ public final class ReportedWatches {
         if (revision < last) {
           violated(
               RevisionAnomaly.DISORDERED_CHANGE,
-              who + " was told of revision " + revision + " after " + last,
+              who + " delivered revision " + revision + " after revision " + last,
               About.NOTHING.withRevisions(revision, last),
               -1);
         }
@@ -138,7 +141,7 @@ public final class ReportedWatches {
         if (told.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
           violated(
               RevisionAnomaly.REPEATED_CHANGE,
-              who + " was told twice of " + key + " at revision " + revision,
+              who + " delivered the change of " + key + " twice at revision " + revision,
               About.NOTHING.withRevisions(revision),
               -1);
         }
@@ -161,13 +164,13 @@ public final class ReportedWatches {
               if (isAsked
                   && (seen != null || revision < complete)
                   && !change.value().equals(seen)) {
-                String put = key + " = " + JsonWriter.toString(change.value());
+                String put = key + "=" + JsonWriter.toString(change.value());
                 violated(
                     seen == null ? RevisionAnomaly.MISSED_CHANGE : RevisionAnomaly.WRONG_CHANGE,
                     seen == null
-                        ? "%s was not told of %s at revision %s, but of later changes"
+                        ? "%s skipped %s at revision %s but delivered later changes"
                             .formatted(who, put, revision)
-                        : "%s was told that %s became %s at revision %s, which put %s"
+                        : "%s delivered %s=%s at revision %s, but that revision wrote %s"
                             .formatted(who, key, JsonWriter.toString(seen), revision, put),
                     About.NOTHING.withRevisions(revision).withValue(key, change.value()),
                     change.event());
@@ -175,7 +178,12 @@ public final class ReportedWatches {
             }));
   }
 
+  /** The watch is not in the history, and {@code event} is only the write that it contradicts. */
   private void violated(RevisionAnomaly kind, String claim, About about, int event) {
-    findings.add(new Witness(history).violation(kind, "", claim, event).with(about));
+    findings.add(
+        new Witness(history)
+            .violation(kind, "", claim, event)
+            .with(about)
+            .withImpossibleEvent(null));
   }
 }

@@ -2,39 +2,47 @@ package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.Finding;
 
-/** What can be wrong with revisions, and with what watches and reads tell of them. */
+/** The violations of a store that numbers its changes with revisions, as etcd does. */
 public enum RevisionAnomaly implements Finding.Kind {
-  /** Two writes were told the same revision. */
-  DUPLICATE_REVISION,
-  /** An operation was told an earlier revision than was known before it began. */
-  STALE_REVISION,
+  /** Two writes returned the same revision. */
+  DUPLICATE_REVISION("Duplicate revision"),
+  /** An operation returned an earlier revision than one that was known before it began. */
+  STALE_REVISION("Stale revision"),
+  /** A watch delivered a revision from before its start revision. */
+  UNASKED_CHANGE("Unrequested watch event"),
+  /** A watch delivered revisions out of order. */
+  DISORDERED_CHANGE("Out-of-order watch event"),
+  /** A watch delivered a revision more than once, or in several parts. */
+  REPEATED_CHANGE("Repeated watch event"),
+  /** A watch did not deliver a change. */
+  MISSED_CHANGE("Missed watch event"),
+  /** A watch delivered another value than was written. */
+  WRONG_CHANGE("Wrong watch event"),
+  /** A watch event had the wrong previous value. */
+  WRONG_PREVIOUS_VALUE("Wrong previous value"),
+  /** A read missed a change made at or before the revision that it returned. */
+  STALE_READ("Stale read"),
+  /** A read or a watch showed only some of the changes of an atomic write. */
+  TORN_WRITE("Torn write"),
+  /** A read or a watch showed a change that no client made. */
+  GARBAGE_READ("Garbage read"),
+  /** A read or a watch showed the change of a failed write. */
+  ABORTED_READ("Aborted read"),
+  /** A change was reported at the wrong revision. */
+  WRONG_REVISION("Wrong revision"),
+  /** The lease of a service instance was gone before its time to live had passed. */
+  LOST_LEASE("Lease expired early"),
+  /** An instance was still listed after it had deregistered, or long after its last renewal. */
+  LINGERING_INSTANCE("Stale registration");
 
-  /** A watch was told of a revision from before the one that it asked for. */
-  UNASKED_CHANGE,
-  /** A watch was told of revisions in another order than theirs. */
-  DISORDERED_CHANGE,
-  /** A watch was told of a revision more than once, or part by part. */
-  REPEATED_CHANGE,
-  /** A watch was not told of a change. */
-  MISSED_CHANGE,
-  /** A watch was told of another value than was written. */
-  WRONG_CHANGE,
-  /** A watch was told that a key had held another value before than it had. */
-  WRONG_PREVIOUS_VALUE,
+  private final String title;
 
-  /** A read missed a change of the revision that it tells, or of an earlier one. */
-  STALE_READ,
-  /** A read or a watch told of some changes of a write, and not of the others. */
-  TORN_WRITE,
-  /** A change was told of that no client had made. */
-  GARBAGE_READ,
-  /** A change was told of that a client had been refused to make. */
-  ABORTED_READ,
-  /** A change was told of at another revision than its own. */
-  WRONG_REVISION,
+  RevisionAnomaly(String title) {
+    this.title = title;
+  }
 
-  /** The lease of an instance was gone before its time was over. */
-  LOST_LEASE,
-  /** An instance was found long after it had left, or had last been heard of. */
-  LINGERING_INSTANCE
+  @Override
+  public String title() {
+    return title;
+  }
 }

@@ -68,7 +68,7 @@ public final class RevisionChecker implements Checker {
     Witness witness = new Witness(recording.history());
     return new Judgement(
             violations.stream().limit(SHOWN).map(broken -> broken.finding(witness)).toList(),
-            "%s and %s tell one history of revisions"
+            "%s and %s agree on one sequence of revisions"
                 .formatted(
                     Counted.of(recorded.watches.size(), "watch", "watches"),
                     Counted.of(recorded.reads.size(), "read")),
@@ -89,7 +89,7 @@ public final class RevisionChecker implements Checker {
     KnownChanges known = new KnownChanges(recorded.writes);
     Write repetition = known.repetition();
     if (repetition != null) {
-      return "#%d writes what was written before, so that nobody can tell who wrote it"
+      return "operation #%d repeats an earlier write; values must be unique so that each read identifies its write"
           .formatted(repetition.invocation);
     }
     boolean inTime = judge(recorded, known, violations, endNanos);
@@ -97,13 +97,13 @@ public final class RevisionChecker implements Checker {
       violations.addAll(InstanceJudge.judge(recorded));
     }
     if (recorded.malformed >= 0) {
-      return "#%d is not what such an operation is answered with".formatted(recorded.malformed);
+      return "the result of operation #%d is malformed".formatted(recorded.malformed);
     }
     if (!inTime) {
-      return "the time to check was over; --check-time gives it more";
+      return "the check timed out; raise --check-time";
     }
     return recorded.watches.isEmpty() && recorded.reads.isEmpty()
-        ? "nothing was watched or read"
+        ? "the history contains no watches or reads"
         : null;
   }
 
@@ -151,7 +151,7 @@ public final class RevisionChecker implements Checker {
     if (other != null) {
       throw new BrokenPromise(
           RevisionAnomaly.DUPLICATE_REVISION,
-          "process %d and process %d were both told revision %d for what they wrote"
+          "the writes of client %d and client %d both returned revision %d"
               .formatted(other.process, write.process, write.revision),
           About.NOTHING.withRevisions(write.revision),
           other.invocation,
@@ -160,7 +160,7 @@ public final class RevisionChecker implements Checker {
     if (write.revision <= write.floor) {
       throw new BrokenPromise(
           RevisionAnomaly.STALE_REVISION,
-          "process %d wrote at revision %d, though revision %d had been told before it began"
+          "client %d wrote at revision %d, although revision %d had been returned before the write began"
               .formatted(write.process, write.revision, write.floor),
           About.NOTHING.withRevisions(write.revision, write.floor),
           write.invocation);

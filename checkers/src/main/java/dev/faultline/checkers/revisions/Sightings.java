@@ -76,7 +76,7 @@ final class Sightings {
             Read other = shownBy.getOrDefault(before.getValue(), read);
             throw new BrokenPromise(
                 RevisionAnomaly.STALE_READ,
-                "%s, though process %d had found %s at revision %d"
+                "%s, although client %d had read %s at revision %d"
                     .formatted(
                         ReadJudge.told(read, key, value),
                         other.process(),
@@ -98,13 +98,13 @@ final class Sightings {
           && one.key().startsWith(watch.prefix())
           && watch.parts().stream().noneMatch(part -> shows(part, one, read.revision()))) {
         String claim =
-            "process %d was told all from revision %d to %d, and not of %s, which process %d found at revision %d"
+            "client %d's watch covered revisions %d to %d but has no event to explain that client %d read %s at revision %d"
                 .formatted(
                     watch.process(),
                     watch.from(),
                     through,
-                    ReadJudge.text(one.key(), one.value()),
                     read.process(),
+                    ReadJudge.text(one.key(), one.value()),
                     read.revision());
         throw new BrokenPromise(
             RevisionAnomaly.MISSED_CHANGE,

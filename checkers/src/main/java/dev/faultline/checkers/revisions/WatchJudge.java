@@ -47,7 +47,7 @@ final class WatchJudge {
         }
       } else if (part.revision() < watch.from()) {
         kind = RevisionAnomaly.UNASKED_CHANGE;
-        how = ", though it watched from revision " + watch.from() + " on";
+        how = ", although the watch started at revision " + watch.from();
       } else if (part.revision() < last) {
         kind = RevisionAnomaly.DISORDERED_CHANGE;
         how = " after revision " + last;
@@ -64,7 +64,7 @@ final class WatchJudge {
 
   private static String again(Map<String, Json> before, Part part) {
     if (before.isEmpty()) {
-      return " after it was told that this was all up to there";
+      return " after a progress notification for that revision";
     }
     return Collections.disjoint(before.keySet(), part.changes().keySet())
         ? " in two parts"
@@ -93,7 +93,8 @@ final class WatchJudge {
   private void set(Watch watch, long revision, String key, Json value) {
     Write writer = known.writer(key, value);
     if (writer == null) {
-      throw told(watch, revision, Map.of(key, value), garbage(", which nobody wrote"), -1);
+      throw told(
+          watch, revision, Map.of(key, value), garbage(", but no client wrote that value"), -1);
     }
     Objection why = writer.objection(revision, revision, watch.completion());
     boolean isLocated = writer.revision != Write.UNKNOWN;
@@ -102,7 +103,7 @@ final class WatchJudge {
       why =
           new Objection(
               RevisionAnomaly.WRONG_REVISION,
-              ", which process %d wrote, but that revision is process %d's"
+              ", but client %d wrote that value and the revision belongs to client %d"
                   .formatted(writer.process, other.process()));
     }
     if (why != null) {
@@ -120,15 +121,17 @@ final class WatchJudge {
       Write owner = known.owner(revision);
       Objection why = null;
       if (owner != null) {
-        why = garbage(", which process " + owner.process + " did not delete there");
+        why =
+            garbage(
+                ", but client " + owner.process + "'s write at that revision did not delete it");
       } else if (there != null
           || !known.mayBeDeleted(key, revision, watch.completion(), watch.prefix())) {
-        why = garbage(", which nobody deleted");
+        why = garbage(", but no client deleted it");
       } else if (unanswered.merge(key, 1, Integer::sum) > known.unansweredDeletions(key)) {
         why =
             new Objection(
                 RevisionAnomaly.WRONG_REVISION,
-                ", and whoever may have deleted it did so at another revision");
+                ", but every possible deletion has another revision");
       }
       if (why != null) {
         int other = owner == null ? -1 : owner.invocation;
@@ -165,27 +168,27 @@ final class WatchJudge {
 
   private static BrokenPromise missed(
       Watch watch, String key, Change change, Map<String, Json> there) {
-    String who = "which process " + change.process() + (change.isWrite() ? " did" : " was told of");
+    String who = "which client " + change.process() + (change.isWrite() ? " made" : " saw");
     boolean wentOn =
         watch.parts().stream()
             .anyMatch(part -> part.revision() > change.revision() && !part.changes().isEmpty());
     String claim;
     if (!there.isEmpty()) {
       claim =
-          "saw half of revision %d: %s, and not that %s changed, %s"
+          "delivered only part of revision %d: %s without the change to %s, %s"
               .formatted(change.revision(), text(there), key, who);
     } else if (wentOn) {
       claim =
-          "watched from revision %d and never saw %s change at %d, %s"
+          "from revision %d skipped the change to %s at revision %d, %s"
               .formatted(watch.from(), key, change.revision(), who);
     } else {
       claim =
-          "was told that it knew all up to revision %d, and not that %s changed at %d, %s"
+          "reported progress up to revision %d without the change to %s at revision %d, %s"
               .formatted(watch.through(), key, change.revision(), who);
     }
     return new BrokenPromise(
         there.isEmpty() ? RevisionAnomaly.MISSED_CHANGE : RevisionAnomaly.TORN_WRITE,
-        "process " + watch.process() + " " + claim,
+        "client " + watch.process() + "'s watch " + claim,
         About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
         change.invocation(),
         watch.invocation());
@@ -230,7 +233,7 @@ final class WatchJudge {
     if (!told.equals(expected) && (held != null || !isLater)) {
       throw new BrokenPromise(
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
-          "process %d was told that %s was %s before revision %d, and it was %s"
+          "client %d's watch reported that %s was %s before revision %d, but it was %s"
               .formatted(watch.process(), key, text(told), part.revision(), text(expected)),
           About.NOTHING.withRevisions(part.revision()).withValue(key, told),
           last == null ? -1 : last.invocation(),
@@ -239,14 +242,14 @@ final class WatchJudge {
   }
 
   private static String text(Json held) {
-    return held.equals(Json.NULL) ? "not there" : JsonWriter.toString(held);
+    return held.equals(Json.NULL) ? "absent" : JsonWriter.toString(held);
   }
 
   private static BrokenPromise told(
       Watch watch, long revision, Map<String, Json> changes, Objection objection, int other) {
     return new BrokenPromise(
         objection.kind(),
-        "process %d was told of %s at revision %d%s"
+        "client %d's watch delivered %s at revision %d%s"
             .formatted(watch.process(), text(changes), revision, objection.why()),
         About.NOTHING.withRevisions(revision).withValues(changes),
         other,
@@ -256,8 +259,9 @@ final class WatchJudge {
   private static String text(Map<String, Json> changes) {
     return changes.entrySet().stream()
         .map(change ->
-            ReadJudge.text(change.getKey(), change.getValue())
-                + (change.getValue().equals(Json.NULL) ? " any more" : ""))
+            change.getValue().equals(Json.NULL)
+                ? "the deletion of " + change.getKey()
+                : ReadJudge.text(change.getKey(), change.getValue()))
         .collect(Collectors.joining(", "));
   }
 }

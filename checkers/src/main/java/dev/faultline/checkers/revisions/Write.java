@@ -91,25 +91,26 @@ final class Write {
   @Nullable Objection objection(long from, long through, int event) {
     if (invocation > event) {
       return new Objection(
-          RevisionAnomaly.GARBAGE_READ, ", before process " + process + " wrote it");
+          RevisionAnomaly.GARBAGE_READ, ", before client " + process + " wrote it");
     }
     if (hasFailed()) {
       return new Objection(
           RevisionAnomaly.ABORTED_READ,
-          ", though process " + process + " had been refused to write it");
+          ", but client " + process + "'s write of that value failed");
     }
     if (revision == UNKNOWN) {
       return floor < through
           ? null
           : new Objection(
               RevisionAnomaly.WRONG_REVISION,
-              ", which process %d wrote only after revision %d had been told"
+              ", but client %d began that write after revision %d had been returned"
                   .formatted(process, floor));
     }
     return revision >= from && revision <= through
         ? null
         : new Objection(
-            RevisionAnomaly.WRONG_REVISION, ", which process " + process + " wrote at " + revision);
+            RevisionAnomaly.WRONG_REVISION,
+            ", but client " + process + " wrote that value at revision " + revision);
   }
 
   /**

@@ -13,6 +13,8 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +36,26 @@ public final class RulesChecker implements Checker {
   /** The function by which a history asks for a rule; its key is the rule's name. */
   public static final String EXPECT = "expect";
 
-  enum Breach implements Finding.Kind {
-    WRONG_ANSWER
+  /** The member of an answer's {@code meta} that has the request or statement that was sent. */
+  public static final String REQUEST = "request";
+
+  /** The member of an answer's {@code meta} that names the field of the response that was read. */
+  public static final String FIELD = "field";
+
+  /** The only kind of finding of this checker. */
+  public enum Breach implements Finding.Kind {
+    WRONG_ANSWER("Rule violated");
+
+    private final String title;
+
+    Breach(String title) {
+      this.title = title;
+    }
+
+    @Override
+    public String title() {
+      return title;
+    }
   }
 
   /** How many changes before a wrong answer are shown; most often it was the last one. */
@@ -60,15 +81,16 @@ public final class RulesChecker implements Checker {
         reading.unreadable != null
             ? reading.unreadable
             : reading.answers.isEmpty()
-                ? "the history asks for no rule; such an operation is called '" + EXPECT + "'"
+                ? "the history checks no rule: it has no '" + EXPECT + "' operations"
                 : silent.isEmpty()
                     ? null
-                    : "no question was answered for " + String.join(", ", silent);
+                    : "no query succeeded for rule " + String.join(", ", silent);
     return new Judgement(
             List.copyOf(reading.broken.values()),
-            "%s held in each of %s"
+            "%s held in %s"
                 .formatted(
-                    Counted.of(reading.answers.size(), "rule"), Counted.of(answers, "answer")),
+                    Counted.of(reading.answers.size(), "rule"),
+                    Counted.of(answers, "query", "queries")),
             missing)
         .with("rules", reading.answers.size())
         .with("answers", answers)
@@ -127,7 +149,7 @@ public final class RulesChecker implements Checker {
             broken.put(rule, finding(rule, condition, event));
           }
         } catch (IllegalArgumentException e) {
-          unreadable = "the rule " + rule + " cannot be understood: " + e.getMessage();
+          unreadable = "the rule " + rule + " has an invalid condition: " + e.getMessage();
         }
       }
     }
@@ -143,18 +165,24 @@ public final class RulesChecker implements Checker {
     }
 
     private Finding finding(String rule, Condition condition, int answer) {
-      String claim =
-          "the answer to %s at %s was %s, and it must be %s"
+      Json meta = Objects.requireNonNullElse(history.meta(answer), Json.NULL);
+      String request = Members.text(meta, REQUEST);
+      String field = Members.text(meta, FIELD);
+      String sentence =
+          "%s returned %s%s, expected %s (rule %s, %s at %s)"
               .formatted(
-                  witness.process(answer),
-                  witness.at(answer),
+                  request.isEmpty() ? "the query" : request,
+                  field.isEmpty() ? "" : field + "=",
                   Condition.told(history.value(answer)),
-                  condition);
+                  condition,
+                  rule,
+                  witness.client(answer),
+                  witness.at(answer));
       List<Integer> shown = new ArrayList<>(changes);
       shown.add(answer);
       int[] events = shown.stream().mapToInt(Integer::intValue).toArray();
       return witness
-          .violation(Breach.WRONG_ANSWER, rule, claim, events)
+          .finding(Breach.WRONG_ANSWER, rule, Breach.WRONG_ANSWER.headline(sentence), events)
           .with(About.NOTHING.withWhich(condition + " (" + rule + ")"));
     }
   }

@@ -4,6 +4,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Recording;
@@ -28,8 +29,20 @@ import java.util.Optional;
 /** Counts operations, and answers UNKNOWN if the run tested nothing; never INVALID. */
 public final class StatsChecker implements Checker {
 
-  enum Warning implements Finding.Kind {
-    NEVER_OK
+  /** The only kind of finding of this checker. */
+  public enum Warning implements Finding.Kind {
+    NEVER_OK("Operation never succeeded");
+
+    private final String title;
+
+    Warning(String title) {
+      this.title = title;
+    }
+
+    @Override
+    public String title() {
+      return title;
+    }
   }
 
   private static final int LONGEST_MESSAGE = 160;
@@ -66,8 +79,10 @@ public final class StatsChecker implements Checker {
             new Finding(
                     Finding.Severity.WARNING,
                     Warning.NEVER_OK,
-                    "none of the %s operations of function %s succeeded"
-                        .formatted(entry.getValue().total(), entry.getKey()),
+                    Warning.NEVER_OK.headline(
+                        "%s was attempted %s without success"
+                            .formatted(
+                                entry.getKey(), Counted.of(entry.getValue().total(), "time"))),
                     null,
                     List.of(),
                     List.of())
@@ -150,7 +165,7 @@ public final class StatsChecker implements Checker {
     private String tooLow(RequestRate rate) {
       return String.format(
           Locale.ROOT,
-          "only %,d operations succeeded, where %,d a second were planned: too few to find a bug%s",
+          "only %,d operations succeeded at a target rate of %,d per second, which is too few to find bugs%s",
           rate.succeeded(),
           rate.planned(),
           mostMet(history.size(), false).replaceFirst("^: ", "; "));

@@ -29,9 +29,19 @@ final class AnomalyCollector {
    * @param text what happened, given the key's name; asked for only if it is kept
    */
   void add(Anomaly anomaly, int key, UnaryOperator<String> text, Integer... transactions) {
+    add(anomaly, null, key, text, transactions);
+  }
+
+  /** Adds an instance that has a more specific {@code commonName} than its class, if not null. */
+  void add(
+      Anomaly anomaly,
+      @Nullable String commonName,
+      int key,
+      UnaryOperator<String> text,
+      Integer... transactions) {
     if (counts.merge(anomaly, 1, Integer::sum) <= examples) {
       String name = versions.keyName(key);
-      instances.add(new Found(anomaly, name, List.of(transactions), text.apply(name)));
+      instances.add(new Found(anomaly, commonName, name, List.of(transactions), text.apply(name)));
     }
   }
 
@@ -51,9 +61,15 @@ final class AnomalyCollector {
    * One instance of an anomaly that is no cycle of transactions.
    *
    * @param anomaly what it is
+   * @param commonName the everyday name of this instance, or null
    * @param key the key that it is about
    * @param transactions those that show it; the text calls the first T1, the next T2…
    * @param text what happened
    */
-  record Found(Anomaly anomaly, @Nullable String key, List<Integer> transactions, String text) {}
+  record Found(
+      Anomaly anomaly,
+      @Nullable String commonName,
+      @Nullable String key,
+      List<Integer> transactions,
+      String text) {}
 }

@@ -8,16 +8,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people call a cycle, beside the name of its class: {@code a write skew}. Classes are wider
- * than these words, so the cycle itself decides; most long ones have no common name.
+ * Finds the everyday name of a dependency cycle, such as {@code Write skew}. Adya's classes are
+ * wider than these names, so the shape of the cycle decides. Most long cycles have no such name.
  *
- * <p>Of a lost update both transactions have read one version of what they wrote. Who overwrites
- * without having read loses nothing.
+ * <p>A lost update requires that both transactions read the same version of a key before they wrote
+ * it. A blind write loses nothing.
  */
 record CommonName(CycleExplainer story) {
 
-  static final String DIRTY_READ = "a dirty read";
-  static final String NON_REPEATABLE_READ = "a non-repeatable read";
+  static final String NON_REPEATABLE_READ = "Non-repeatable read";
 
   /** Returns the name of the cycle that {@code story} explains, or null if it has none. */
   static @Nullable String of(CycleExplainer story) {
@@ -34,13 +33,13 @@ record CommonName(CycleExplainer story) {
 
   private @Nullable String name() {
     if (consistsOf(Dependency.WW)) {
-      return "a dirty write"; // The first to commit had written over what was not committed.
+      return "Dirty write"; // The first to commit had written over what was not committed.
     }
     if (consistsOf(Dependency.WR)) {
-      return DIRTY_READ; // Likewise, it had read what was not committed.
+      return "Dirty read"; // Likewise, it had read what was not committed.
     }
     if (story.longFork() != null) {
-      return "a long fork";
+      return "Long fork";
     }
     int missed = cycle().kind(0) == Dependency.RW ? 0 : 1;
     return cycle().length() == 2 && cycle().kind(missed) == Dependency.RW ? ofTwo(missed) : null;
@@ -57,14 +56,14 @@ record CommonName(CycleExplainer story) {
     Reason miss = reason(missed);
     int back = 1 - missed;
     return switch (cycle().kind(back)) {
-      case Dependency.PROCESS, Dependency.REALTIME -> "a stale read";
+      case Dependency.PROCESS, Dependency.REALTIME -> "Stale read";
       case Dependency.WR -> ofReader(miss.fromOperation(), reason(back).toOperation());
       default ->
           isLostUpdate(key(miss.fromOperation()))
-              ? "a lost update"
+              ? "Lost update"
               : cycle().kind(back) == Dependency.RW
                       && key(miss.fromOperation()) != key(reason(back).fromOperation())
-                  ? "a write skew"
+                  ? "Write skew"
                   : null;
     };
   }
@@ -80,7 +79,7 @@ record CommonName(CycleExplainer story) {
   /** Names what a transaction met that missed a write in one read and saw the writer in another. */
   private @Nullable String ofReader(int missed, int saw) {
     if (key(missed) != key(saw)) {
-      return "a read skew";
+      return "Read skew";
     }
     int reader = transactions().transactionOf(saw);
     boolean isChanged =

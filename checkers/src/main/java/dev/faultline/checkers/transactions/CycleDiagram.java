@@ -70,7 +70,7 @@ final class CycleDiagram {
       top += DiagramRow.HEIGHT + GAP + LINE * (reasons.getLast().size() - 1);
     }
     String name = CommonName.of(story);
-    String title = cycle.anomaly().word() + (name == null ? "" : ": " + name);
+    String title = name == null ? cycle.anomaly().word() : cycle.anomaly().titled(name);
     svg.text(LEFT, TITLE, "#000", title, title);
     IntStream.range(0, length)
         .map(cycle::kind)

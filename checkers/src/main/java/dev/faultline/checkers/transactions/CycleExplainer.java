@@ -4,6 +4,7 @@ import dev.faultline.checkers.Times;
 import dev.faultline.checkers.transactions.Dependencies.Reason;
 import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.Dependency;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 record CycleExplainer(Dependencies dependencies, Cycle cycle) {
 
   private static final int LONG_FORK = 4;
+  private static final int MAX_EDGES_IN_SENTENCE = 3;
 
   private Transactions transactions() {
     return dependencies.transactions();
@@ -38,18 +40,43 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     return "T" + (place % cycle.length() + 1);
   }
 
+  /** Returns one line for each edge of the cycle. */
   List<String> proof() {
     int last = cycle.length() - 1;
     return IntStream.rangeClosed(0, last)
         .mapToObj(place ->
-            "%s%s < %s, because %s%s"
+            "%s%s must precede %s, because %s"
                 .formatted(
-                    place == last ? "however, " : "",
-                    name(place),
-                    name(place + 1),
-                    because(place),
-                    place == last ? ": a contradiction!" : ""))
+                    place == last ? "but " : "", name(place), name(place + 1), because(place)))
         .toList();
+  }
+
+  /** Returns the sentence for the headline: all edges of a short cycle, the ends of a long one. */
+  String sentence() {
+    String fork = longFork();
+    if (fork != null) {
+      return fork;
+    }
+    List<String> edges = IntStream.range(0, cycle.length()).mapToObj(this::because).toList();
+    if (edges.size() == 2) {
+      return "%s, and %s, so each must precede the other"
+          .formatted(edges.getFirst(), edges.getLast());
+    }
+    return "%d transactions form a cycle: %s"
+        .formatted(
+            edges.size(),
+            edges.size() <= MAX_EDGES_IN_SENTENCE
+                ? String.join("; ", edges)
+                : edges.getFirst() + "; …; " + edges.getLast());
+  }
+
+  /** Returns the last to complete of the transactions that missed a write; null if none did. */
+  @Nullable Integer staleReader() {
+    return IntStream.range(0, cycle.length())
+        .filter(place -> cycle.kind(place) == Dependency.RW)
+        .mapToObj(cycle::node)
+        .max(Comparator.comparingInt(t -> transactions().get(t).completion()))
+        .orElse(null);
   }
 
   /** Returns why the transaction at {@code place} comes before the next, as one clause. */
@@ -59,9 +86,9 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     String a = name(place);
     String b = name(place + 1);
     return switch (cycle.kind(place)) {
-      case Dependency.PROCESS -> "process " + from.process() + " executed " + a + " before " + b;
+      case Dependency.PROCESS -> "client " + from.process() + " ran " + a + " before " + b;
       case Dependency.REALTIME ->
-          "%s completed at #%s, %sbefore %s was invoked at #%s"
+          "%s completed (#%s) %sbefore %s began (#%s)"
               .formatted(
                   a,
                   from.completion(),
@@ -76,14 +103,14 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
                   a,
                   wrote(dataReason(place).fromOperation()),
                   order(dataReason(place)));
-      case Dependency.WR -> b + " saw that " + a + " " + wrote(dataReason(place).fromOperation());
+      case Dependency.WR -> b + " saw " + a + "'s " + change(dataReason(place).fromOperation());
       default ->
-          "%s read %s, and did not see that %s %s%s"
+          "%s read %s and missed %s's %s%s"
               .formatted(
                   a,
                   state(dataReason(place).fromOperation()),
                   b,
-                  wrote(dataReason(place).toOperation()),
+                  change(dataReason(place).toOperation()),
                   order(dataReason(place)));
     };
   }
@@ -111,7 +138,9 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     int seen = transactions().seen(read);
     return transactions().versions.isInitial(seen)
         ? "the initial state of " + key(read)
-        : key(read) + " as " + transactions().versions.text(seen) + " left it";
+        : key(read)
+            + (transactions().workload == Workload.APPEND ? " up to " : "=")
+            + transactions().versions.text(seen);
   }
 
   private String key(int operation) {
@@ -120,6 +149,11 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
 
   private String value(int write) {
     return transactions().versions.text(transactions().value(write));
+  }
+
+  private String change(int write) {
+    String noun = transactions().workload == Workload.APPEND ? "append of " : "write of ";
+    return noun + value(write) + " to " + key(write);
   }
 
   private String wrote(int write) {
@@ -139,7 +173,7 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
         return null;
       }
     }
-    return "process %d saw %s but not %s, process %d the other way round"
+    return "client %d saw %s but not %s, while client %d saw the opposite"
         .formatted(
             transactions().get(cycle.node(first + 1)).process(),
             written(first),
@@ -151,6 +185,6 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     int write = dataReason(place).fromOperation();
     return transactions().workload == Workload.APPEND
         ? value(write) + " in " + key(write)
-        : key(write) + " = " + value(write);
+        : key(write) + "=" + value(write);
   }
 }

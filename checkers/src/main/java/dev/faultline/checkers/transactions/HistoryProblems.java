@@ -59,7 +59,7 @@ final class HistoryProblems {
       add(
           transactions.get(t).invocation(),
           again - transactions.first(t),
-          "value %s of key %s is written more than once, first by event #%d: nobody can tell which write was read"
+          "value %s of key %s is written more than once, first by event #%d: values must be unique so that each read identifies its write"
               .formatted(
                   versions.text(version),
                   versions.keyName(versions.keyOf(version)),

@@ -39,7 +39,7 @@ enum KeyConsistency {
       EnumSet.of(VersionSource.WFR_KEYS, VersionSource.SEQUENTIAL_KEYS)),
   /** Who reads the register and writes it, writes a later version. */
   WRITES_FOLLOW_READS(
-      "written after it was read",
+      "ordered so that writes follow reads",
       ConsistencyModel.READ_COMMITTED,
       EnumSet.of(VersionSource.WFR_KEYS));
 

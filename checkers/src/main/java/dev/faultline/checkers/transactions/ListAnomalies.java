@@ -96,7 +96,7 @@ final class ListAnomalies {
         Anomaly.INCOMPATIBLE_ORDER,
         transactions.key(read),
         key ->
-            "T1 read %s as %s, T2 as %s: neither can have become the other by appends"
+            "T1 read %s as %s and T2 read it as %s, but neither list is a prefix of the other"
                 .formatted(
                     key,
                     TransactionText.seen(transactions, read),

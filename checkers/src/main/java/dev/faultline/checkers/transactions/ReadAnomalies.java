@@ -60,14 +60,14 @@ final class ReadAnomalies {
         boolean isChanged = isWritten(transactions.first(t), read, read);
         found.add(
             Anomaly.INTERNAL,
+            isChanged ? null : CommonName.NON_REPEATABLE_READ,
             transactions.key(read),
             key ->
-                "%sT1 read %s as %s, which contradicts what it had read%s itself"
+                "T1 read %s as %s, which contradicts its own earlier reads%s"
                     .formatted(
-                        isChanged ? "" : CommonName.NON_REPEATABLE_READ + ": ",
                         key,
                         TransactionText.seen(transactions, read),
-                        isChanged ? did(" and appended", " and written") : ""),
+                        isChanged ? did(" and appends", " and writes") : ""),
             t);
       }
       future(t, read);
@@ -86,9 +86,8 @@ final class ReadAnomalies {
           Anomaly.G1A,
           transactions.key(read),
           key ->
-              "%s: T1 saw T2's %s of %s to %s, but T2 failed"
-                  .formatted(
-                      CommonName.DIRTY_READ, did("append", "write"), versions.text(version), key),
+              "T1 saw T2's %s of %s to %s, but T2 failed"
+                  .formatted(did("append", "write"), versions.text(version), key),
           t,
           transactions.writer(version));
     }
@@ -102,7 +101,7 @@ final class ReadAnomalies {
           Anomaly.GARBAGE_READ,
           transactions.key(read),
           key ->
-              "T1 saw %s in %s, which nobody %s"
+              "T1 saw %s in %s, but no transaction %s it"
                   .formatted(versions.text(version), key, did("appended", "wrote")),
           t);
     }
@@ -128,9 +127,8 @@ final class ReadAnomalies {
           Anomaly.G1B,
           transactions.key(read),
           key ->
-              "%s: T1 saw %s as it was in the middle of T2, after its %s of %s and before its next one"
-                  .formatted(
-                      CommonName.DIRTY_READ, key, did("append", "write"), versions.text(last)),
+              "T1 read an intermediate state of %s, between T2's %s of %s and T2's next change to that key"
+                  .formatted(key, did("append", "write"), versions.text(last)),
           t,
           transactions.writer(last));
     }
@@ -181,7 +179,7 @@ final class ReadAnomalies {
             Anomaly.FUTURE_READ,
             transactions.key(read),
             key ->
-                "T1 saw %s in %s before it %s it itself"
+                "T1 saw %s in %s before T1 itself %s it"
                     .formatted(versions.text(written), key, did("appended", "wrote")),
             t);
       }
@@ -223,7 +221,7 @@ final class ReadAnomalies {
             Anomaly.LOST_UPDATE,
             transactions.key(read),
             key ->
-                "T1 and T2 both read %s as %s, and each wrote it without having seen the other's write"
+                "T1 and T2 both read %s as %s, and each then wrote it without seeing the other's write"
                     .formatted(key, state(seen)),
             other,
             t);
@@ -256,14 +254,11 @@ final class ReadAnomalies {
           && writerOrNone(first) != writerOrNone(second)) {
         found.add(
             Anomaly.G_SINGLE_ITEM,
+            CommonName.NON_REPEATABLE_READ,
             transactions.key(read),
             key ->
-                "%s: T1 read %s as %s and later as %s, and wrote neither: others changed it in between"
-                    .formatted(
-                        CommonName.NON_REPEATABLE_READ,
-                        key,
-                        versions.text(first),
-                        versions.text(second)),
+                "T1 read %s as %s and later as %s, because another transaction changed it in between"
+                    .formatted(key, versions.text(first), versions.text(second)),
             IntStream.of(t, writerOrNone(first), writerOrNone(second))
                 .filter(each -> each != NONE)
                 .boxed()

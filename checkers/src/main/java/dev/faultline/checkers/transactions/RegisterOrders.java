@@ -141,7 +141,7 @@ final class RegisterOrders implements VersionOrder {
           found.add(
               Anomaly.CYCLIC_VERSIONS,
               versions.keyOf(members[0]),
-              name -> "versions of " + name + " stand in a circle: " + story.inWords(circle),
+              name -> "the versions of " + name + " form a cycle: " + story.inWords(circle),
               witnesses.toArray(Integer[]::new));
         });
     return false;

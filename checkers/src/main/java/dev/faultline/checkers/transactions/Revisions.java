@@ -86,7 +86,7 @@ final class Revisions {
           Anomaly.CYCLIC_VERSIONS,
           transactions.key(op),
           key ->
-              "version %s of %s came to be twice: T1 was told mod revision %s, T2 %s"
+              "value %s of %s has two mod revisions: T1 saw %s and T2 saw %s"
                   .formatted(versions.text(version), key, known, revision),
           tellers[version],
           t);
@@ -118,7 +118,7 @@ final class Revisions {
         Anomaly.CYCLIC_VERSIONS,
         versions.keyOf(other),
         key ->
-            "two transactions wrote at mod revision %s: T1 wrote %s to %s, T2 wrote %s to %s"
+            "two transactions share mod revision %s: T1 wrote %s to %s and T2 wrote %s to %s"
                 .formatted(
                     revisions[one],
                     versions.text(one),

@@ -241,20 +241,22 @@ final class TransactionAnalysis {
     HistoryProblems problems = transactions.problems;
     if (problems.count() > 0) {
       return Verdict.unknown(
-          Counted.of(problems.count(), "problem")
-              + " of the history itself, the first: "
+          "the history has "
+              + Counted.of(problems.count(), "problem")
+              + "; the first: "
               + problems.lines().getFirst());
     }
     if (deadline.struck()) {
-      return Verdict.unknown("out of time while searching cycles; give the check more time");
+      return Verdict.unknown(
+          "the check timed out while searching for cycles; give the check more time");
     }
     if (graph.isEmpty()) {
-      return Verdict.unknown("no transaction depends on another, so that nothing was tested");
+      return Verdict.unknown("no transaction depends on another, so nothing was tested");
     }
     List<String> irrefutable = forbidden.irrefutable();
     if (!irrefutable.isEmpty()) {
       return Verdict.unknown(
-          "this checker knows no anomaly that refutes " + String.join(", ", irrefutable));
+          "this checker cannot detect violations of " + String.join(", ", irrefutable));
     }
     return Verdict.valid();
   }

@@ -96,7 +96,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       transactions.problems.unusable(
           last,
           HistoryProblems.WHOLE,
-          "operation " + known.f() + " is no transaction; check it with its workload");
+          "operation "
+              + known.f()
+              + " is not a transaction; choose the matching --workload or --model");
       return;
     }
     EventType outcome = known.type() == EventType.INVOKE ? EventType.INFO : known.type();
@@ -158,7 +160,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
 
     @Nullable Mistake problem(Json value) {
       if (!(value instanceof Json.Array(List<Json> operations))) {
-        return new Mistake(HistoryProblems.WHOLE, "no list of micro-operations");
+        return new Mistake(HistoryProblems.WHOLE, "expected a list of micro-operations");
       }
       for (int i = 0; i < operations.size(); i++) {
         String problem = problemOf(operations.get(i));
@@ -178,14 +180,14 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       String f = EventWords.microOperation(word);
       Json value = parts.get(2);
       if (f.equals(workload.write())) {
-        return value instanceof Json.Null ? "a write of nothing" : null;
+        return value instanceof Json.Null ? "a write of null" : null;
       }
       if (!f.equals(READ)) {
         return "unknown micro-operation (workload %s has r and %s)"
             .formatted(workload.word(), workload.write());
       }
       boolean isList = value instanceof Json.Array || value instanceof Json.Null;
-      return workload == Workload.APPEND && !isList ? "a read that saw no list" : null;
+      return workload == Workload.APPEND && !isList ? "a read whose result is not a list" : null;
     }
 
     @Nullable Mistake difference(Json asked, Json answered) {
@@ -206,7 +208,8 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       }
       return first.size() != second.size()
           ? new Mistake(
-              HistoryProblems.WHOLE, "the completion has another number of micro-operations")
+              HistoryProblems.WHOLE,
+              "the completion has a different number of micro-operations than the invocation")
           : new Mistake(
               same,
               "the completion does not repeat micro-operation "

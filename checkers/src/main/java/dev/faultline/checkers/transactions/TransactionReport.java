@@ -11,6 +11,7 @@ import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import dev.faultline.checkers.transactions.models.ModelLattice;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,16 @@ final class TransactionReport {
   /** Names what was found and may be. */
   static final String ALLOWED = "allowedAnomalies";
 
-  private static final int EDGES_IN_CLAIM = 3;
+  /** Anomalies whose first transaction is the one with the impossible read. */
+  private static final Set<Anomaly> WRONG_READS =
+      EnumSet.of(
+          Anomaly.INTERNAL,
+          Anomaly.FUTURE_READ,
+          Anomaly.G1A,
+          Anomaly.G1B,
+          Anomaly.DUPLICATE_ELEMENTS,
+          Anomaly.INCOMPATIBLE_ORDER,
+          Anomaly.GARBAGE_READ);
 
   private final TransactionAnalysis analysis;
   private final TransactionOptions options;
@@ -50,7 +60,13 @@ final class TransactionReport {
 
   private void explainInstances() {
     for (AnomalyCollector.Found each : analysis.instances()) {
-      add(each.anomaly(), each.text(), each.key(), each.transactions(), List.of());
+      add(
+          each.anomaly(),
+          headline(each.anomaly(), each.commonName(), each.text()),
+          each.key(),
+          each.transactions(),
+          List.of(),
+          culprit(each));
     }
   }
 
@@ -59,11 +75,9 @@ final class TransactionReport {
     analysis.counts.keySet().forEach(anomaly -> cycles.addAll(analysis.cycles(anomaly)));
     for (Cycle cycle : cycles) {
       CycleExplainer story = new CycleExplainer(analysis.dependencies, cycle);
-      List<String> proof = story.proof();
-      String fork = story.longFork();
-      String name = CommonName.of(story);
-      String claim = (name == null ? "" : name + ": ") + (fork == null ? claim(proof) : fork);
-      Finding finding = add(cycle.anomaly(), claim, null, story.members(), proof);
+      String claim = headline(cycle.anomaly(), CommonName.of(story), story.sentence());
+      Finding finding =
+          add(cycle.anomaly(), claim, null, story.members(), story.proof(), story.staleReader());
       diagrams.put(finding, CycleDiagram.of(story));
     }
   }
@@ -73,28 +87,38 @@ final class TransactionReport {
       String claim,
       @Nullable String key,
       List<Integer> members,
-      List<String> proof) {
+      List<String> proof,
+      @Nullable Integer culprit) {
     List<String> lines = new ArrayList<>(labels.introduce(members));
     lines.addAll(proof);
     lines.addAll(promise());
     Finding finding =
         new Finding(
-            broken.contains(anomaly) ? Finding.Severity.VIOLATION : Finding.Severity.WARNING,
-            anomaly,
-            anomaly.word() + ": " + claim,
-            key,
-            labels.events(members),
-            lines);
+                broken.contains(anomaly) ? Finding.Severity.VIOLATION : Finding.Severity.WARNING,
+                anomaly,
+                claim,
+                key,
+                labels.events(members),
+                lines)
+            .withImpossibleEvent(
+                culprit == null ? null : labels.events(List.of(culprit)).getLast());
     findings.computeIfAbsent(anomaly, unused -> new ArrayList<>()).add(finding);
     return finding;
   }
 
-  /** Returns the whole proof if it is short, else where it begins and ends. */
-  private static String claim(List<String> proof) {
-    return proof.size() <= EDGES_IN_CLAIM
-        ? String.join("; ", proof)
-        : "a cycle of %s transactions: %s; …; %s"
-            .formatted(proof.size(), proof.getFirst(), proof.getLast());
+  private static String headline(Anomaly anomaly, @Nullable String commonName, String sentence) {
+    return commonName == null
+        ? anomaly.headline(sentence)
+        : anomaly.titled(commonName) + ": " + sentence;
+  }
+
+  /** Returns the transaction with the impossible result, or null if no single one has it. */
+  private static @Nullable Integer culprit(AnomalyCollector.Found found) {
+    if (found.anomaly() == Anomaly.LOST_UPDATE || found.anomaly() == Anomaly.DIRTY_UPDATE) {
+      return found.transactions().getLast();
+    }
+    boolean isRead = found.commonName() != null || WRONG_READS.contains(found.anomaly());
+    return isRead ? found.transactions().getFirst() : null;
   }
 
   /** Says why versions came in the order that a finding speaks of, if only a model says so. */
@@ -103,7 +127,7 @@ final class TransactionReport {
     return promise == null
         ? List.of()
         : List.of(
-            "%s, and what implies it, promises that each register by itself is %s: so much is known of the order of versions"
+            "the version order follows from %s and stronger models, under which each register is %s"
                 .formatted(promise.weakest().word(), promise.word()));
   }
 
@@ -132,13 +156,13 @@ final class TransactionReport {
   private String summary(Verdict verdict) {
     return switch (verdict) {
       case Verdict.Invalid() ->
-          "not %s: %s; %s"
+          "%s. Found %s%s"
               .formatted(
-                  words(analysis.impossible().not()),
+                  ordered().getFirst().claim(),
                   broken.stream()
                       .map(each -> each.word() + " × " + analysis.counts.get(each))
                       .collect(Collectors.joining(", ")),
-                  ordered().getFirst().claim());
+                  ruledOut());
       case Verdict.Unknown(String reason) -> reason;
       case Verdict.Valid() ->
           String.format(
@@ -148,15 +172,20 @@ final class TransactionReport {
               Counted.of(analysis.transactions.count(), "transaction"),
               Counted.of(analysis.graph.edges(), "dependency", "dependencies"),
               heldBefore(),
-              analysis.overlooksFracturedReads() ? "; fractured reads were not looked for" : "");
+              analysis.overlooksFracturedReads() ? "; fractured reads were not checked" : "");
     };
+  }
+
+  private String ruledOut() {
+    List<ConsistencyModel> models = analysis.impossible().not();
+    return models.isEmpty() ? "" : ", which rules out " + words(models);
   }
 
   private String heldBefore() {
     long keys = analysis.transactions.versions.heldBefore();
     return keys == 0
         ? ""
-        : "; " + Counted.of(keys, "key") + " held something before, in a database that was in use";
+        : "; " + Counted.of(keys, "key") + " already had a value when the history began";
   }
 
   private String promised() {

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Puts transactions into words: their contents, and for one finding T1, T2… with process and times.
+ * Puts transactions into words: their contents, and for one finding T1, T2… with client and times.
  */
 record TransactionText(Transactions transactions) {
 
@@ -25,7 +25,7 @@ record TransactionText(Transactions transactions) {
 
   String circumstances(int member) {
     Transaction t = transactions.get(member);
-    return "process %s, #%s, %s%s"
+    return "client %s, #%s, %s%s"
         .formatted(
             t.process(),
             t.invocation(),
@@ -37,7 +37,7 @@ record TransactionText(Transactions transactions) {
     Transaction t = transactions.get(member);
     return switch (t.outcome()) {
       case OK -> "ok";
-      case INFO, INVOKE -> t.isOver() ? "info" : "never completed";
+      case INFO, INVOKE -> t.isOver() ? "unknown" : "never completed";
       case FAIL -> "failed";
     };
   }

@@ -99,7 +99,7 @@ final class UnorderedWrites {
               anomaly,
               key,
               name ->
-                  "T1 and T2 both wrote %s, and no read shows which came first: T1 would make the cycle %s, T2 the cycle %s"
+                  "T1 and T2 both wrote %s, and either order creates a cycle: %s if T1 wrote first, %s if T2 did"
                       .formatted(name, ifFirst, ifSecond),
               members.toArray(Integer[]::new));
         });

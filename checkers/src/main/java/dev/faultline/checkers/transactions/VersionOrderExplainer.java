@@ -42,13 +42,13 @@ record VersionOrderExplainer(
     return switch (step.source()) {
       case INITIAL_STATE -> "the initial state comes first";
       case MOD_REVISIONS -> byRevision(step.before(), step.after());
-      case LISTS -> "as lists were read";
+      case LISTS -> "the order in the lists that were read";
       case WFR_KEYS ->
           "writes follow reads: %s read %s before it wrote %s"
               .formatted(
                   names.apply(step.first().transaction()), text(step.before()), text(step.after()));
       case SEQUENTIAL_KEYS ->
-          "sequential keys: process %s executed %s before %s"
+          "sequential keys: client %s ran %s before %s"
               .formatted(
                   transaction(step.first()).process(),
                   who(step.first(), step.before(), ","),
@@ -57,7 +57,7 @@ record VersionOrderExplainer(
         long nanos =
             transaction(step.second()).invocationNanos()
                 - transaction(step.first()).completionNanos();
-        yield "linearizable keys: %s completed %sbefore %s was invoked"
+        yield "linearizable keys: %s completed %sbefore %s began"
             .formatted(
                 who(step.first(), step.before(), ","),
                 nanos > 0 ? Times.span(nanos) + " " : "",

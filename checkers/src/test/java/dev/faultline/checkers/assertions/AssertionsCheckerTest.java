@@ -36,7 +36,11 @@ class AssertionsCheckerTest {
     Sentences.check(Broken.BROKEN_ASSERTION, result);
     Finding finding = result.violations().getFirst();
     assertThat(finding.lines())
-        .containsExactly("in Bank.pay", "with {\"x\":1}", "under kill n3", "later on n2 too");
+        .containsExactly(
+            "location: Bank.pay",
+            "details: {\"x\":1}",
+            "active faults: kill n3",
+            "later also on: n2");
     assertThat(finding.about().which()).isEqualTo("no debts");
     assertThat(finding.about().nodes()).containsExactly("n1", "n2");
     assertThat(finding.events()).containsExactly(1, 3);
@@ -61,7 +65,7 @@ class AssertionsCheckerTest {
                 .nemesis("assertion", told("n1", "sometimes", "a", "reached")),
             null);
     assertThat(result.verdict()).isEqualTo(Verdict.valid());
-    assertThat(result.summary()).isEqualTo("no assertion was broken; 1 of 2 were reached");
+    assertThat(result.summary()).isEqualTo("no assertion failed; 1 of 2 were reached");
     assertThat(AssertionsChecker.reached(result))
         .containsEntry("a", true)
         .containsEntry("b", false);

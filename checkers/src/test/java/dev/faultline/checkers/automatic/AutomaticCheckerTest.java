@@ -43,8 +43,8 @@ class AutomaticCheckerTest {
                 .did(1, "dequeue", "null", "2"));
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);
     assertThat(result.summary())
-        .startsWith("VALID as unordered-queue, INVALID as queue, and the history does not tell")
-        .contains("process 1 took 2");
+        .startsWith("VALID as unordered-queue, INVALID as queue, and the history does not show")
+        .contains("client 1 dequeued 2");
     assertThat(result.details().members().get(CombinedVerdict.CANDIDATES))
         .isInstanceOfSatisfying(
             Json.Obj.class,
@@ -85,8 +85,7 @@ class AutomaticCheckerTest {
   void whatIsLikeNothingKnownIsUnknownAndNamesItsFunctions() {
     assertThat(check(new Script().did(0, "frob", "1").did(0, "read", "1")).verdict())
         .isEqualTo(
-            Verdict.unknown(
-                "no object is known that has the functions frob, read with such values"));
+            Verdict.unknown("no built-in model has the operations frob, read with these values"));
   }
 
   /** Every write changes all rows of a table, and a read finds each. */
@@ -96,7 +95,8 @@ class AutomaticCheckerTest {
         new Script().did(0, "write", "1").did(0, "write", "2").did(1, "read", "[2,2,2]");
     assertThat(check(script).verdict()).isInstanceOf(Verdict.Unknown.class);
     assertThat(check(script).summary())
-        .startsWith("INVALID as set, but the history does not tell whether that is meant: ");
+        .startsWith(
+            "INVALID as set, but the history does not show whether that is the intended model. ");
   }
 
   @Test
@@ -179,9 +179,9 @@ class AutomaticCheckerTest {
   void whereNothingWasAnsweredNothingWasTested() {
     assertThat(check(new Script().invoke(0, "write", "1").info(0)).verdict())
         .isEqualTo(
-            Verdict.unknown("no operation is known to have succeeded, so that nothing was tested"));
+            Verdict.unknown("no operation is known to have succeeded, so nothing was tested"));
     assertThat(check(new Script().nemesis("start", "null")).verdict())
-        .isEqualTo(Verdict.unknown("the history has no operation of a client"));
+        .isEqualTo(Verdict.unknown("the history contains no client operations"));
     assertThat(check(new Script().did(0, "read", "null")).verdict()).isEqualTo(Verdict.valid());
   }
 

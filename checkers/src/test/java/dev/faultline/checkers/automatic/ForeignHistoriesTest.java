@@ -41,7 +41,7 @@ class ForeignHistoriesTest {
         "read null -> {}; transfer {\"from\":0,\"to\":1,\"amount\":1} -> null;"
             + " read null -> {\"0\":9,\"1\":1} | VALID | bank",
         "transfer {\"from\":0,\"to\":1,\"amount\":1} -> null; read null -> {\"0\":9,\"1\":1};"
-            + " read null -> {} | INVALID | found 0 in all accounts",
+            + " read null -> {} | INVALID | balances that sum to 0",
         // Additions are answered with the sum, or with what was added, or with something else.
         "incr null -> 1; incr null -> 2; read null -> 2 | VALID | counter=after",
         "incr null -> 1; incr null -> 1 | UNKNOWN | INVALID as counter=after",
@@ -76,7 +76,7 @@ class ForeignHistoriesTest {
             + " token 4",
         "acquire null -> {\"lock\":\"a\",\"fencing-token\":5}; release null -> null;"
             + " acquire null -> {\"lock\":\"a\",\"fencing-token\":6} | VALID | fenced-lock",
-        "acquire null -> 5.5; release null -> null; acquire null -> 4.5 | UNKNOWN | a whole number",
+        "acquire null -> 5.5; release null -> null; acquire null -> 4.5 | UNKNOWN | an integer token",
         // Functions in capitals.
         "WRITE 1 -> 1; CAS [1,2] -> true; READ null -> 2 | VALID | cas-register",
         "SET 1 -> \"OK\"; GET null -> 2 | INVALID | 2",

@@ -78,7 +78,7 @@ class CommandsCheckerTest {
         """;
     Files.writeString(own.resolve("a.ndjson"), sound);
     assertThat(check().verdict()).isEqualTo(Verdict.valid());
-    assertThat(check().summary()).endsWith(", and the history that they recorded holds");
+    assertThat(check().summary()).endsWith(", and the history that they recorded is valid");
     Files.writeString(
         own.resolve("b.ndjson"),
         sound.replace(
@@ -86,7 +86,8 @@ class CommandsCheckerTest {
             "\"ok\",\"f\":\"read\",\"key\":\"x\",\"value\":2"));
     CheckResult result = check();
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    assertThat(result.summary()).startsWith("b.ndjson: x: ");
+    assertThat(result.summary())
+        .startsWith("Invalid recorded history: b.ndjson: Garbage read: client 1 read x=2");
   }
 
   private void ran(String command, EventType end, @Nullable OperationError error) {

@@ -22,7 +22,7 @@ class ElectionCheckerTest {
     assertThat(result())
         .returns(Verdict.valid(), CheckResult::verdict)
         .returns(
-            "2 leaders led one after the other, and none of 2 answers to observers was out of date",
+            "2 leaders held office one at a time, and none of 2 observations was stale",
             CheckResult::summary);
   }
 
@@ -41,8 +41,7 @@ class ElectionCheckerTest {
 
     assertThat(result().summary())
         .isEqualTo(
-            "election1: process 3 was elected at 0.103 s, though it had not given up what it got at"
-                + " 0.003 s, and had renewed its lease of 2.0 s at 0.000 s");
+            "Mutual exclusion violated: client 3 was elected at 0.103 s, although it had not released what it acquired at 0.003 s, and had renewed its lease of 2.0 s at 0.000 s (key election1)");
   }
 
   @Test
@@ -68,9 +67,7 @@ class ElectionCheckerTest {
     script.at(38_000).invoke(0, "take-over", "null").at(39_000).fail(0, "gave-up");
 
     String doubt =
-        "election1: nobody could follow the last leader for 8.0 s after 31.000 s, though all was"
-            + " healed and its lease lasts 2.0 s; a lease may last longer, as each new leader of the"
-            + " cluster counts it anew";
+        "election1: no candidate could replace the last leader for 8.0 s after 31.000 s, although all faults were healed and its lease is 2.0 s; this is inconclusive because each new cluster leader restarts the lease";
     assertThat(result().verdict()).isEqualTo(Verdict.unknown(doubt));
   }
 

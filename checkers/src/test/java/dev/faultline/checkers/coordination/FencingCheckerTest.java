@@ -23,8 +23,7 @@ class FencingCheckerTest {
     assertThat(result())
         .returns(Verdict.valid(), CheckResult::verdict)
         .returns(
-            "2 tokens grew from one holder to the next, and none of 3 writes came after one with a"
-                + " greater token; 1 was refused",
+            "2 tokens increased from holder to holder, and none of 3 writes followed a write with a greater token; 1 was refused",
             CheckResult::summary);
   }
 

@@ -72,7 +72,8 @@ class LockCheckerTest {
 
     assertThat(result().verdict())
         .isEqualTo(
-            Verdict.unknown("nobody had a lease or wrote, so that any lock may have been over"));
+            Verdict.unknown(
+                "no lock holder had a lease or wrote anything, so any lock may have expired"));
   }
 
   @Test
@@ -86,7 +87,8 @@ class LockCheckerTest {
     }
 
     assertThat(new LockChecker().check(untimed.build(), Budget.standard()).verdict())
-        .isEqualTo(Verdict.unknown("the history has no times, and leases last for a time"));
+        .isEqualTo(
+            Verdict.unknown("the history has no timestamps, which are needed to check leases"));
   }
 
   @Test
@@ -118,7 +120,7 @@ class LockCheckerTest {
   void nothingIsKnownOfLocksThatNobodyGot() {
     script.invoke(0, "acquire", "null").info(0);
 
-    assertThat(result().verdict()).isEqualTo(Verdict.unknown("no process ever got a lock"));
+    assertThat(result().verdict()).isEqualTo(Verdict.unknown("no client ever acquired a lock"));
   }
 
   private Script leased(int process, long millis) {

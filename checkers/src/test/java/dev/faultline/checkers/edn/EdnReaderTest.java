@@ -108,7 +108,7 @@ class EdnReaderTest {
     assertThatThrownBy(reader::next)
         .isInstanceOf(SyntaxException.class)
         .hasMessage(
-            "line %s: something follows the list; expected the end of the file",
+            "line %s: unexpected text after the list; expected the end of the file",
             place.replace(":", ", column "));
   }
 
@@ -122,13 +122,13 @@ class EdnReaderTest {
           {:a         | 1:4: the file ends where a value should be; expected a value
           {:a}        | 1:4: a map's last key has no value; expected as many values as keys
           "abc        | 1:5: the file ends within a string; expected a closing "
-          ]           | 1:1: ']' closes nothing; expected a value
+          ]           | 1:1: unmatched ']'; expected a value
           #_          | 1:3: the file ends where a value should be; expected a value
           ##Nan       | 1:6: '##Nan' is not a number; expected ##NaN, ##Inf or ##-Inf
           12x         | 1:4: '12x' is not a number; expected an integer or a decimal number
-          \\           | 1:2: the file ends within a character; expected one after the \\
+          \\           | 1:2: the file ends within a character; expected a character after the \\
           "a\\         | 1:4: the file ends within a string; expected a closing "
-          {:a 1, :a 2} | 1:8: the map key a is given twice; expected each key once
+          {:a 1, :a 2} | 1:8: the map key a appears twice; expected each key once
           1/0         | 1:4: '1/0' is not a number; expected a ratio whose denominator is not 0
           #<Atom 1    | 1:9: the file ends within an object; expected a closing >
           0xZ         | 1:4: '0xZ' is not a number; expected an integer or a decimal number

@@ -48,7 +48,7 @@ class EventualCheckersTest {
             .nemesis("start", "{\"id\":\"f1\",\"fault\":\"partition\",\"targets\":[\"n1\"]}")
             .at(9000)
             .did(1, "read", "[]");
-    assertThat(check("g-set", cut).summary()).startsWith("a fault was never removed");
+    assertThat(check("g-set", cut).summary()).startsWith("a fault was never healed");
   }
 
   @Test
@@ -75,7 +75,7 @@ class EventualCheckersTest {
           .isEqualTo(List.of(1, 4, 6, 9).contains(sum));
     }
     assertThat(check("g-counter", new Script().did(0, "add", "-1")).summary())
-        .isEqualTo("a g-counter only grows; say --model pn-counter");
+        .isEqualTo("a g-counter cannot decrease; use --model pn-counter");
   }
 
   /** Nodes that hear of changes one by one, and of all in the end, unless one is lost. */

@@ -103,7 +103,7 @@ class EventMembersTest {
             + event.formatted(1, "ok", "read", 1, "us");
     assertThat(judge(written + read, Map.of()).verdict().word()).isEqualTo("VALID");
     assertThat(judge(written + read + written.replace('1', '2') + read, Map.of()).summary())
-        .contains("\"region\" differs", "without it: INVALID");
+        .contains("\"region\" differs", "otherwise the result would be: INVALID");
   }
 
   @Test
@@ -140,7 +140,7 @@ class EventMembersTest {
     String edn = events.replaceAll("\"(\\w+)\":", ":$1 ").replace(",", " ").replace("null", "nil");
     for (String text : List.of(events, edn)) {
       assertThat(judge(text, Map.of()).summary())
-          .contains("\"zone\" differs from operation to operation", "--member zone=key");
+          .contains("\"zone\" differs between operations", "--member zone=key");
       assertThat(judge(text, Map.of("zone", Member.KEY)).verdict().word()).isEqualTo("VALID");
       assertThat(judge(text, Map.of("zone", Member.NOTHING)).verdict().word()).isEqualTo("INVALID");
     }
@@ -282,7 +282,7 @@ class EventMembersTest {
         """;
     assertThat(judge(lost.formatted(1), Map.of()).verdict().word()).isEqualTo("VALID");
     assertThat(judge(lost.formatted(2), Map.of()).summary())
-        .contains("1 operation that was not answered may have written a value");
+        .contains("1 operation of unknown outcome may have written a value");
   }
 
   @Test

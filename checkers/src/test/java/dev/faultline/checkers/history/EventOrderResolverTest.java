@@ -35,8 +35,7 @@ class EventOrderResolverTest {
     assertThat(result.verdict().word()).isEqualTo("UNKNOWN");
     assertThat(result.summary())
         .isEqualTo(
-            "line 5: time goes back from 0.900 s to 0.004 s; by the order of the file it is"
-                + " INVALID, by the times VALID; say which is right with --ordered-by file or"
+            "line 5: time goes back from 0.900 s to 0.004 s; the history is INVALID in file order and VALID in timestamp order; choose with --ordered-by file or"
                 + " --ordered-by time");
     assertThat(check(read(WRITTEN_LATE, Optional.of(EventOrder.FILE))).verdict().word())
         .isEqualTo("INVALID");

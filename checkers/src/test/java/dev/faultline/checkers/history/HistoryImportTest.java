@@ -223,11 +223,11 @@ class HistoryImportTest {
     for (String blank : new String[] {"", "\n", " \r\n".repeat(1_000)}) {
       assertThatThrownBy(() -> read(blank))
           .isInstanceOf(HistoryFormatException.class)
-          .hasMessageContaining("h: the file is empty; a history is NDJSON");
+          .hasMessageContaining("h: the file is empty; a history must be NDJSON");
     }
     assertThatThrownBy(() -> read("process: 0\ntype: invoke\n"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:1: expected an object, found 'p'; a history is NDJSON");
+        .hasMessageContaining("h:1:1: expected an object, found 'p'; a history must be NDJSON");
   }
 
   @Test
@@ -245,7 +245,7 @@ class HistoryImportTest {
                 INFO  jepsen.util - 2\t:invke\t:write\t4
                 """))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:2:23: the type :invke is none; it must be :invoke");
+        .hasMessageContaining("h:2:23: unknown type :invke; it must be :invoke");
   }
 
   @Test
@@ -339,12 +339,14 @@ class HistoryImportTest {
         .hasMessageContaining("completes an operation that it did not invoke");
     assertThatThrownBy(() -> read("{:process 0, :type :invoke, :f :write, :value \\"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:48: the file ends within a character; expected one after");
+        .hasMessageContaining(
+            "h:1:48: the file ends within a character; expected a character after");
     assertThatThrownBy(() -> read("[{:process 0, :type :invoke, :f :read}]\n[{:process 1}]"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:2:1: something follows the list; expected the end of the file");
+        .hasMessageContaining(
+            "h:2:1: unexpected text after the list; expected the end of the file");
     assertThatThrownBy(() -> read("INFO nothing\n"))
-        .hasMessageContaining("no line is an operation");
+        .hasMessageContaining("the log contains no operations");
   }
 
   /** A file must not pass for one that was torn within its first event. */
@@ -354,7 +356,7 @@ class HistoryImportTest {
     assertThat(read(read.formatted(0) + "\r" + read.formatted(1) + "\r").size()).isEqualTo(2);
     assertThatThrownBy(() -> read(read.formatted(0) + " " + read.formatted(1)))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:42: expected nothing more, found '{'");
+        .hasMessageContaining("h:1:42: expected the end of the input, found '{'");
   }
 
   @Test

@@ -85,10 +85,10 @@ class HistoryInputTest {
     gzipped[gzipped.length - 6] ^= 1; // In the checksum.
     assertThatThrownBy(() -> read(gzipped))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageStartingWith(directory.resolve("history") + ": the gzip data are damaged after ")
+        .hasMessageStartingWith(directory.resolve("history") + ": the gzip data is corrupt after ")
         .hasMessageEndingWith("; copy or download the file again");
     gzipped[2] = 99; // There is no such method.
-    assertThatThrownBy(() -> read(gzipped)).hasMessageContaining(": the gzip data are damaged");
+    assertThatThrownBy(() -> read(gzipped)).hasMessageContaining(": the gzip data is corrupt");
   }
 
   @Test
@@ -96,10 +96,10 @@ class HistoryInputTest {
     byte[] windows = "{:process 0, :type :invoke, :f :write, :value \"é\"}".getBytes(ISO_8859_1);
     assertThatThrownBy(() -> HistoryImport.read(file(windows), Optional.empty()))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("history: it is not UTF-8; convert it, such as with iconv");
+        .hasMessageContaining("history: it is not UTF-8; convert it, for example with iconv");
     assertThatThrownBy(() -> HistoryInput.open(directory))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessage(directory + ": it is a directory without a history; name a file");
+        .hasMessage(directory + ": the directory contains no history; pass a history file");
   }
 
   @Test
@@ -113,7 +113,7 @@ class HistoryInputTest {
     byte[] half = Arrays.copyOf((MARK + "{}").getBytes(UTF_16LE), 5);
     assertThatThrownBy(() -> read(half))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("the text begins as UTF-16 and is damaged");
+        .hasMessageContaining("the text starts as UTF-16 but is malformed");
   }
 
   @ParameterizedTest
@@ -152,7 +152,7 @@ class HistoryInputTest {
       assertThatThrownBy(reader)
           .isInstanceOf(HistoryFormatException.class)
           .hasMessage(
-              "/dev/null: it is no regular file, and a history is read more than once; copy it to a"
+              "/dev/null: it is not a regular file, and a history must be readable more than once; copy it to a"
                   + " file first");
     }
   }

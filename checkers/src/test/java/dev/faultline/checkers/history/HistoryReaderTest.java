@@ -199,7 +199,7 @@ class HistoryReaderTest {
   void aMemberIsGivenOnce() {
     assertThatThrownBy(() -> read("{\"f\":\"read\",\"f\":\"write\"}\n"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining(":1:13: member \"f\" is given twice; give it once");
+        .hasMessageContaining(":1:13: member \"f\" appears twice; remove one of them");
   }
 
   /** A history that was cut has gaps; one whose lines changed places tells another story. */
@@ -209,7 +209,7 @@ class HistoryReaderTest {
     assertThat(read(read.formatted(7, 0) + read.formatted(9, 1)).size()).isEqualTo(2);
     assertThatThrownBy(() -> read(read.formatted(9, 0) + read.formatted(7, 1)))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining(":2:10: index is 7 after 9; events are in the order");
+        .hasMessageContaining(":2:10: index is 7 after 9; events must be in the order");
   }
 
   /** It is ours, and no mistake of the file. */

@@ -73,7 +73,7 @@ class HistoryWithinTextTest {
   void twoHistoriesAreNotMixed() {
     assertThatThrownBy(() -> of(ISSUE.formatted(EDN) + ISSUE.formatted(EDN)).read())
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("in the fences at lines 7 and 19");
+        .hasMessageContaining("in the code blocks at lines 7 and 19");
   }
 
   @ParameterizedTest

@@ -62,7 +62,7 @@ class JsonEventsTest {
     assertThatThrownBy(() -> read("[" + EVENTS.getFirst() + ",\n  17]"))
         .hasMessageContaining("h:2:3: expected an object, found '1'");
     assertThatThrownBy(() -> read("[" + EVENTS.getFirst() + "]\n{}"))
-        .hasMessageContaining("h:2:1: something follows the array");
+        .hasMessageContaining("h:2:1: unexpected text after the array");
   }
 
   @Test
@@ -87,7 +87,7 @@ class JsonEventsTest {
     assertThat(history.error(6)).extracting(OperationError::code).isEqualTo("compare-failed");
     assertThatThrownBy(() -> read("{\"Input\":{\"op\":1},\"Call\":5,\"Output\":{},\"Return\":9}"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("tells no function by its name");
+        .hasMessageContaining("does not name an operation");
   }
 
   @Test

@@ -27,7 +27,7 @@ class KafkaToolOutputTest {
         .startsWith("VALID");
     assertThat(of(sent + ASSIGNED + given(0) + given(2) + poll(2, 0, 2)).judged())
         .startsWith("INVALID")
-        .contains("\"m1\" is lost");
+        .contains("Lost write: message \"m1\"");
     assertThat(of(ASSIGNED + given(0) + given(2) + poll(2, 0, 2) + sent).judged())
         .startsWith("INVALID");
   }
@@ -67,10 +67,10 @@ class KafkaToolOutputTest {
         .isEqualTo(JsonReader.parse("{\"t-0\":[[0,\"m0\"],[1,\"m1\"],[2,\"m2\"]]}"));
     assertThat(of(sent + ASSIGNED + poll(1, 0, 0) + poll(1, 3, 3)).judged())
         .startsWith("INVALID")
-        .contains("is lost");
+        .contains("Lost write");
     assertThatThrownBy(() -> of(sent + ASSIGNED + poll(3, 0, 3)).read())
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("given only 3 of the 4 messages")
+        .hasMessageContaining("received only 3 of the 4 messages")
         .hasMessageContaining("--verbose");
   }
 
@@ -99,7 +99,7 @@ class KafkaToolOutputTest {
     assertThatThrownBy(() -> of(ASSIGNED + given(0) + given(7) + poll(1, 0, 0)).read())
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("h:5:1: ")
-        .hasMessageContaining("a file of its own");
+        .hasMessageContaining("a separate output file");
   }
 
   private static String sent(int offset) {

@@ -37,7 +37,7 @@ class LoneCompletionsTest {
     ForeignFile file = of(STALE);
     assertThat(file.judged())
         .startsWith("UNKNOWN")
-        .contains("no operation tells when it began")
+        .contains("no operation has a start time")
         .contains("--ordered-by");
     History inTurn =
         HistoryImport.read(file.path(), Optional.empty(), Optional.of(EventOrder.FILE));

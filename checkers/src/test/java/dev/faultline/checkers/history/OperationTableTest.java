@@ -85,9 +85,10 @@ class OperationTableTest {
   @Test
   void whatIsWrongHasItsLine() {
     assertRefused(EVENTS + "2,begin,read,x,,50\n", ":6:1: type is \"begin\"");
-    assertRefused(EVENTS + "\n2,invoke,read,x,,50,7\n", ":7:21: '7' stands in a column without");
-    assertRefused(EVENTS + "2,invoke,write,x,\"1,50\n", ":6:1: a quote is opened and not closed");
-    assertRefused(EVENTS.replace("key", "f"), ":1:1: two columns are called 'f'");
+    assertRefused(
+        EVENTS + "\n2,invoke,read,x,,50,7\n", ":7:21: '7' is in a column that has no header");
+    assertRefused(EVENTS + "2,invoke,write,x,\"1,50\n", ":6:1: unterminated quoted field");
+    assertRefused(EVENTS.replace("key", "f"), ":1:1: two columns are named 'f'");
   }
 
   private void assertRefused(String content, String message) {

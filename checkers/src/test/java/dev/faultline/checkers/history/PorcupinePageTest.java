@@ -126,9 +126,9 @@ class PorcupinePageTest {
         .hasMessageContaining("DescribeOperation");
     assertThatThrownBy(() ->
             ForeignFile.of(directory, "timeline.html", "<html><body>ops</body></html>").read())
-        .hasMessageContaining("none of Porcupine's; name the history");
+        .hasMessageContaining("not a Porcupine visualization; pass the history");
     assertThatThrownBy(() -> page("[{\"History\":").read())
-        .hasMessageContaining("the operations in Porcupine's page are damaged");
+        .hasMessageContaining("the operations in this Porcupine visualization are malformed");
   }
 
   /** Returns the page of operations that one client did one after the other. */

@@ -120,10 +120,10 @@ class JsonTest {
         "1e+ | 1 | 4 | expected a digit of the exponent, found the end",
         "[tru] | 1 | 2 | expected a value, found 't'",
         "{\"é\" 1} | 1 | 6 | expected ':', found '1'",
-        "{\"a\":1,\"a\":2} | 1 | 8 | member \"a\" is given twice",
+        "{\"a\":1,\"a\":2} | 1 | 8 | member \"a\" appears twice",
         "[\"\\x\"] | 1 | 3 | unknown escape \\x",
         "[1e999] | 1 | 2 | the number is too large",
-        "1 2 | 1 | 3 | expected nothing more, found '2'",
+        "1 2 | 1 | 3 | expected the end of the input, found '2'",
         "[€] | 1 | 2 | expected a value, found '€'",
         "NaN | 1 | 1 | expected a value, found 'N'",
       })

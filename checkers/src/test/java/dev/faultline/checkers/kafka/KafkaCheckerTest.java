@@ -153,8 +153,8 @@ class KafkaCheckerTest {
     late.did(0, "send", "6", "[3,6]").did(0, "send", "7", "[4,7]");
     late.did(1, "poll", "null", "{\"k\":[[4,7]]}");
     assertThat(check(late).summary())
-        .startsWith("1 message at the beginning of k was given to no consumer")
-        .endsWith("say --model kafka=earliest or --model kafka=latest");
+        .startsWith("1 message at the start of k was never polled")
+        .endsWith("use --model kafka=earliest or --model kafka=latest");
     assertThat(check("latest", late).verdict()).isEqualTo(Verdict.valid());
     Sentences.check(LogAnomaly.LOST_WRITE, check("earliest", late));
     assertThat(check(polled("[[4,7],[5,8]]")).verdict())
@@ -175,7 +175,7 @@ class KafkaCheckerTest {
   @Test
   void aMessageMayBeThereTwiceUnlessProducersAreIdempotent() {
     Script script = polled("[[3,6],[4,7],[5,8],[6,8]]");
-    assertThat(check(script).summary()).contains("1 is there twice");
+    assertThat(check(script).summary()).contains("1 is duplicated");
     assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
     Sentences.check(LogAnomaly.DUPLICATE, check("idempotent", script));
     assertThat(KafkaChecker.with("idempotant")).isEmpty();

@@ -43,7 +43,9 @@ class BudgetTest {
       do {
         result = check(history, looks);
         if (result.verdict() instanceof Verdict.Unknown(String reason)) {
-          assertThat(reason).contains("out of time").contains("give the check more time");
+          assertThat(reason)
+              .containsPattern("timed out|out of time")
+              .contains("give the check more time");
           unknown++;
         } else {
           assertThat(result.verdict()).isEqualTo(right);
@@ -128,8 +130,8 @@ class BudgetTest {
     assertThat(noMemory.verdict()).isEqualTo(Verdict.invalid());
     assertThat(noMemory.findings()).hasSize(1);
     assertThat(noMemory.findings().getFirst().claim())
-        .startsWith("k: nothing explains that process")
-        .contains("with more time or memory");
+        .startsWith("Linearizability violation: client")
+        .contains("more time or memory");
     assertThat(whole.findings().getFirst().events())
         .containsAll(noMemory.findings().getFirst().events());
   }
@@ -194,7 +196,7 @@ class BudgetTest {
   }
 
   private static long completions(String reason) {
-    String number = reason.replaceAll(".*for the first ([\\d,]+) completions.*", "$1");
+    String number = reason.replaceAll(".*the first ([\\d,]+) of .*", "$1");
     return Long.parseLong(number.replace(",", ""));
   }
 

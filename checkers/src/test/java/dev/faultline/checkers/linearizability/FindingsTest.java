@@ -43,9 +43,9 @@ class FindingsTest {
     CheckResult result = check("cas-register", script);
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     assertThat(result.summary())
-        .contains("read 2")
-        .contains("besides, ")
-        .contains("does not know the function frob");
+        .contains("read k=2")
+        .contains("; also, ")
+        .contains("does not support the operation frob");
   }
 
   @Test
@@ -68,7 +68,7 @@ class FindingsTest {
   void aGetThatFoundNoStringIsNotUnderstood() {
     Script script = new Script().did(0, "get", "null", "42");
     assertThat(check("append-kv", script).summary())
-        .contains("what get found must be a string or null, not 42");
+        .contains("get must return a string or null, not 42");
   }
 
   @Test
@@ -188,7 +188,7 @@ class FindingsTest {
     CheckResult result = check(Models.names().getFirst(), new Script().did(0, "append", "1"));
     assertThat(result.verdict())
         .isEqualTo(
-            Verdict.unknown("model cas-register does not know the function append (event 0)"));
+            Verdict.unknown("model cas-register does not support the operation append (event 0)"));
     assertThat(check("register", new Script().did(0, "cas", "[1,2]")).verdict())
         .isInstanceOf(Verdict.Unknown.class);
   }
@@ -196,7 +196,7 @@ class FindingsTest {
   @Test
   void aHistoryOfNothingIsNotValid() {
     assertThat(check("register", new Script().phase("main")).verdict())
-        .isEqualTo(Verdict.unknown("the history has no operation of a client"));
+        .isEqualTo(Verdict.unknown("the history contains no client operations"));
   }
 
   @Test
@@ -212,7 +212,7 @@ class FindingsTest {
         check("cas-register", script.key("a").did(1, "read", "1").did(1, "read", "8"));
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     assertThat(result.findings()).extracting(Finding::key).containsExactly("b", "a");
-    assertThat(result.summary()).endsWith("(2 keys violated)");
+    assertThat(result.summary()).endsWith("2 keys have violations");
   }
 
   @Test
@@ -233,7 +233,7 @@ class FindingsTest {
     LinearizabilityChecker checker =
         new LinearizabilityChecker(Models.named("cas-register").orElseThrow());
     CheckResult outOfTime = checker.check(recording, new Budget(Duration.ZERO, 1L << 30));
-    assertThat(outOfTime.summary()).contains("out of time").contains("completions");
+    assertThat(outOfTime.summary()).contains("out of time").contains("having ordered the first");
     CheckResult outOfMemory = checker.check(recording, new Budget(Duration.ofMinutes(1), 1 << 10));
     assertThat(outOfMemory.summary()).contains("out of memory");
     assertThat(outOfMemory.peakBytes()).isLessThan(2 << 20);

@@ -29,7 +29,7 @@ class KnownVerdictsTest {
 
   /** Of some of these histories Knossos says that they are fine, because nothing is wrong. */
   private static final List<Verdict> TELL_NOTHING =
-      List.of(Verdict.unknown("the history has no operation of a client"), Report.NOTHING_TESTED);
+      List.of(Verdict.unknown("the history contains no client operations"), Report.NOTHING_TESTED);
 
   private final Path directory = dataDirectory().resolve("linearizability");
 

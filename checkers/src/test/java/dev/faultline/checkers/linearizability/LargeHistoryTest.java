@@ -107,7 +107,7 @@ class LargeHistoryTest {
         LargeHistory.survey(file, Set.of("nobody"), new Budget(Duration.ZERO, 64 << 10));
     assertThat(large.absentKeys()).isEmpty(); // Nobody knows.
     assertThat(large.check(CHECKER).verdict().toString())
-        .contains("while its events were counted, at event 2,048 of about 12,");
+        .contains("while counting events, at event 2,048 of about 12,");
   }
 
   @Test
@@ -116,7 +116,7 @@ class LargeHistoryTest {
     // Too short a file for a look at the clock while it is split.
     LargeHistory large = LargeHistory.survey(file, Set.of(), new Budget(Duration.ZERO, 64 << 10));
     CheckResult result = large.check(CHECKER);
-    assertThat(result.verdict().toString()).contains("before 1,200 events were looked at; give");
+    assertThat(result.verdict().toString()).contains("with 1,200 events unchecked; give");
     assertThat(result.details().members())
         .containsEntry("keys", Json.of(0))
         .containsEntry("unknownKeys", Json.of(1));
@@ -135,8 +135,8 @@ class LargeHistoryTest {
           LargeHistory.survey(file, Set.of(), budget.time(), sizes(budget, 1 << 10), clock);
       CheckResult result = large.check(CHECKER.withClock(clock));
       if (result.verdict() instanceof Verdict.Unknown(String reason)
-          && reason.contains(" events were looked at")) {
-        assertThat(reason).startsWith("out of time after 10.0 s, before ");
+          && reason.contains(" events unchecked")) {
+        assertThat(reason).startsWith("the check timed out after 10.0 s with ");
         left.add(
             Integer.valueOf(reason.replaceAll(".*before ([\\d,]+) .*", "$1").replace(",", "")));
       }
@@ -156,7 +156,8 @@ class LargeHistoryTest {
     }
     CheckResult result = withTicks(write(script.history()));
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);
-    assertThat(result.summary()).containsPattern("^hard .: out of time after (1.[789]|2.[0-4]) s");
+    assertThat(result.summary())
+        .containsPattern("^hard .: the search ran out of time after (1.[789]|2.[0-4]) s");
     assertThat(result.details().members())
         .containsEntry("keys", Json.of(5))
         .containsEntry("unknownKeys", Json.of(3));
@@ -165,7 +166,8 @@ class LargeHistoryTest {
   @Test
   void aPartThatIsAllMayTakeAllTheTime() throws IOException {
     CheckResult result = withTicks(write(hard(new Script()).history()));
-    assertThat(result.summary()).containsPattern("^k: out of time after (3.9|4.0) s");
+    assertThat(result.summary())
+        .containsPattern("^k: the search ran out of time after (3.9|4.0) s");
   }
 
   /**
@@ -235,7 +237,8 @@ class LargeHistoryTest {
     assertThat(result.summary())
         .containsAnyOf(
             "giant: 1,200 events do not", "operations without a key: 1,200 events do not")
-        .endsWith("; give the process more memory, or use fewer operations a key (2 such keys)");
+        .endsWith(
+            "; give the JVM more memory (-Xmx), or use fewer operations per key (2 keys are undecided)");
     assertThat(result.details().members())
         .containsEntry("unknownKeys", Json.of(2))
         .containsEntry("keys", Json.of(20));
@@ -254,7 +257,7 @@ class LargeHistoryTest {
         LargeHistory.survey(
             write(alone.history()), Set.of(), BUDGET.time(), small, System::nanoTime);
     assertThat(second.check(CHECKER).summary())
-        .startsWith("operations without a key: 1,002 events do not fit into memory; give the");
+        .startsWith("operations without a key: 1,002 events do not fit in memory; give the");
   }
 
   private static PartSizes sizes(Budget budget, int memoryAnEvent) {
@@ -297,7 +300,9 @@ class LargeHistoryTest {
     LargeHistory large = LargeHistory.survey(write(script.history()), Set.of(), budget);
     CheckResult result = large.check(CHECKER);
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);
-    assertThat(result.summary()).startsWith("giant: out of memory").contains("more memory");
+    assertThat(result.summary())
+        .startsWith("giant: the search ran out of memory")
+        .contains("more memory");
     assertThat(result.details().members())
         .containsEntry("unknownKeys", Json.of(1))
         .containsEntry("keys", Json.of(21));

@@ -111,7 +111,7 @@ class LinearizabilityCheckerTest {
         });
     assertThatThrownBy(() -> check(new LinearizabilityChecker(model).withThreads(2), script))
         .hasStackTraceContaining("broken")
-        .hasStackTraceContaining("cannot tell what Call[f=add");
+        .hasStackTraceContaining("threw an exception for Call[f=add");
     assertThat(steps).hasValueLessThan(most);
   }
 
@@ -206,8 +206,8 @@ class LinearizabilityCheckerTest {
                 new Recording(script.history(), null),
                 new Budget(Duration.ofMillis(1_500), 256 << 20));
     assertThat(result.summary())
-        .containsPattern("^[ab]: out of time after (1[.][0-9] s|[5-9].. ms)")
-        .endsWith("(2 such keys)");
+        .containsPattern("^[ab]: the search ran out of time after (1[.][0-9] s|[5-9].. ms)")
+        .endsWith("(2 keys are undecided)");
   }
 
   @Test
@@ -224,7 +224,7 @@ class LinearizabilityCheckerTest {
         .containsEntry("operations", Json.of(14))
         .containsEntry("invalidKeys", Json.of(7))
         .containsEntry("keptOperations", Json.of(2 * 5));
-    assertThat(result.summary()).endsWith("(7 keys violated)");
+    assertThat(result.summary()).endsWith("7 keys have violations");
   }
 
   @Test
@@ -232,11 +232,11 @@ class LinearizabilityCheckerTest {
     // That many were put is no read; none of the puts may be left out.
     Finding thousand = check(poolAfter(999)).findings().getFirst();
     assertThat(thousand.claim())
-        .endsWith("these 1000 operations have no order in which each could happen");
+        .endsWith("impossible in every order of these 1000 operations (key k)");
     assertThat(thousand.events()).hasSize(2_000);
     Finding more = check(poolAfter(1_000)).findings().getFirst();
-    assertThat(more.claim()).startsWith("k: nothing explains that process 1 read 5 at");
-    assertThat(more.claim()).endsWith("with more time or memory there would be evidence");
+    assertThat(more.claim()).startsWith("Linearizability violation: client 1 read 5 at");
+    assertThat(more.claim()).endsWith("give the check more time or memory to see why (key k)");
     assertThat(more.events()).containsExactly(2_000, 2_001);
   }
 

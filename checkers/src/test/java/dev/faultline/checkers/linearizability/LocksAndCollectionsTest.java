@@ -154,7 +154,7 @@ class LocksAndCollectionsTest {
     @Test
     void saysWhatItDoesNotUnderstand() {
       assertThat(model.problem(Told.call("read -> 1")))
-          .isEqualTo("a read of a set must answer with an array, not 1");
+          .isEqualTo("a read of a set must return an array, not 1");
       assertThat(model.problem(Told.call("read lost"))).isNull();
       assertThat(model.problem(Told.call("add 1"))).isNull();
       assertThat(model.problem(Told.call("pop"))).contains("set", "pop");
@@ -248,6 +248,6 @@ class LocksAndCollectionsTest {
     assertThat(Told.isPossible(coin, "toss", "look -> \"tails\"", "look -> \"heads\"")).isFalse();
     assertThat(coin.isReadOnly(Told.call("look"))).as("it rules states out").isFalse();
     assertThat(coin.problem(Told.call("spend")))
-        .isEqualTo("model coin does not know the function spend");
+        .isEqualTo("model coin does not support the operation spend");
   }
 }

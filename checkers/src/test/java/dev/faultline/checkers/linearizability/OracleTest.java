@@ -141,7 +141,8 @@ class OracleTest {
       assertThat(result.verdict()).isEqualTo(Verdict.invalid());
       assertThat(result.findings().getFirst().events())
           .containsExactly(valid.counterpart(mutated), mutated);
-      assertThat(result.summary()).contains("read 99").contains("nobody wrote");
+      assertThat(result.summary()).contains("read k=99").contains("no client wrote");
+      assertThat(result.findings().getFirst().impossibleEvent()).isEqualTo(mutated);
     }
   }
 
@@ -173,7 +174,8 @@ class OracleTest {
   private static void checkEvidence(History history, CheckResult result) {
     Finding finding = result.findings().getFirst();
     Set<Integer> events = new HashSet<>(finding.events());
-    assertThat(finding.claim()).startsWith("k: ");
+    assertThat(finding.key()).isEqualTo("k");
+    assertThat(finding.impossibleEvent()).isIn(events);
     assertThat(events)
         .allSatisfy(e ->
             assertThat(history.counterpart(e) < 0 || events.contains(history.counterpart(e)))

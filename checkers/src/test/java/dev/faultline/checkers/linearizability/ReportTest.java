@@ -79,7 +79,7 @@ class ReportTest {
     }
     assertThat(report.result().findings().stream().map(Finding::key))
         .containsExactly("k1", "k2", "k3", "k4", "k5");
-    assertThat(report.result().summary()).endsWith("(7 keys violated)");
+    assertThat(report.result().summary()).endsWith("7 keys have violations");
   }
 
   @Test
@@ -92,7 +92,7 @@ class ReportTest {
     CheckResult result = report.result();
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     assertThat(result.findings()).extracting(Finding::key).containsExactly("b", "a", "c", "d");
-    assertThat(result.summary()).isEqualTo("claim of b (4 keys violated)");
+    assertThat(result.summary()).isEqualTo("claim of b; 4 keys have violations");
   }
 
   @Test
@@ -101,7 +101,7 @@ class ReportTest {
     report.unsuitable(new UnsuitableCallException(3, "no frob"));
     violated(key("b", 2, new SearchResult.Blocked(3, 0, 0)), finding("b", 1, 2));
     assertThat(report.result().verdict()).isEqualTo(Verdict.invalid());
-    assertThat(report.result().summary()).isEqualTo("claim of b; besides, no frob (event 3)");
+    assertThat(report.result().summary()).isEqualTo("claim of b; also, no frob (event 3)");
   }
 
   @Test
@@ -119,20 +119,20 @@ class ReportTest {
     nanos.addAndGet(14 * MILLI);
     gaveUp("a", false);
     String reason =
-        "a: out of time after 14 ms and 1,234 states, with an order for the first 5 completions of"
-            + " 8 operations; give the check more time, or use fewer operations a key";
+        "a: the search ran out of time after 14 ms and 1,234 states, having ordered the first 5 of 8 operations; give the check more time, or use fewer operations per key";
     assertThat(report.result().verdict()).isEqualTo(Verdict.unknown(reason));
     gaveUp("b", true);
     report.searched(key("c", 3, new SearchResult.Linearizable(10, 500)));
-    assertThat(report.result().verdict()).isEqualTo(Verdict.unknown(reason + " (2 such keys)"));
+    assertThat(report.result().verdict())
+        .isEqualTo(Verdict.unknown(reason + " (2 keys are undecided)"));
   }
 
   @Test
   void whereThereAreNoKeysNoneIsNamed() {
     gaveUp(null, true);
     assertThat(report.result().summary())
-        .startsWith("out of memory after")
-        .endsWith("give the check more memory, or use fewer operations a key");
+        .startsWith("the search ran out of memory after")
+        .endsWith("give the check more memory, or use fewer operations per key");
   }
 
   @Test

@@ -60,7 +60,8 @@ class LogsCheckerTest {
             .toList());
     assertThat(check(new Script(), logs).findings())
         .singleElement()
-        .satisfies(finding -> assertThat(finding.claim()).startsWith("n2 logged at node.log:2"));
+        .satisfies(finding ->
+            assertThat(finding.claim()).startsWith("Error in log: n2 logged at node.log:2"));
   }
 
   @Test

@@ -60,7 +60,9 @@ class RecoveryCheckerTest {
     Script refusing =
         new Script().did(0, "read", "null").invoke(0, "write", "1").fail(0, "http-415");
     assertThat(check(refusing.at(100).phase("heal").at(30_100).phase("unrecovered")).verdict())
-        .isEqualTo(Verdict.unknown("a cluster that never took a write can hardly recover"));
+        .isEqualTo(
+            Verdict.unknown(
+                "recovery cannot be checked, because no write succeeded before the faults were healed"));
   }
 
   @Test
@@ -70,7 +72,7 @@ class RecoveryCheckerTest {
     CheckResult result = check(unrecovered(missing.formatted(3_500_000_000L)));
 
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);
-    assertThat(result.summary()).contains("no leader").endsWith("was 3.5 s late");
+    assertThat(result.summary()).contains("no leader").endsWith("ran 3.5 s late");
     assertThat(check(unrecovered(missing.formatted(200_000_000L))).verdict())
         .isEqualTo(Verdict.invalid());
   }

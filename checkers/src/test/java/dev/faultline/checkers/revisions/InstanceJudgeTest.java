@@ -43,7 +43,7 @@ class InstanceJudgeTest {
   void whoLivesIsNotMissing() {
     assertThat(judge(read(registered(), 2_000, 2_100, "{}", 3)))
         .containsExactly(
-            "process 2 did not find i1 at 2.100 s, which process 1 had renewed at 1.000 s for 2.0"
+            "client 2 did not find i1 at 2.100 s, although client 1 had renewed it at 1.000 s for 2.0"
                 + " s");
     assertThat(judge(read(registered(), 2_000, 3_100, "{}", 3))).isEmpty();
     assertThat(judge(read(registered(), 2_000, 2_100, "{}", 1))).isEmpty();
@@ -67,7 +67,7 @@ class InstanceJudgeTest {
         registered().at(2_000).invoke(1, "renew", "\"i1\"").at(2_100).fail(1, "not-found");
     assertThat(judge(refused))
         .containsExactly(
-            "process 1 could not renew i1 at 2.100 s, which process 1 had renewed at 1.000 s for"
+            "client 1 could not renew i1 at 2.100 s, although client 1 had renewed it at 1.000 s for"
                 + " 2.0 s");
   }
 
@@ -80,7 +80,8 @@ class InstanceJudgeTest {
             .at(1_600)
             .ok(1, "\"i1\"", "{\"revision\":3}");
     assertThat(judge(read(left, 1_700, 1_800, "{\"i1\":1}", 3)))
-        .containsExactly("process 2 found i1 at 1.800 s, though it had left at revision 3");
+        .containsExactly(
+            "client 2 found i1 at 1.800 s, although it had deregistered at revision 3");
     Script leaving = registered().at(1_500).invoke(1, "leave", "\"i1\"");
     assertThat(judge(read(leaving, 1_600, 1_700, "{}", 3))).isEmpty();
   }
@@ -91,8 +92,7 @@ class InstanceJudgeTest {
     assertThat(judge(found(served(registered(), 1_400, 9_000), 9_050))).isEmpty();
     assertThat(judge(found(served(registered(), 1_400, 9_100), 9_200)))
         .containsExactly(
-            "process 2 found i1 at 9.201 s, which had last been heard of at 1.100 s and had 2.0 s"
-                + " to live");
+            "client 2 found i1 at 9.201 s, although its last renewal was at 1.100 s with a time to live of 2.0 s");
   }
 
   /** Without a leader nobody ends a lease. */
@@ -132,7 +132,7 @@ class InstanceJudgeTest {
     Script script = registered().at(1_300).invoke(2, "watch", "1");
     assertThat(judge(script.ok(2, "[[2,{\"i1\":1}],[3,{\"i1\":null}]]")))
         .containsExactly(
-            "process 2 was told by 1.301 s that i1 is gone, which process 1 had renewed at 1.000 s"
+            "client 2 saw by 1.301 s that i1 was removed, although client 1 had renewed it at 1.000 s"
                 + " for 2.0 s");
     Script late = registered().at(3_300).invoke(2, "watch", "1");
     assertThat(judge(late.ok(2, "[[2,{\"i1\":1}],[3,{\"i1\":null}]]"))).isEmpty();

@@ -27,14 +27,14 @@ class ReportedWatchesTest {
   void aWatchIsToldOfEveryPutBeforeTheLastThatItSaw() throws IOException {
     assertThat(judge(true, 2, PUT_2 + "," + PUT_3 + "," + PUT_4))
         .startsWith("VALID linearizable as etcd-kv")
-        .endsWith("; 1 watch agreed");
+        .endsWith("; 1 watch consistent with them");
     assertThat(judge(true, 2, PUT_2 + "," + PUT_3)).startsWith("VALID");
     assertThat(judge(true, 0, PUT_3 + "," + PUT_4)).startsWith("VALID");
     assertThat(judge(false, 2, PUT_2 + "," + PUT_4)).startsWith("VALID");
     assertThat(judge(true, 2, "")).startsWith("VALID");
     assertThat(judge(true, 2, PUT_2 + "," + PUT_4))
         .startsWith("INVALID")
-        .contains("was not told of b = \"2\" at revision 3");
+        .contains("skipped b=\"2\" at revision 3");
     assertThat(judge(true, 2, PUT_3 + "," + PUT_4)).startsWith("INVALID").contains("revision 2");
   }
 
@@ -42,9 +42,10 @@ class ReportedWatchesTest {
   void whatItIsToldIsTrueAndInOrder() throws IOException {
     assertThat(judge(true, 2, PUT_2 + "," + event("b", "9", 3)))
         .startsWith("INVALID")
-        .contains("that b became \"9\" at revision 3, which put b = \"2\"");
-    assertThat(judge(true, 2, PUT_2 + "," + PUT_2)).contains("told twice of a");
-    assertThat(judge(true, 2, PUT_2 + "," + PUT_4 + "," + PUT_3)).contains("revision 3 after 4");
+        .contains("delivered b=\"9\" at revision 3, but that revision wrote b=\"2\"");
+    assertThat(judge(true, 2, PUT_2 + "," + PUT_2)).contains("the change of a twice");
+    assertThat(judge(true, 2, PUT_2 + "," + PUT_4 + "," + PUT_3))
+        .contains("revision 3 after revision 4");
   }
 
   private String judge(boolean all, long from, String events) throws IOException {

@@ -51,36 +51,37 @@ class RevisionCheckerTest {
                 .did(7, "watch", "6", "[[6,{\"b\":null}],[5,{}],[6,{}],[9,{}]]")
                 .did(8, "watch", "9", "[[8,{}]]"));
     assertThat(result.verdict()).isEqualTo(Verdict.valid());
-    assertThat(result.summary()).isEqualTo("3 watches and 0 reads tell one history of revisions");
+    assertThat(result.summary())
+        .isEqualTo("3 watches and 0 reads agree on one sequence of revisions");
   }
 
   @Test
   void aGapIsFound() {
     assertThat(watched("3", "[[3,{\"b\":2}],[5,{\"a\":4,\"b\":5}]]"))
         .isEqualTo(
-            "process 7 watched from revision 3 and never saw a change at 4, which process 1 did");
+            "Missed watch event: client 7's watch from revision 3 skipped the change to a at revision 4, which client 1 made");
     assertThat(watched("4", "[[6,{}]]"))
         .isEqualTo(
-            "process 7 was told that it knew all up to revision 6, and not that a changed at 4,"
-                + " which process 1 did");
+            "Missed watch event: client 7's watch reported progress up to revision 6 without the change to a at revision 4, which client 1 made");
   }
 
   @Test
   void anEventBeforeTheBeginningIsFound() {
     assertThat(watched("4", "[[3,{\"b\":2}],[4,{\"a\":3}]]"))
         .isEqualTo(
-            "process 7 was told of b = 2 at revision 3, though it watched from revision 4 on");
+            "Unrequested watch event: client 7's watch delivered b=2 at revision 3, although the watch started at revision 4");
   }
 
   @Test
   void whatIsToldTwiceOrInHalvesIsFound() {
     assertThat(watched("4", "[[4,{\"a\":3}],[4,{\"a\":3}]]"))
-        .startsWith("process 7 was told of a = 3 at revision 4 twice");
+        .startsWith("Repeated watch event: client 7's watch delivered a=3 at revision 4 twice");
     assertThat(watched("5", "[[5,{\"a\":4}],[5,{\"b\":5}]]"))
-        .startsWith("process 7 was told of b = 5 at revision 5 in two parts");
+        .startsWith(
+            "Repeated watch event: client 7's watch delivered b=5 at revision 5 in two parts");
     assertThat(watched("5", "[[5,{\"a\":4}]]"))
         .isEqualTo(
-            "process 7 saw half of revision 5: a = 4, and not that b changed, which process 2 did");
+            "Torn write: client 7's watch delivered only part of revision 5: a=4 without the change to b, which client 2 made");
   }
 
   @Test
@@ -89,33 +90,37 @@ class RevisionCheckerTest {
     for (int process = 7; process < 40; process++) {
       script.did(process, "watch", "7", "[[7,{\"a\":99}]]");
     }
-    assertThat(check(script).summary()).endsWith("which nobody wrote; and 32 more");
+    assertThat(check(script).summary()).endsWith("but no client wrote that value; and 32 more");
   }
 
   @Test
   void goingBackIsFound() {
     assertThat(watched("3", "[[4,{\"a\":3}],[3,{\"b\":2}]]"))
-        .startsWith("process 7 was told of b = 2 at revision 3 after revision 4");
+        .startsWith(
+            "Out-of-order watch event: client 7's watch delivered b=2 at revision 3 after revision 4");
     assertThat(watched("4", "[[4,{}],[4,{\"a\":3}]]"))
         .startsWith(
-            "process 7 was told of a = 3 at revision 4 after it was told that this was all up to"
-                + " there");
+            "Repeated watch event: client 7's watch delivered a=3 at revision 4 after a progress notification for that revision");
   }
 
   @Test
   void whatWasNeverThereIsFound() {
     assertThat(watched("7", "[[7,{\"a\":99}]]"))
-        .isEqualTo("process 7 was told of a = 99 at revision 7, which nobody wrote");
+        .isEqualTo(
+            "Garbage read: client 7's watch delivered a=99 at revision 7, but no client wrote that value");
     assertThat(watched("7", "[[7,{\"a\":null}]]"))
-        .isEqualTo("process 7 was told of no a any more at revision 7, which nobody deleted");
-    assertThat(watched("4", "[[5,{\"a\":3}]]")).contains("which process 1 wrote at 4");
+        .isEqualTo(
+            "Garbage read: client 7's watch delivered the deletion of a at revision 7, but no client deleted it");
+    assertThat(watched("4", "[[5,{\"a\":3}]]"))
+        .contains("but client 1 wrote that value at revision 4");
     Sentences.check(RevisionAnomaly.GARBAGE_READ, check(read(store(), 4, "{\"a\":99}", 6)));
   }
 
   @Test
   void aWrongPreviousValueIsFound() {
     assertThat(watched("4", "[[4,{\"a\":3},{\"a\":1}],[5,{\"a\":4,\"b\":5},{\"a\":1,\"b\":2}]]"))
-        .isEqualTo("process 7 was told that a was 1 before revision 5, and it was 3");
+        .isEqualTo(
+            "Wrong previous value: client 7's watch reported that a was 1 before revision 5, but it was 3");
     assertThat(check(store().did(7, "watch", "4", "[[4,{\"a\":3},{\"a\":1}]]")).verdict())
         .isEqualTo(Verdict.valid());
   }
@@ -123,7 +128,7 @@ class RevisionCheckerTest {
   @Test
   void aPastThatIsCompactedIsNotMissed() {
     String silent = "[[4,{\"a\":3},{}],[5,{\"a\":4,\"b\":5},{}]]";
-    assertThat(watched("4", silent)).contains("a was not there before revision 5, and it was 3");
+    assertThat(watched("4", silent)).contains("a was absent before revision 5, but it was 3");
     assertThat(check(store().did(3, "compact", "5").did(7, "watch", "4", silent)).verdict())
         .isEqualTo(Verdict.valid());
   }
@@ -218,7 +223,7 @@ class RevisionCheckerTest {
     assertThat(check(script.did(7, "watch", "1", "[[2,{\"a\":1}],[3,{\"a\":1}]]")).verdict())
         .isEqualTo(
             Verdict.unknown(
-                "#2 writes what was written before, so that nobody can tell who wrote it"));
+                "operation #2 repeats an earlier write; values must be unique so that each read identifies its write"));
   }
 
   /** One write was answered at revision 2; another one, or a deletion, never was. */
@@ -301,7 +306,7 @@ class RevisionCheckerTest {
             store().did(4, "watch", "null", "[[6,{\"b\":null}]]"),
             store().did(4, "watch", "4", "[[4,{\"a\":3}],[5],[6,{\"b\":null}]]"),
             silent.did(4, "watch", "1", "[[2,{\"a\":null}]]"))) {
-      assertThat(check(script).verdict().toString()).contains("is not what such an operation is");
+      assertThat(check(script).verdict().toString()).contains("is malformed");
     }
   }
 

@@ -38,14 +38,14 @@ class RulesCheckerTest {
     asked(1_000, "1000", "1000");
     asked(2_000, "1000", "\"1000.0\"");
     assertThat(result().verdict()).isEqualTo(Verdict.valid());
-    assertThat(result().summary()).isEqualTo("1 rule held in each of 2 answers");
+    assertThat(result().summary()).isEqualTo("1 rule held in 2 queries");
   }
 
   @Test
   void aRuleWithoutAnswerProvesNothing() {
     assertThat(result().verdict()).isInstanceOf(Verdict.Unknown.class);
     script.key("debts").invoke(0, "expect", "\">= 0\"").fail(0, "down");
-    assertThat(result().summary()).isEqualTo("no question was answered for debts (down)");
+    assertThat(result().summary()).isEqualTo("no query succeeded for rule debts (down)");
   }
 
   @Test

@@ -19,7 +19,7 @@ class AssuranceTest {
   void aModelThatNothingRefutesIsNeverValid(ConsistencyModel model) {
     CheckResult result = TransactionScript.lists(model, "0 ok [append x 1]", "0 ok [r x [9 9 1]]");
     assertThat(result.summary())
-        .isEqualTo("this checker knows no anomaly that refutes " + model.word());
+        .isEqualTo("this checker cannot detect violations of " + model.word());
   }
 
   @Test
@@ -36,7 +36,7 @@ class AssuranceTest {
   @Test
   void modelsThatForbidFracturedReadsSayThatNoneWereLookedFor() {
     String[] fractured = {"0+ [append x 1] [append y 1]", "1 ok [r x [1]] [r y []]"};
-    String note = "fractured reads were not looked for";
+    String note = "fractured reads were not checked";
     assertThat(
             TransactionScript.lists(ConsistencyModel.PARALLEL_SNAPSHOT_ISOLATION, fractured)
                 .summary())

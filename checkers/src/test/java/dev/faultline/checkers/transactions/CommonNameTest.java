@@ -15,11 +15,11 @@ class CommonNameTest {
   @Test
   void eachMissedWhatTheOtherWroteToAnotherKey() {
     assertNamed(
-        "G2-item: a write skew: T1 < T2",
+        "Write skew (G2-item): ",
         Txns.lists("0 ok r x []; r y []; append x 1", "1 ok r x []; r y []; append y 1")
             .then("2 ok r x [1]; r y [1]"));
     assertNamed(
-        "G2-item: T1 < T2",
+        "Anti-dependency cycle (G2-item): ",
         Txns.lists("0 ok r x []; append y 1", "1 ok r y []; append z 1", "2 ok r z []; append x 1")
             .then("3 ok r x [1]; r y [1]; r z [1]"));
   }
@@ -28,60 +28,59 @@ class CommonNameTest {
   void bothReadOneVersionAndWroteTheKey() {
     Txns lists =
         Txns.lists("0 ok r x []; append x 1", "1 ok r x []; append x 2").then("2 ok r x [1,2]");
-    assertNamed("G-single-item: a lost update: T1 < T2", lists);
-    assertNamed("lost-update: T1 and T2 both read x", lists);
+    assertNamed("Lost update (G-single-item): ", lists);
+    assertNamed("Lost update: T1 and T2 both read x", lists);
     assertNamed(
-        "G2-item: a lost update: T1 < T2",
+        "Lost update (G2-item): ",
         Txns.registers("0 ok w x 0").then("1 ok r x 0; w x 1").together("2 ok r x 0; w x 2"));
   }
 
   @Test
   void whoOverwritesWithoutHavingReadLosesNoUpdate() {
     assertNamed(
-        "G-single-item: T1 < T2",
+        "Anti-dependency cycle (G-single-item): ",
         Txns.lists("0 ok r x []; append x 2", "1 ok append x 1").then("2 ok r x [1,2]"));
   }
 
   @Test
   void onlyAPartOfWhatTheOtherWroteWasSeen() {
     assertNamed(
-        "G-single-item: a read skew: T1 < T2",
+        "Read skew (G-single-item): ",
         Txns.lists("0 ok append x 1; append y 1", "1 ok r x []; r y [1]").then("2 ok r x [1]"));
   }
 
   @Test
   void oneKeyWasReadTwiceAndHadChanged() {
     assertNamed(
-        "internal: a non-repeatable read: T1 read x as [1], which contradicts what it had read itself",
+        "Non-repeatable read (internal): T1 read x as [1], which contradicts its own earlier reads",
         Txns.lists("0 ok append x 1", "1 ok r x []; r x [1]"));
     assertNamed(
-        "G-single-item: a non-repeatable read: T1 < T2",
+        "Non-repeatable read (G-single-item): ",
         Txns.lists("0 ok append x 1", "1 ok r x []; r x [1]"));
     assertNamed(
-        "G-single-item: a non-repeatable read: T1 read x as 1 and later as 2",
+        "Non-repeatable read (G-single-item): T1 read x as 1 and later as 2",
         Txns.registers("0 ok w x 1", "1 ok w x 2", "2 ok r x 1; r x 2"));
     assertNamed(
-        "internal: T1 read x as [1], which contradicts what it had read and appended itself",
+        "Internal inconsistency: T1 read x as [1], which contradicts its own earlier reads and appends",
         Txns.lists("0 ok append x 1", "1 ok append x 2; r x [1]"));
   }
 
   @Test
   void whatWasNotCommittedWasReadOrOverwritten() {
     assertNamed(
-        "G1a: a dirty read: T1 saw T2's append of 1 to x, but T2 failed",
+        "Dirty read (G1a): T1 saw T2's append of 1 to x, but T2 failed",
         Txns.lists("0 fail append x 1", "1 ok r x [1]"));
     assertNamed(
-        "G1b: a dirty read: T1 saw x as it was in the middle of T2",
+        "Dirty read (G1b): T1 read an intermediate state of x",
         Txns.lists("0 ok append x 1; append x 2", "1 ok r x [1]").then("2 ok r x [1,2]"));
     assertNamed(
-        "G1c: a dirty read: T1 < T2",
-        Txns.lists("0 ok append x 1; r y [1]", "1 ok append y 1; r x [1]"));
+        "Dirty read (G1c): ", Txns.lists("0 ok append x 1; r y [1]", "1 ok append y 1; r x [1]"));
     assertNamed(
-        "G1c: T1 < T2",
+        "Circular information flow (G1c): ",
         Txns.lists("0 ok append x 1; append y 1", "1 ok append x 2; r y [1]")
             .then("2 ok r x [2,1]"));
     assertNamed(
-        "G0: a dirty write: T1 < T2",
+        "Dirty write (G0): ",
         Txns.lists("0 ok append x 1; append y 2", "1 ok append x 2; append y 1")
             .then("2 ok r x [1,2]; r y [1,2]"));
   }
@@ -90,18 +89,16 @@ class CommonNameTest {
   @Test
   void aSingleReadIsNotRepeated() {
     assertNamed(
-        "G-single-item: T1 < T2",
+        "Anti-dependency cycle (G-single-item): ",
         Txns.lists("0 ok append x 1; append x 2", "1 ok r x [1]").then("2 ok r x [1,2]"));
   }
 
   @Test
   void whatHadBeenWrittenBeforeWasMissed() {
     assertNamed(
-        "G-single-item-realtime: a stale read: T1 < T2",
-        Txns.lists("0 ok append x 1").then("1 ok r x []"));
+        "Stale read (G-single-item-realtime): ", Txns.lists("0 ok append x 1").then("1 ok r x []"));
     assertNamed(
-        "G-single-item-realtime: a stale read: T1 < T2",
-        Txns.lists("0 ok append x 1").then("0 ok r x []"));
+        "Stale read (G-single-item-realtime): ", Txns.lists("0 ok append x 1").then("0 ok r x []"));
   }
 
   private static void assertNamed(String claim, Txns txns) {

@@ -22,15 +22,13 @@ class CycleExplainerTest {
                     .then("2 ok r x [1,2]; r y [1,2]"),
                 Anomaly.G0))
         .containsExactly(
-            "T1 < T2, because T2 appended 2 to x after T1 appended 1 to x",
-            "however, T2 < T1, because T1 appended 2 to y after T2 appended 1 to y: a"
-                + " contradiction!");
+            "T1 must precede T2, because T2 appended 2 to x after T1 appended 1 to x",
+            "but T2 must precede T1, because T1 appended 2 to y after T2 appended 1 to y");
     assertThat(
             proof(Txns.registers("0 ok w x 1 @1; w y 2 @2", "1 ok w x 2 @2; w y 1 @1"), Anomaly.G0))
         .containsExactly(
-            "T1 < T2, because T2 wrote 2 to x after T1 wrote 1 to x (mod revision 1 < 2)",
-            "however, T2 < T1, because T1 wrote 2 to y after T2 wrote 1 to y (mod revision 1 < 2):"
-                + " a contradiction!");
+            "T1 must precede T2, because T2 wrote 2 to x after T1 wrote 1 to x (mod revision 1 < 2)",
+            "but T2 must precede T1, because T1 wrote 2 to y after T2 wrote 1 to y (mod revision 1 < 2)");
   }
 
   @Test
@@ -38,8 +36,8 @@ class CycleExplainerTest {
     assertThat(
             proof(Txns.lists("0 ok append x 1; r y [1]", "1 ok append y 1; r x [1]"), Anomaly.G1C))
         .containsExactly(
-            "T1 < T2, because T2 saw that T1 appended 1 to x",
-            "however, T2 < T1, because T1 saw that T2 appended 1 to y: a contradiction!");
+            "T1 must precede T2, because T2 saw T1's append of 1 to x",
+            "but T2 must precede T1, because T1 saw T2's append of 1 to y");
   }
 
   @Test
@@ -51,8 +49,7 @@ class CycleExplainerTest {
                     .then("2 ok r x [1]; r y [1,2]")
                     .then("3 ok r x [1,2]"),
                 Anomaly.G_SINGLE_ITEM))
-        .contains(
-            "T1 < T2, because T1 read x as 1 left it, and did not see that T2 appended 2 to x");
+        .contains("T1 must precede T2, because T1 read x up to 1 and missed T2's append of 2 to x");
   }
 
   @Test
@@ -63,9 +60,9 @@ class CycleExplainerTest {
                 Anomaly.G_SINGLE_ITEM_PROCESS,
                 ConsistencyModel.STRONG_SESSION_SERIALIZABLE))
         .containsExactly(
-            "T1 < T2, because T1 read the initial state of x, and did not see that T2 appended 1"
+            "T1 must precede T2, because T1 read the initial state of x and missed T2's append of 1"
                 + " to x",
-            "however, T2 < T1, because process 7 executed T2 before T1: a contradiction!");
+            "but T2 must precede T1, because client 7 ran T2 before T1");
   }
 
   @Test
@@ -73,9 +70,7 @@ class CycleExplainerTest {
     Transactions transactions = Txns.lists("0 ok append x 1").then("1 ok r x []").transactions();
     assertThat(ofRealTime(transactions))
         .as("without times")
-        .contains(
-            "however, T2 < T1, because T2 completed at #1, before T1 was invoked at #2: a"
-                + " contradiction!");
+        .contains("but T2 must precede T1, because T2 completed (#1) before T1 began (#2)");
   }
 
   @Test
@@ -87,9 +82,7 @@ class CycleExplainerTest {
     transactions.begin(new Transaction(1, 2, 3, EventType.OK, 25_000_000, 30_000_000));
     transactions.addRead(x, Json.NULL);
     assertThat(ofRealTime(transactions))
-        .contains(
-            "however, T2 < T1, because T2 completed at #1, 20 ms before T1 was invoked at #2: a"
-                + " contradiction!");
+        .contains("but T2 must precede T1, because T2 completed (#1) 20 ms before T1 began (#2)");
   }
 
   private static List<String> ofRealTime(Transactions transactions) {

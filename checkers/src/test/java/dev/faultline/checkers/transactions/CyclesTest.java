@@ -144,8 +144,7 @@ class CyclesTest {
   void whereNothingDependsOnAnythingNothingWasTested() {
     Txns txns = Txns.lists("0 ok append x 1", "1 ok append y 1");
     assertThat(txns.check(TransactionOptions.of(SERIALIZABLE)).verdict())
-        .isEqualTo(
-            Verdict.unknown("no transaction depends on another, so that nothing was tested"));
+        .isEqualTo(Verdict.unknown("no transaction depends on another, so nothing was tested"));
   }
 
   private static List<String> shown(Txns txns, Anomaly anomaly) {

@@ -76,7 +76,7 @@ class DiagramTest {
     ParsedSvg drawing = new ParsedSvg(only(check(ring(3, 3, "k"))).svg());
     assertThat(drawing.words().getFirst()).isEqualTo("G2-item");
     assertThat(new ParsedSvg(only(check(ring(2, 2, "k"))).svg()).words().getFirst())
-        .isEqualTo("G2-item: a write skew");
+        .isEqualTo("Write skew (G2-item)");
     assertThat(drawing.frames()).hasSize(3);
     for (int i = 0; i < 3; i++) {
       ParsedSvg.Box frame = drawing.frames().get(i);
@@ -95,11 +95,9 @@ class DiagramTest {
   void reasonsStandBesideTheirArrows() throws IOException {
     ParsedSvg drawing = new ParsedSvg(only(check(ring(2, 2, "k"))).svg());
     ParsedSvg.Text first =
-        drawing.text(
-            "rw: T1 read the initial state of k1, and did not see that T2 appended 1 to k1");
+        drawing.text("rw: T1 read the initial state of k1 and missed T2's append of 1 to k1");
     ParsedSvg.Text last =
-        drawing.text(
-            "rw: T2 read the initial state of k0, and did not see that T1 appended 1 to k0");
+        drawing.text("rw: T2 read the initial state of k0 and missed T1's append of 1 to k0");
     assertReasonBeside(drawing, first, 0);
     assertReasonBeside(drawing, last, 1);
   }
@@ -111,8 +109,8 @@ class DiagramTest {
         "a key whose name is a sentence of nearly a hundred characters, as some people have";
     ParsedSvg drawing = new ParsedSvg(only(check(ring(3, 2, key))).svg());
     assertThat(String.join(" ", drawing.words()))
-        .contains("rw: T1 read the initial state of " + key + "1, and did not see that T2 appended")
-        .contains("rw: T3 read the initial state of " + key + "0, and did not see that T1 appended")
+        .contains("rw: T1 read the initial state of " + key + "1 and missed T2's append of")
+        .contains("rw: T3 read the initial state of " + key + "0 and missed T1's append of")
         .contains("[append " + key.substring(0, 20))
         .doesNotContain("…, ");
     List<ParsedSvg.Text> reasons =

@@ -16,14 +16,14 @@ class HeldBeforeTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "WR | r 1 32, w 1 40, r 1 40 | VALID | 1 key held something before",
-        "WR | r 1 32, r 2 33, w 1 40, r 1 40, r 2 33 | VALID | 2 keys held something before",
+        "WR | r 1 32, w 1 40, r 1 40 | VALID | 1 key already had a value",
+        "WR | r 1 32, r 2 33, w 1 40, r 1 40, r 2 33 | VALID | 2 keys already had a value",
         "WR | r 1 32, w 1 40, r 1 32 | INVALID | T1",
         "WR | w 1 40, r 1 32 | INVALID | garbage-read",
         "WR | r 1 32, r 1 33, w 1 40 | INVALID | garbage-read",
         "WR | r 2 null, r 1 32, w 1 40 | INVALID | garbage-read",
         "WR | r 1 32, w 2 32, w 1 40 | INVALID | garbage-read",
-        "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9] | VALID | 1 key held something before",
+        "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9] | VALID | 1 key already had a value",
         "APPEND | r 1 [7], append 1 9, r 1 [7,8,9] | INVALID | saw 8 in 1",
         "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9], r 1 [7,8] | INVALID | T1",
         "APPEND | r 2 null, r 1 [7,8], append 1 9, r 1 [7,8,9] | INVALID | saw 7 in 1",

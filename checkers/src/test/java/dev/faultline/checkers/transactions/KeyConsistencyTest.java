@@ -33,7 +33,7 @@ class KeyConsistencyTest {
           assertThat(finding.lines())
               .last()
               .asString()
-              .startsWith("strong-snapshot-isolation, and what implies it, promises");
+              .startsWith("the version order follows from strong-snapshot-isolation and stronger");
         });
   }
 
@@ -112,7 +112,7 @@ class KeyConsistencyTest {
           .singleElement()
           .extracting(Finding::claim)
           .asString()
-          .startsWith("cyclic-versions: versions of x stand in a circle: ");
+          .startsWith("Contradictory version order: the versions of x form a cycle: ");
       assertThat(TransactionScript.lists(model, history).verdict().word()).isEqualTo("VALID");
     }
     assertThat(TransactionScript.check(Workload.APPEND, vouching, fine).verdict().word())

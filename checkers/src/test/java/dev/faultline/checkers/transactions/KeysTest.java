@@ -35,8 +35,8 @@ class KeysTest {
     assertThat(String.valueOf(result.details()))
         .as("in text, JSON and pictures alike")
         .contains(
-            "did not see that T2 appended 1 to \"1\"",
-            "T2 = process 0, #0, 0.000 s – 0.000 s: [append \"1\" 1] ok",
+            "missed T2's append of 1 to \"1\"",
+            "T2 = client 0, #0, 0.000 s – 0.000 s: [append \"1\" 1] ok",
             ">[append \"1\" 1]</text>")
         .doesNotContain("appended 1 to 1");
   }

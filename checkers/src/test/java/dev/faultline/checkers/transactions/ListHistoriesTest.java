@@ -40,7 +40,7 @@ class ListHistoriesTest {
     assertInternal("0 info append x 1; r x []", false);
     assertInternal("0 fail append x 1; r x []", false);
     assertThat(Txns.lists("0 ok append x 1; r x []").texts())
-        .containsExactly("T1 read x as [], which contradicts what it had read and appended itself");
+        .containsExactly("T1 read x as [], which contradicts its own earlier reads and appends");
   }
 
   /** If the second transaction was aborted, then only an aborted write was read. */
@@ -68,8 +68,7 @@ class ListHistoriesTest {
     assertThat(skewed.check(SNAPSHOTS).broken()).containsExactly(Anomaly.G_SINGLE_ITEM);
     assertThat(skewed.check(SNAPSHOTS).instances().getFirst().text())
         .isEqualTo(
-            "T1 and T2 both wrote z, and no read shows which came first: T1 would make the cycle T1"
-                + " < T2 < T1, T2 the cycle T2 < T1 < T2");
+            "T1 and T2 both wrote z, and either order creates a cycle: T1 < T2 < T1 if T1 wrote first, T2 < T1 < T2 if T2 did");
     assertThat(Txns.lists(one, "1 ok r y []; append x 1").check(SNAPSHOTS).broken()).isEmpty();
     assertThat(Txns.lists(one, "1 ok append x 1; append z 2").check(SNAPSHOTS).broken()).isEmpty();
   }
@@ -78,7 +77,7 @@ class ListHistoriesTest {
   void nobodySeesHisFuture() {
     Txns txns = Txns.lists("0 ok r x [1]; append x 1");
     assertThat(txns.anomalies()).containsOnlyKeys("future-read");
-    assertThat(txns.texts()).containsExactly("T1 saw 1 in x before it appended it itself");
+    assertThat(txns.texts()).containsExactly("T1 saw 1 in x before T1 itself appended it");
     assertThat(
             Txns.lists("0 ok r x [2,1,3]; append x 1", "1 ok append x 2; append x 3").anomalies())
         .containsKey("future-read");
@@ -92,8 +91,7 @@ class ListHistoriesTest {
   void whatWasAbortedIsNotThere() {
     Txns seen = Txns.lists("0 fail append x 1", "1 ok r x [1]");
     assertThat(seen.anomalies()).isEqualTo(Map.of("G1a", 1));
-    assertThat(seen.texts())
-        .containsExactly("a dirty read: T1 saw T2's append of 1 to x, but T2 failed");
+    assertThat(seen.texts()).containsExactly("T1 saw T2's append of 1 to x, but T2 failed");
     Txns inTheMiddle =
         Txns.lists("0 fail append x 2", "1 ok append x 1; append x 3", "2 ok r x [1,2,3]");
     assertThat(inTheMiddle.anomalies()).isEqualTo(Map.of("G1a", 1, "dirty-update", 1));
@@ -136,8 +134,7 @@ class ListHistoriesTest {
     assertThat(txns.anomalies()).containsOnlyKeys("G1b", "G-single-item");
     assertThat(txns.texts())
         .containsExactly(
-            "a dirty read: T1 saw x as it was in the middle of T2, after its append of 1 and before its next"
-                + " one");
+            "T1 read an intermediate state of x, between T2's append of 1 and T2's next change to that key");
     assertThat(Txns.lists("0 ok append x 1; r x [1]; append x 2").anomalies())
         .as("but by itself")
         .isEmpty();
@@ -152,7 +149,7 @@ class ListHistoriesTest {
   void whatNobodyAppendedIsGarbage() {
     Txns txns = Txns.lists("0 ok append x 1", "1 ok r x [1,7]");
     assertThat(txns.anomalies()).isEqualTo(Map.of("garbage-read", 1));
-    assertThat(txns.texts()).containsExactly("T1 saw 7 in x, which nobody appended");
+    assertThat(txns.texts()).containsExactly("T1 saw 7 in x, but no transaction appended it");
     assertThat(Txns.lists("0 ok append x 1", "1 ok r x [1,7]", "2 ok r x [1]").anomalies())
         .isEqualTo(Map.of("garbage-read", 1));
     assertThat(Txns.lists("0 ok append y 7", "1 ok r x [7]").anomalies())
@@ -182,7 +179,7 @@ class ListHistoriesTest {
     assertThat(txns.anomalies()).isEqualTo(Map.of("incompatible-order", 1));
     assertThat(txns.texts())
         .containsExactly(
-            "T1 read x as [1 3], T2 as [1 2 3]: neither can have become the other by appends");
+            "T1 read x as [1 3] and T2 read it as [1 2 3], but neither list is a prefix of the other");
   }
 
   @Test
@@ -216,7 +213,7 @@ class ListHistoriesTest {
     assertThat(txns.check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE)).instances())
         .singleElement()
         .satisfies(instance -> {
-          assertThat(instance.text()).startsWith("T1 read x as [1 3], T2 as [1 2]:");
+          assertThat(instance.text()).startsWith("T1 read x as [1 3] and T2 read it as [1 2],");
           assertThat(instance.transactions()).containsExactly(7, 6);
         });
   }
@@ -226,7 +223,8 @@ class ListHistoriesTest {
     Txns txns =
         Txns.lists("0 ok r x [1,2]", "1 ok r x [1]", "2 ok r x [2]", "3 ok append x 1; append x 2");
     assertThat(txns.texts())
-        .contains("T1 read x as [2], T2 as [1 2]: neither can have become the other by appends");
+        .contains(
+            "T1 read x as [2] and T2 read it as [1 2], but neither list is a prefix of the other");
   }
 
   @Test
@@ -235,7 +233,7 @@ class ListHistoriesTest {
     assertThat(txns.anomalies()).containsEntry("lost-update", 1);
     assertThat(txns.texts())
         .contains(
-            "T1 and T2 both read x as [], and each wrote it without having seen the other's write");
+            "T1 and T2 both read x as [], and each then wrote it without seeing the other's write");
     assertThat(
             Txns.lists("9 ok append x 9", "0 ok r x [9]; append x 1", "1 ok r x [9]; append x 2")
                 .anomalies())

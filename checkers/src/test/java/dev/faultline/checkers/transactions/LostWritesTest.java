@@ -43,6 +43,6 @@ class LostWritesTest {
     assertThat(new TransactionReport(analysis, TransactionOptions.standard()).result("t", 0))
         .satisfies(result ->
             assertThat(result.findings().getFirst().lines())
-                .anyMatch(line -> line.contains("did not see that T2")));
+                .anyMatch(line -> line.contains("missed T2's")));
   }
 }

@@ -18,13 +18,13 @@ class MicroOperationsTest {
     assertThat(problem(lists, "[[\"append\",\"x\",1],[\"r\",7,null],[\"r\",\"x\",[1]]]")).isNull();
     assertThat(problem(registers, "[[\"w\",\"x\",1],[\"r\",7,null],[\"r\",\"x\",1]]")).isNull();
     assertThat(problem(lists, "[]")).isNull();
-    assertThat(problem(lists, "7")).isEqualTo("no list of micro-operations");
+    assertThat(problem(lists, "7")).isEqualTo("expected a list of micro-operations");
     assertThat(problem(lists, "[[\"r\",\"x\",[]],7]")).isEqualTo("malformed micro-operation 7");
     assertThat(problem(lists, "[[\"r\",\"x\"]]"))
         .isEqualTo("malformed micro-operation [\"r\",\"x\"]");
     assertThat(problem(lists, "[[7,\"x\",1]]")).startsWith("malformed micro-operation");
-    assertThat(problem(lists, "[[\"append\",\"x\",null]]")).startsWith("a write of nothing");
-    assertThat(problem(lists, "[[\"r\",\"x\",1]]")).startsWith("a read that saw no list");
+    assertThat(problem(lists, "[[\"append\",\"x\",null]]")).startsWith("a write of null");
+    assertThat(problem(lists, "[[\"r\",\"x\",1]]")).startsWith("a read whose result is not a list");
     assertThat(problem(lists, "[[\"w\",\"x\",1]]"))
         .isEqualTo("unknown micro-operation (workload append has r and append) [\"w\",\"x\",1]");
     assertThat(problem(registers, "[[\"append\",\"x\",1]]"))
@@ -41,7 +41,7 @@ class MicroOperationsTest {
     assertThat(difference("[[\"append\",\"x\"]]", "[[\"append\",\"x\",1]]"))
         .isEqualTo("malformed invocation: malformed micro-operation [\"append\",\"x\"]");
     assertThat(difference("[[\"append\",\"x\",1]]", "[]"))
-        .isEqualTo("the completion has another number of micro-operations");
+        .isEqualTo("the completion has a different number of micro-operations than the invocation");
     String asked = "[[\"append\",\"x\",1]]";
     for (String other :
         new String[] {"[[\"append\",\"y\",1]]", "[[\"r\",\"x\",[]]]", "[[\"append\",\"x\",2]]"}) {

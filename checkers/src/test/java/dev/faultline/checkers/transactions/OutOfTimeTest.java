@@ -48,7 +48,7 @@ class OutOfTimeTest {
     Verdict verdict = new TransactionAnalysis(transactions, OPTIONS, deadline).verdict();
     assertThat(verdict.word()).as("stopped at look " + last).isEqualTo(expected);
     if (verdict instanceof Verdict.Unknown(String reason)) {
-      assertThat(reason).contains("out of time");
+      assertThat(reason).contains("timed out");
     }
     return looks.get();
   }

@@ -29,7 +29,7 @@ class RegisterHistoriesTest {
     assertInternal("0 ok w x 1; w x 2; r x 1", true);
     assertInternal("0 info w x 1; r x 9", false);
     assertThat(Txns.registers("0 ok w x 1; r x 2", "1 ok w x 2").texts())
-        .containsExactly("T1 read x as 2, which contradicts what it had read and written itself");
+        .containsExactly("T1 read x as 2, which contradicts its own earlier reads and writes");
   }
 
   /** In either order of the two writers, one of them came between the reads. */
@@ -39,7 +39,7 @@ class RegisterHistoriesTest {
     assertThat(txns.anomalies()).isEqualTo(Map.of("G-single-item", 1, "internal", 1));
     assertThat(txns.texts())
         .contains(
-            "a non-repeatable read: T1 read x as 1 and later as 2, and wrote neither: others changed it in between");
+            "T1 read x as 1 and later as 2, because another transaction changed it in between");
     assertThat(txns.check(TransactionOptions.of(ConsistencyModel.REPEATABLE_READ)).broken())
         .containsExactly(Anomaly.G_SINGLE_ITEM);
     assertThat(txns.check(TransactionOptions.of(ConsistencyModel.READ_COMMITTED)).broken())
@@ -61,15 +61,14 @@ class RegisterHistoriesTest {
   void nobodySeesHisFuture() {
     Txns txns = Txns.registers("0 ok r x 1; w x 1");
     assertThat(txns.anomalies()).containsOnlyKeys("future-read");
-    assertThat(txns.texts()).containsExactly("T1 saw 1 in x before it wrote it itself");
+    assertThat(txns.texts()).containsExactly("T1 saw 1 in x before T1 itself wrote it");
   }
 
   @Test
   void whatWasAbortedIsNotThere() {
     Txns txns = Txns.registers("0 fail w x 1", "1 ok r x 1");
     assertThat(txns.anomalies()).isEqualTo(Map.of("G1a", 1));
-    assertThat(txns.texts())
-        .containsExactly("a dirty read: T1 saw T2's write of 1 to x, but T2 failed");
+    assertThat(txns.texts()).containsExactly("T1 saw T2's write of 1 to x, but T2 failed");
     assertThat(Txns.registers("0 info w x 1", "1 ok r x 1").anomalies()).isEmpty();
     assertThat(Txns.registers("0 fail w x 1", "1 info r x 1").anomalies()).isEmpty();
   }
@@ -80,7 +79,7 @@ class RegisterHistoriesTest {
     assertThat(txns.anomalies()).isEqualTo(Map.of("G1b", 1));
     assertThat(txns.texts())
         .containsExactly(
-            "a dirty read: T1 saw x as it was in the middle of T2, after its write of 1 and before its next one");
+            "T1 read an intermediate state of x, between T2's write of 1 and T2's next change to that key");
     assertThat(Txns.registers("0 ok w x 1; r x 1; w x 2").anomalies())
         .as("but by itself")
         .isEmpty();
@@ -91,7 +90,7 @@ class RegisterHistoriesTest {
   void whatNobodyWroteIsGarbage() {
     Txns txns = Txns.registers("0 ok w y 7", "1 ok r x 7");
     assertThat(txns.anomalies()).isEqualTo(Map.of("garbage-read", 1));
-    assertThat(txns.texts()).containsExactly("T1 saw 7 in x, which nobody wrote");
+    assertThat(txns.texts()).containsExactly("T1 saw 7 in x, but no transaction wrote it");
   }
 
   @Test
@@ -100,7 +99,7 @@ class RegisterHistoriesTest {
     assertThat(txns.anomalies()).containsEntry("lost-update", 1);
     assertThat(txns.texts())
         .contains(
-            "T1 and T2 both read x as nil, and each wrote it without having seen the other's"
+            "T1 and T2 both read x as nil, and each then wrote it without seeing the other's"
                 + " write");
     assertThat(Txns.registers("0 ok r x null; w x 1", "1 ok r x 1; w x 2").anomalies()).isEmpty();
   }
@@ -146,7 +145,7 @@ class RegisterHistoriesTest {
     Txns txns = Txns.registers("0 ok w x 1 @5", "1 ok r x 1 @6");
     assertThat(txns.anomalies()).isEqualTo(Map.of("cyclic-versions", 1));
     assertThat(txns.texts())
-        .containsExactly("version 1 of x came to be twice: T1 was told mod revision 5, T2 6");
+        .containsExactly("value 1 of x has two mod revisions: T1 saw 5 and T2 saw 6");
     assertThat(Txns.registers("0 ok w x 1 @5", "1 ok r x 1 @5").anomalies()).isEmpty();
     assertThat(Txns.registers("0 ok w x 1; w x 2 @5", "1 ok r x 2 @5").anomalies()).isEmpty();
     assertThat(Txns.registers("0 info w x 1 @5", "1 ok r x 1 @6").anomalies()).isEmpty();
@@ -162,7 +161,7 @@ class RegisterHistoriesTest {
     assertThat(circle.anomalies(known(false, false, true))).containsEntry("cyclic-versions", 1);
     assertThat(circle.check(known(false, false, true)).instances().getFirst().text())
         .isEqualTo(
-            "versions of x stand in a circle: 2 before 1 (writes follow reads: T1 read 2 before it"
+            "the versions of x form a cycle: 2 before 1 (writes follow reads: T1 read 2 before it"
                 + " wrote 1), 1 before 2 (writes follow reads: T2 read 1 before it wrote 2)");
   }
 

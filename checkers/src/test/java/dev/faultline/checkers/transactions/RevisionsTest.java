@@ -36,7 +36,8 @@ class RevisionsTest {
         .singleElement()
         .satisfies(finding ->
             assertThat(finding.claim())
-                .startsWith("cyclic-versions: two transactions wrote at mod revision 5: T1 "));
+                .startsWith(
+                    "Contradictory version order: two transactions share mod revision 5: T1 "));
   }
 
   @Test

@@ -35,17 +35,16 @@ class TransactionFileTest {
   void explainsWriteSkewEdgeByEdge() throws IOException {
     CheckResult result = sameBothWays(WRITE_SKEW);
     assertThat(result.verdict().word()).isEqualTo("INVALID");
-    assertThat(result.summary()).startsWith("not repeatable-read: G2-item × 1");
+    assertThat(result.summary()).endsWith("G2-item × 1, which rules out repeatable-read");
     assertThat(result.findings()).hasSize(1);
     assertThat(result.findings().getFirst().events()).containsExactly(0, 1, 3, 4);
     assertThat(result.findings().getFirst().lines())
         .containsExactly(
-            "T1 = process 0, #0, 0.001 s – 0.004 s: [append x 1] [r y []] ok",
-            "T2 = process 1, #1, 0.002 s – 0.005 s: [append y 1] [r x []] ok",
-            "T1 < T2, because T1 read the initial state of y, and did not see that T2 appended 1"
+            "T1 = client 0, #0, 0.001 s – 0.004 s: [append x 1] [r y []] ok",
+            "T2 = client 1, #1, 0.002 s – 0.005 s: [append y 1] [r x []] ok",
+            "T1 must precede T2, because T1 read the initial state of y and missed T2's append of 1"
                 + " to y",
-            "however, T2 < T1, because T2 read the initial state of x, and did not see that T1"
-                + " appended 1 to x: a contradiction!");
+            "but T2 must precede T1, because T2 read the initial state of x and missed T1's append of 1 to x");
   }
 
   @Test
@@ -114,9 +113,9 @@ class TransactionFileTest {
     assertThat(result.summary()).contains("line 1, column 36: malformed micro-operation");
     assertThat(
             check("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"value\":null}\n").summary())
-        .contains("line 1, column 49: operation read is no transaction");
+        .contains("line 1, column 49: operation read is not a transaction");
     assertThat(check("{\"process\":0,\"type\":\"invoke\",\"f\":\"txn\",\"value\":7}\n").summary())
-        .contains("line 1, column 48: no list of micro-operations");
+        .contains("line 1, column 48: expected a list of micro-operations");
   }
 
   @Test
@@ -132,14 +131,14 @@ class TransactionFileTest {
   @Test
   void showsTheFirstProblemsAndCountsAll() throws IOException {
     CheckResult result = check("{\"process\":0,\"type\":\"invoke\",\"f\":\"txn\",\"value\":[7]}\n");
-    assertThat(result.summary()).startsWith("1 problem of the history itself, the first: line 1,");
+    assertThat(result.summary()).startsWith("the history has 1 problem; the first: line 1,");
     StringBuilder text = new StringBuilder();
     for (int process = 0; process < 25; process++) {
       text.append("{\"process\":").append(process);
       text.append(",\"type\":\"invoke\",\"f\":\"txn\",\"value\":[7]}\n");
     }
     CheckResult many = check(text.toString());
-    assertThat(many.summary()).startsWith("25 problems of the history itself, the first: line 1,");
+    assertThat(many.summary()).startsWith("the history has 25 problems; the first: line 1,");
     assertThat(many.details().members().get("problems"))
         .isInstanceOfSatisfying(
             Json.Array.class, problems -> assertThat(problems.values()).hasSize(20));
@@ -162,10 +161,11 @@ class TransactionFileTest {
     Sentences.check(
         Anomaly.G1A, sameBothWays(lines.replace("[[\"r\",\"x\",[1]]]", "[[\"r\",\"x\",[2]]]")));
     assertThat(sameBothWays(lines.replace("\"info\"", "\"ok\"")).summary())
-        .contains("line 2, column 44: no list of micro-operations in transaction null");
+        .contains("line 2, column 44: expected a list of micro-operations in transaction null");
     assertThat(sameBothWays(lines.replace("\"value\":null", "\"value\":[]")).summary())
-        .startsWith("2 problems")
-        .contains("the completion has another number of micro-operations in transaction []");
+        .startsWith("the history has 2 problems")
+        .contains(
+            "the completion has a different number of micro-operations than the invocation in transaction []");
   }
 
   /** One who has no file but a history is told the event. */

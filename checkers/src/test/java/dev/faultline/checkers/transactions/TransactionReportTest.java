@@ -65,7 +65,8 @@ class TransactionReportTest {
     assertThat(finding.severity()).isEqualTo(Finding.Severity.VIOLATION);
     assertThat(finding.key()).isNull();
     Sentences.check(Anomaly.G2_ITEM, finding);
-    assertThat(result.summary()).isEqualTo("not repeatable-read: G2-item × 1; " + finding.claim());
+    assertThat(result.summary())
+        .isEqualTo(finding.claim() + ". Found G2-item × 1, which rules out repeatable-read");
     Map<String, Json> skew = ((Json.Obj) member(members(result, "anomalies"), "G2-item")).members();
     assertThat(skew.get("count")).isEqualTo(Json.of(1));
     Map<String, Json> example = onlyExample(skew);
@@ -103,7 +104,7 @@ class TransactionReportTest {
     assertThat(finding.key()).isEqualTo("x");
     assertThat(finding.events()).containsExactly(0, 1);
     assertThat(finding.lines())
-        .containsExactly("T1 = process 0, #0, 0.000 s – 0.000 s: [append x 1] [r x []] ok");
+        .containsExactly("T1 = client 0, #0, 0.000 s – 0.000 s: [append x 1] [r x []] ok");
     Map<String, Json> internal =
         ((Json.Obj) member(members(result, "anomalies"), "internal")).members();
     assertThat(onlyExample(internal).keySet()).containsExactly("events", "claim", "lines");
@@ -128,8 +129,7 @@ class TransactionReportTest {
     assertThat(result.findings())
         .extracting(finding ->
             "%s %s of %d events"
-                .formatted(
-                    finding.severity(), finding.claim().split(":", 2)[0], finding.events().size()))
+                .formatted(finding.severity(), finding.kind(), finding.events().size()))
         .containsExactly(
             "VIOLATION G1c of 4 events",
             "VIOLATION G1c of 4 events",
@@ -137,27 +137,28 @@ class TransactionReportTest {
             "WARNING lost-update of 4 events",
             "WARNING G-single-item of 4 events");
     assertThat(result.summary())
-        .startsWith("not read-committed: G1c × 3; " + result.findings().getFirst().claim());
+        .startsWith(
+            result.findings().getFirst().claim()
+                + ". Found G1c × 3, which rules out read-committed");
   }
 
   @Test
   void aProofOfThreeEdgesIsToldWhole() {
     assertThat(claimOfRing(3))
         .isEqualTo(
-            "G2-item: T1 < T2, because T1 read the initial state of k1, and did not see that T2"
-                + " appended 1 to k1; T2 < T3, because T2 read the initial state of k2, and did not"
-                + " see that T3 appended 1 to k2; however, T3 < T1, because T3 read the initial"
-                + " state of k0, and did not see that T1 appended 1 to k0: a contradiction!");
+            "Anti-dependency cycle (G2-item): 3 transactions form a cycle:"
+                + " T1 read the initial state of k1 and missed T2's append of 1 to k1;"
+                + " T2 read the initial state of k2 and missed T3's append of 1 to k2;"
+                + " T3 read the initial state of k0 and missed T1's append of 1 to k0");
   }
 
   @Test
   void ofALongerProofBeginningAndEndAreTold() {
     assertThat(claimOfRing(5))
         .isEqualTo(
-            "G2-item: a cycle of 5 transactions: T1 < T2, because T1 read the initial state of k1,"
-                + " and did not see that T2 appended 1 to k1; …; however, T5 < T1, because T5 read"
-                + " the initial state of k0, and did not see that T1 appended 1 to k0: a"
-                + " contradiction!");
+            "Anti-dependency cycle (G2-item): 5 transactions form a cycle:"
+                + " T1 read the initial state of k1 and missed T2's append of 1 to k1; …;"
+                + " T5 read the initial state of k0 and missed T1's append of 1 to k0");
   }
 
   @Test
@@ -169,8 +170,9 @@ class TransactionReportTest {
                 .together("2 ok r x 1; r y null", "3 ok r x null; r y 1"));
     assertThat(registers.summary())
         .isEqualTo(
-            "not repeatable-read, snapshot-isolation: G-nonadjacent-item × 1; G-nonadjacent-item: a"
-                + " long fork: process 3 saw y = 1 but not x = 1, process 2 the other way round");
+            "Long fork (G-nonadjacent-item): client 3 saw y=1 but not x=1, while client 2 saw the"
+                + " opposite. Found G-nonadjacent-item × 1, which rules out repeatable-read,"
+                + " snapshot-isolation");
     assertThat(registers.findings().getFirst().lines()).hasSize(8);
     CheckResult lists =
         report(
@@ -209,8 +211,7 @@ class TransactionReportTest {
                     TransactionOptions.of(ConsistencyModel.READ_ATOMIC),
                     Txns.lists("0 ok append x 1", "1 ok r x [1]"))
                 .summary())
-        .isEqualTo(
-            "read-atomic: 2 transactions, 1 dependency; fractured reads were not looked for");
+        .isEqualTo("read-atomic: 2 transactions, 1 dependency; fractured reads were not checked");
   }
 
   @Test

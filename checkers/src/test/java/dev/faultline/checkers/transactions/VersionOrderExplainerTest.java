@@ -33,7 +33,7 @@ class VersionOrderExplainerTest {
     assertShown(
         unseen,
         "G-single-item-realtime",
-        "T1 read x as 1 left it, and did not see that T2 wrote 2 to x (mod revision 3 < 5)");
+        "T1 read x=1 and missed T2's write of 2 to x (mod revision 3 < 5)");
   }
 
   @Test
@@ -42,8 +42,8 @@ class VersionOrderExplainerTest {
     assertShown(
         result,
         "G-single-item-realtime",
-        "T1 read the initial state of x, and did not see that T2 wrote 1 to x");
-    assertThat(result.findings().getFirst().lines()).noneMatch(line -> line.contains("("));
+        "T1 read the initial state of x and missed T2's write of 1 to x");
+    assertThat(result.findings().getFirst().lines()).noneMatch(line -> line.matches(".*\\([^#].*"));
   }
 
   @Test
@@ -60,11 +60,11 @@ class VersionOrderExplainerTest {
         check(SEQUENTIAL, "1 ok [w x 2]", "0 ok [w x 1]", "2 ok [r x 1]", "2 ok [r x 2]"),
         "G0-realtime",
         "T1 wrote 2 to x after T2 wrote 1 to x"
-            + " (sequential keys: process 2 executed #4, which read 1, before #6, which read 2)");
+            + " (sequential keys: client 2 ran #4, which read 1, before #6, which read 2)");
     assertShown(
         check(SEQUENTIAL, "0 ok [w x 1] [r y 1]", "0 ok [w x 2] [w y 1]"),
         "G1c",
-        "(sequential keys: process 0 executed T2 before T1)");
+        "(sequential keys: client 0 ran T2 before T1)");
   }
 
   @Test
@@ -72,7 +72,7 @@ class VersionOrderExplainerTest {
     assertShown(
         check(LINEARIZABLE, "0 ok [w x 1] [r y 1]", "1 ok [w x 2] [w y 1]"),
         "G1c",
-        "(linearizable keys: T2 completed before T1 was invoked)");
+        "(linearizable keys: T2 completed before T1 began)");
     assertShown(
         check(
             LINEARIZABLE,
@@ -83,7 +83,7 @@ class VersionOrderExplainerTest {
             "0 ok [w x 1] [r y 1]",
             "1 ok [w x 2] [w y 1]"),
         "G1c",
-        "(linearizable keys: #2, which read 1, completed before #4, which read 2, was invoked)");
+        "(linearizable keys: #2, which read 1, completed before #4, which read 2, began)");
   }
 
   @Test
@@ -97,7 +97,7 @@ class VersionOrderExplainerTest {
                 + event(6, 1, "ok", "[\"w\",\"x\",2],[\"w\",\"y\",1]"));
     CheckResult result =
         new TransactionChecker(Workload.WR, LINEARIZABLE).check(file, Budget.standard());
-    assertShown(result, "G1c", "(linearizable keys: T2 completed 3 ms before T1 was invoked)");
+    assertShown(result, "G1c", "(linearizable keys: T2 completed 3 ms before T1 began)");
   }
 
   @Test
@@ -111,8 +111,8 @@ class VersionOrderExplainerTest {
             "2 ok [w x 2] [w y 1]"),
         "G1c",
         "wrote 2 to x after T2 wrote 1 to x (1 before 9 (linearizable keys: T2 completed before"
-            + " #4, which read 9, was invoked), 9 before 2 (linearizable keys: #4, which read 9,"
-            + " completed before T1 was invoked))");
+            + " #4, which read 9, began), 9 before 2 (linearizable keys: #4, which read 9,"
+            + " completed before T1 began))");
     assertShown(
         check(
             NOTHING_KNOWN,
@@ -132,28 +132,25 @@ class VersionOrderExplainerTest {
             + " reads: T2 read 2 before it wrote 1)");
     assertCircle(
         check(LINEARIZABLE, "0 ok [w x 1]", "1 ok [w x 2]", "2 ok [r x 1]"),
-        "1 before 2 (linearizable keys: T1, which wrote 1, completed before T2, which wrote 2, was"
-            + " invoked), 2 before 1 (linearizable keys: T2, which wrote 2, completed before T3,"
-            + " which read 1, was invoked)");
+        "1 before 2 (linearizable keys: T1, which wrote 1, completed before T2, which wrote 2, began), 2 before 1 (linearizable keys: T2, which wrote 2, completed before T3,"
+            + " which read 1, began)");
     assertCircle(
         check(LINEARIZABLE, "0 ok [w x 1] @5", "1 ok [w x 2] @3"),
-        "1 before 2 (linearizable keys: T1, which wrote 1, completed before T2, which wrote 2, was"
-            + " invoked), 2 before 1 (mod revision 3 < 5)");
+        "1 before 2 (linearizable keys: T1, which wrote 1, completed before T2, which wrote 2, began), 2 before 1 (mod revision 3 < 5)");
     assertCircle(
         check(SEQUENTIAL, "0 ok [w x 1]", "0 ok [r x nil]"),
-        "nil before 1 (the initial state comes first), 1 before nil (sequential keys: process 0"
-            + " executed T1, which wrote 1, before T2, which read nil)");
+        "nil before 1 (the initial state comes first), 1 before nil (sequential keys: client 0 ran T1, which wrote 1, before T2, which read nil)");
   }
 
   private static void assertCircle(CheckResult result, String circle) {
-    assertShown(result, "cyclic-versions", "versions of x stand in a circle: " + circle);
+    assertShown(result, "cyclic-versions", "the versions of x form a cycle: " + circle);
   }
 
   /** Holds that {@code reason} is in what people read, in what machines read, and in pictures. */
   private static void assertShown(CheckResult result, String anomaly, String reason) {
     Finding finding =
         result.findings().stream()
-            .filter(each -> each.claim().startsWith(anomaly + ":"))
+            .filter(each -> each.kind().equals(anomaly))
             .findFirst()
             .orElseThrow(() -> new AssertionError(result.findings().toString()));
     assertThat(finding.claim()).contains(reason);

@@ -71,8 +71,10 @@ record CheckScreen(PrintWriter out, int width) {
       return "";
     }
     return cutOffAfter < 0
-        ? "; the file is cut off within its first event"
-        : "; the file is cut off after event " + cutOffAfter + ", what followed was not judged";
+        ? "; the file is truncated within its first event"
+        : "; the file is truncated after event "
+            + cutOffAfter
+            + ", so later events were not checked";
   }
 
   private void showKeys(String summary, List<Finding> violations, History history) {
@@ -94,7 +96,7 @@ record CheckScreen(PrintWriter out, int width) {
     }
     int more = violations.size() - MOST_TRANSACTION_FINDINGS;
     if (more > 0) {
-      out.println("  … and " + more + " more; --json has them all");
+      out.println("  … and " + more + " more; use --json to see all");
     }
   }
 
@@ -124,7 +126,10 @@ record CheckScreen(PrintWriter out, int width) {
     if (details.get("keysWithoutOrder") instanceof Json.Array(List<Json> keys)) {
       for (Json key : keys) {
         String name = key instanceof Json.Text(String text) && !text.isEmpty() ? " of " + text : "";
-        out.println("  order" + name + ": there is one, but none was found within the budget");
+        out.println(
+            "  order"
+                + name
+                + ": one exists, but it was not found within the time and memory limits");
       }
     }
   }
@@ -184,21 +189,20 @@ record CheckScreen(PrintWriter out, int width) {
         .filter(f -> !Synonyms.names().contains(Synonyms.usual(f)))
         .flatMap(f ->
             NearestName.of(f.toLowerCase(Locale.ROOT), Synonyms.names())
-                .map(name -> "did you mean '" + name + "' by '" + f + "'?")
+                .map(name -> "did you mean '" + name + "' instead of '" + f + "'?")
                 .stream())
         .findFirst();
   }
 
   private static String choice(Map<String, Json> candidates) {
     return candidates.isEmpty()
-        ? "name what it is with --model ('list models' has them all), or write a model of your"
-            + " own"
+        ? "choose a model with --model (see 'list models'), or write a custom model"
         : candidates.entrySet().stream()
             .map(candidate ->
                 "%s (%s)"
                     .formatted(
                         option(candidate.getKey()), ((Json.Text) candidate.getValue()).value()))
-            .collect(Collectors.joining(" or ", "say which it is: ", ""));
+            .collect(Collectors.joining(" or ", "choose one: ", ""));
   }
 
   private static String option(String name) {
@@ -214,7 +218,7 @@ record CheckScreen(PrintWriter out, int width) {
           List<String> fitting = Recogniser.recognise(history).names();
           return fitting.isEmpty()
               ? misspelt(history).orElse(null)
-              : "its functions look like those of %s: leave out --model, or say %s"
+              : "its operations look like those of %s: omit --model, or use %s"
                   .formatted(fitting.getFirst(), option(fitting.getFirst()));
         }
       }

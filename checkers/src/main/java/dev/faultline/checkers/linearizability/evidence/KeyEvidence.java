@@ -19,6 +19,7 @@ import dev.faultline.checkers.linearizability.operations.Wording;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -75,11 +76,14 @@ public final class KeyEvidence {
       // What could not be placed is known even so.
     }
     Operation blocked = key.operation(key.history().counterpart(completion));
-    String did = wording(operations).didAt(blocked);
+    String sentence =
+        wording(operations).didAt(blocked)
+            + ", which is impossible; give the check more time or memory to see why";
     return finding(
-        ObjectAnomaly.NO_ORDER,
         List.of(blocked),
-        "nothing explains that " + did + "; with more time or memory there would be evidence");
+        blocked,
+        new Explanation(ObjectAnomaly.NO_ORDER, sentence, List.of()),
+        operations.space() instanceof RegisterSpace);
   }
 
   private Finding shrunk(Operations operations, int completion, BiConsumer<Integer, Long> told) {
@@ -89,27 +93,27 @@ public final class KeyEvidence {
     Operation blocked = kept.get(shrunk.kept().completedBy(completion));
     Wording wording = wording(operations);
     Violation violation = new Violation(kept, blocked, key.all(operations.limits()), wording);
+    boolean isRegister = operations.space() instanceof RegisterSpace;
     Optional<Explanation> named =
-        operations.space() instanceof RegisterSpace
+        isRegister
             ? RegisterAnomalies.find(key.model(), violation)
             : shrunk.conclusion() instanceof Contradiction contradiction
                 ? contradiction.words().apply(violation)
                 : Optional.empty();
-    return named
-        .or(() ->
-            key.model() instanceof ObjectAlgorithm object
-                ? object.explain(violation)
-                : Optional.empty())
-        .map(words -> finding(kept, words))
-        .orElseGet(() -> {
-          boolean refuses =
-              operations.space() instanceof RegisterSpace
-                  && blocked.access(key.model()).refutes() != null;
-          return finding(
-              refuses ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NO_ORDER,
-              kept,
-              wording.unexplained(blocked, kept));
-        });
+    Explanation explanation =
+        named
+            .or(() ->
+                key.model() instanceof ObjectAlgorithm object
+                    ? object.explain(violation)
+                    : Optional.empty())
+            .orElseGet(() -> {
+              boolean refuses = isRegister && blocked.access(key.model()).refutes() != null;
+              return new Explanation(
+                  refuses ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NO_ORDER,
+                  wording.unexplained(blocked, kept),
+                  List.of());
+            });
+    return finding(kept, blocked, explanation, isRegister);
   }
 
   private List<Operation> objects(Operations kept) {
@@ -125,14 +129,15 @@ public final class KeyEvidence {
     return new Wording(key.history(), key.model(), operations.space() instanceof RegisterSpace);
   }
 
-  private Finding finding(List<Operation> kept, Explanation told) {
-    return finding(
-        told.kind(),
-        Stream.concat(kept.stream(), told.further().stream()).toList(),
-        told.sentence());
-  }
-
-  private Finding finding(ObjectAnomaly kind, List<Operation> evidence, String sentence) {
+  /**
+   * Builds the finding from the {@code kept} operations and those that the explanation adds.
+   *
+   * @param namesKey whether the sentence already names the key, as those about registers do
+   */
+  private Finding finding(
+      List<Operation> kept, Operation blocked, Explanation explanation, boolean namesKey) {
+    List<Operation> evidence =
+        Stream.concat(kept.stream(), explanation.further().stream()).toList();
     History history = key.history();
     String name = history.key(key.invocations()[0]);
     TreeSet<Integer> events = new TreeSet<>();
@@ -143,9 +148,14 @@ public final class KeyEvidence {
         events.add(history.place(completion));
       }
     }
-    String claim = name == null ? sentence : name + ": " + sentence;
+    ObjectAnomaly kind = explanation.kind();
+    String claim =
+        kind.headline(
+            explanation.sentence() + (name == null || namesKey ? "" : " (key " + name + ")"));
+    int impossible = Objects.requireNonNullElse(explanation.impossible(), blocked).invocation();
     return new Finding(
-        Finding.Severity.VIOLATION, kind, claim, name, List.copyOf(events), List.of());
+            Finding.Severity.VIOLATION, kind, claim, name, List.copyOf(events), List.of())
+        .withImpossibleEvent(history.place(Math.max(impossible, history.counterpart(impossible))));
   }
 
   /** Returns how often a value came out of a queue again, where that is allowed. */
@@ -166,7 +176,7 @@ public final class KeyEvidence {
                 .anyMatch(invocation -> UnorderedQueue.isDrain(key.history().f(invocation)));
     return isDrained
         ? UnorderedQueue.loss(possible(limits), new Wording(key.history(), key.model(), false))
-            .map(lost -> finding(List.of(), lost))
+            .map(lost -> finding(List.of(), lost.further().getLast(), lost, false))
         : Optional.empty();
   }
 

@@ -66,8 +66,7 @@ public record AppendKv() implements Model<String> {
       case GET ->
           call.result() instanceof Json.Text || call.result() instanceof Json.Null
               ? null
-              : "what get found must be a string or null, not "
-                  + JsonWriter.toString(call.result());
+              : "get must return a string or null, not " + JsonWriter.toString(call.result());
       case PUT, APPEND ->
           call.argument() instanceof Json.Text
               ? null

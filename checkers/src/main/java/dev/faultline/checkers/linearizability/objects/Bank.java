@@ -65,8 +65,7 @@ public record Bank(String name, Json total, boolean overdraft)
       case READ ->
           !tells(call) || accounts(call).stream().allMatch(Json.Int.class::isInstance)
               ? null
-              : "a read of a bank must be answered with the balance of every account, a whole"
-                  + " number, not with "
+              : "a read of a bank must return an integer balance for every account, not "
                   + JsonWriter.toString(call.result());
       case TRANSFER -> null;
       default -> UnsuitableCallException.unknownFunction(name, call);
@@ -103,18 +102,18 @@ public record Bank(String name, Json total, boolean overdraft)
       return Contradiction.of(read)
           .told(
               ObjectAnomaly.OVERDRAFT,
-              wording -> wording.told(invocation, "found a balance of " + least));
+              wording -> wording.told(invocation, "read a balance of " + least));
     }
     return Contradiction.of(teller < 0 ? read : teller, read)
         .told(
             ObjectAnomaly.WRONG_TOTAL,
             wording -> {
-              String found = wording.told(invocation, "found " + sum(call) + " in all accounts");
+              String found = wording.told(invocation, "read balances that sum to " + sum(call));
               if (teller < 0) {
-                return found + ", though they hold " + JsonWriter.toString(total);
+                return found + ", expected " + JsonWriter.toString(total);
               }
-              String other = Long.toString(sum(operations.callOf(teller)));
-              return "%s, and %s: transfers neither make money nor lose it"
+              String other = "read a total of " + sum(operations.callOf(teller));
+              return "%s, but %s; transfers must preserve the total"
                   .formatted(found, wording.told(operations.invocation(teller), other));
             });
   }

@@ -159,19 +159,19 @@ final class CounterBounds {
 
   private String sentence(Wording wording, int one, int before, long sum, boolean tooMuch) {
     String own = amounts[one] == 0 ? "" : " after adding " + amounts[one];
-    String saw = wording.told(operations.invocation(one), "saw " + sums[one] + own) + ", ";
+    String saw = wording.told(operations.invocation(one), "read " + sums[one] + own) + ", ";
     if (before == NONE && sum == 0 && !tooMuch) {
-      return saw + "though it began at 0 and never goes down";
+      return saw + "but the counter starts at 0 and never decreases";
     }
     int earlier = before == NONE ? NONE : operations.invocation(before);
     if (sum == 0 && !tooMuch) {
-      return saw + "after " + wording.process(earlier) + " had seen " + sums[before];
+      return saw + "after " + wording.client(earlier) + " had read " + sums[before];
     }
     return saw
         + (tooMuch
-            ? "though at most " + sum + " can have been added"
-            : "though " + sum + " had been added and acknowledged")
-        + (before == NONE ? "" : " since " + wording.told(earlier, "saw " + sums[before]));
+            ? "but at most " + sum + " can have been added"
+            : "but additions totalling " + sum + " had been acknowledged")
+        + (before == NONE ? "" : " since " + wording.told(earlier, "read " + sums[before]));
   }
 
   private boolean precedes(int first, int second) {

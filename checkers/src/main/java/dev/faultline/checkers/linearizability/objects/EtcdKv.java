@@ -190,7 +190,7 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
     Json answer = elements(call.result()).get(1);
     return isFine(answer) && elements(answer).size() == elements(call.argument()).size()
         ? null
-        : "a txn must be answered with the list of its parts and what they got, not with "
+        : "a txn must return the list of its operations with their results, not "
             + JsonWriter.toString(answer)
             + " for "
             + JsonWriter.toString(call.argument());

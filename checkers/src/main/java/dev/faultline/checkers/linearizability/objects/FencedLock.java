@@ -61,8 +61,7 @@ public record FencedLock() implements Lock<FencedLock.State> {
             || call.result().equals(call.argument());
     return problem != null || isToken
         ? problem
-        : "an acquire must be answered with a token, a whole number, not with "
-            + JsonWriter.toString(call.result());
+        : "acquire must return an integer token, not " + JsonWriter.toString(call.result());
   }
 
   @Override

@@ -297,15 +297,15 @@ final class FifoOrder {
     String values = inside.stream().sorted().map(this::text).collect(Collectors.joining(", "));
     return wording.told(operations.invocation(take), "found the queue empty")
         + (inside.size() == 1
-            ? ", though " + values + " was in it all the time"
-            : ", though it never was: " + values + " were in it one after the other");
+            ? ", but it held " + values + " the whole time"
+            : ", but it held at least one of " + values + " the whole time");
   }
 
   /** Tells that the value of {@code late} was taken while that of {@code put} was still inside. */
   private String tooEarly(Wording wording, int put, int late) {
-    return "%s, though %s, put in %s before %s, was still in the queue"
+    return "%s, but %s, enqueued %s before %s, was still in the queue"
         .formatted(
-            wording.told(operations.invocation(partner[late]), "took " + text(late)),
+            wording.told(operations.invocation(partner[late]), "dequeued " + text(late)),
             text(put),
             wording.between(operations.completion(put), operations.invocation(late)),
             text(late));

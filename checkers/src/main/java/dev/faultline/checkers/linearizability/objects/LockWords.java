@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a lock did wrong by who had it: {@code process 3 got the lock at 7 s while process 2
- * had it (since 5 s)}.
+ * Says what a lock did wrong by who had it: {@code client 3 acquired the lock at 7 s while client 2
+ * had held it since 5 s}.
  *
  * <p>A lock is got when that is answered, and released when that is asked for. What is kept of a
  * violation has no order, so whoever is named had not released the lock yet.
@@ -40,9 +40,9 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
   static LockWords of(Semaphore lock) {
     boolean isOne = lock.permits() == 1 || (lock.asksWhoCalled() && lock.owners() == 1);
     if (isOne) {
-      return ofLock(lock.asksWhoCalled() ? "without having it" : "when it was free", false);
+      return ofLock(lock.asksWhoCalled() ? "without holding it" : "when it was free", false);
     }
-    String free = lock.asksWhoCalled() ? "without having one" : "when none was taken";
+    String free = lock.asksWhoCalled() ? "without holding one" : "when none was held";
     return new LockWords("a permit", "one", "when none was left", free, false);
   }
 
@@ -60,9 +60,12 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
       String state = acquires(blocked) ? taken : free;
       circumstances = others.isEmpty() ? state : state + ": " + told(others, violation.wording());
     }
-    return Explanation.of(
-        acquires(blocked) ? ObjectAnomaly.LOCK_NOT_FREE : ObjectAnomaly.LOCK_NOT_HELD,
-        told(blocked, lock, violation.wording()) + " " + circumstances);
+    return Optional.of(
+        new Explanation(
+            acquires(blocked) ? ObjectAnomaly.LOCK_NOT_FREE : ObjectAnomaly.LOCK_NOT_HELD,
+            told(blocked, lock, violation.wording()) + " " + circumstances,
+            List.of(),
+            blocked));
   }
 
   /** Returns what cannot be placed; of two acquisitions the one that was answered last. */
@@ -79,22 +82,22 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
     Long before = token(holder);
     Long after = token(blocked);
     if (before != null && after != null && (!acquires(blocked) || after <= before)) {
-      return (acquires(blocked) ? "after " : "though ") + told(holder, it, wording);
+      return (acquires(blocked) ? "after " : "although ") + told(holder, it, wording);
     }
-    String owner = wording.process(holder.invocation());
-    boolean isSame = owner.equals(wording.process(blocked.invocation()));
+    String owner = wording.client(holder.invocation());
+    boolean isSame = owner.equals(wording.client(blocked.invocation()));
     return isSame && !acquires(blocked)
         ? null
-        : "while %s had %s (since %s)"
-            .formatted(isSame ? "it already" : owner, it, wording.moment(holder.completion()));
+        : "while %s had held %s since %s"
+            .formatted(isSame ? "it" : owner, it, wording.moment(holder.completion()));
   }
 
   private String told(List<Operation> others, Wording wording) {
     return others.size() >= MOST_TOLD
-        ? "these %d operations leave no moment for that".formatted(others.size() + 1)
+        ? "no order of these %d operations allows that".formatted(others.size() + 1)
         : others.stream()
             .map(other -> told(other, it, wording))
-            .collect(Collectors.joining(", and "));
+            .collect(Collectors.joining(" and "));
   }
 
   private String told(Operation operation, String what, Wording wording) {
@@ -102,8 +105,8 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
     String named = what + (token == null ? "" : " with token " + token);
     if (acquires(operation)) {
       return operation.isIndeterminate()
-          ? wording.told(operation.invocation(), "asked for " + named)
-          : wording.told(operation.completion(), "got " + named);
+          ? wording.told(operation.invocation(), "requested " + named)
+          : wording.told(operation.completion(), "acquired " + named);
     }
     return wording.told(operation.invocation(), "released " + named);
   }

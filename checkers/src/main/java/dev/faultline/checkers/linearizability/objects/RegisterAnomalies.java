@@ -65,7 +65,8 @@ public final class RegisterAnomalies {
           .or(this::fromTheFuture)
           .or(() ->
               Explanation.of(
-                  ObjectAnomaly.GARBAGE_READ, wording.didAt(blocked) + ", which nobody wrote"));
+                  ObjectAnomaly.GARBAGE_READ,
+                  wording.didAt(blocked) + ", but no client wrote that value"));
     }
     return forked().or(this::lostWrite).or(this::cameBack).or(this::staleRead).or(this::wentBack);
   }
@@ -103,9 +104,14 @@ public final class RegisterAnomalies {
       return Optional.empty();
     }
     String sentence =
-        "%s and %s, although %s was there only once"
-            .formatted(wording.didAt(first), wording.didAt(second), Wording.text(value));
-    return Optional.of(new Explanation(ObjectAnomaly.LOST_UPDATE, sentence, writers));
+        "%s and %s; both succeeded, but %s was %s only once"
+            .formatted(
+                wording.didAt(first),
+                wording.didAt(second),
+                wording.register(first),
+                Wording.content(value));
+    Operation later = first.completion() > second.completion() ? first : second;
+    return Optional.of(new Explanation(ObjectAnomaly.LOST_UPDATE, sentence, writers, later));
   }
 
   /** The value was written only by an operation that was reported as definitely failed. */
@@ -116,11 +122,10 @@ public final class RegisterAnomalies {
         .map(failed ->
             new Explanation(
                 ObjectAnomaly.ABORTED_READ,
-                "%s, the value of %s by %s, which %s"
+                "%s, but %s's write of that value %s"
                     .formatted(
                         wording.didAt(blocked),
-                        wording.noun(failed),
-                        wording.process(failed.invocation()),
+                        wording.client(failed.invocation()),
                         wording.failed(failed)),
                 List.of(failed)));
   }
@@ -131,7 +136,7 @@ public final class RegisterAnomalies {
         .map(writer ->
             new Explanation(
                 ObjectAnomaly.FUTURE_READ,
-                "%s, %s before the first write of it was invoked"
+                "%s, %s before the first write of that value began"
                     .formatted(
                         wording.didAt(blocked),
                         wording.between(blocked.completion(), writer.invocation())),
@@ -149,7 +154,7 @@ public final class RegisterAnomalies {
         .map(write ->
             new Explanation(
                 ObjectAnomaly.LOST_WRITE,
-                "%s, and nobody ever saw %s: the write seems lost"
+                "%s, and no client ever read %s"
                     .formatted(afterAcknowledged(write), Wording.text(valueOf(write))),
                 lastWriter()));
   }
@@ -174,12 +179,12 @@ public final class RegisterAnomalies {
     List<Operation> writer = lastWriter();
     String why =
         writer.isEmpty()
-            ? "all that was written before seems lost"
-            : wording.noun(writer.getFirst()) + " seems to have taken effect twice";
+            ? "all earlier writes seem to be lost"
+            : wording.written(writer.getFirst()) + " seems to have been applied twice";
     return Optional.of(
         new Explanation(
             ObjectAnomaly.REVIVED_VALUE,
-            afterAcknowledged(write) + ", and it stayed: " + why,
+            afterAcknowledged(write) + ", and later operations saw the old value too; " + why,
             Stream.concat(writer.stream(), Stream.of(later)).toList()));
   }
 
@@ -215,12 +220,12 @@ public final class RegisterAnomalies {
         .map(other ->
             new Explanation(
                 ObjectAnomaly.NONMONOTONIC_READ,
-                after(other, wording.didAt(other)) + ": a newer value was seen before an older one",
+                after(other, wording.didAt(other)) + ", which is a newer value",
                 lastWriter()));
   }
 
   private String afterAcknowledged(Operation write) {
-    return after(write, wording.noun(write) + " had been acknowledged");
+    return after(write, wording.written(write) + " was acknowledged");
   }
 
   private String after(Operation earlier, String what) {
@@ -229,7 +234,7 @@ public final class RegisterAnomalies {
   }
 
   private String process(Operation operation) {
-    return wording.process(operation.invocation());
+    return wording.client(operation.invocation());
   }
 
   /** The latest acknowledged write of another value that came after every write of {@code seen}. */

@@ -107,8 +107,7 @@ public record SetOfValues() implements Model<Set<Json>>, ObjectAlgorithm {
       case READ ->
           call.answer() != Call.Answer.OK || call.result() instanceof Json.Array
               ? null
-              : "a read of a set must answer with an array, not "
-                  + JsonWriter.toString(call.result());
+              : "a read of a set must return an array, not " + JsonWriter.toString(call.result());
       default -> UnsuitableCallException.unknownFunction(name(), call);
     };
   }

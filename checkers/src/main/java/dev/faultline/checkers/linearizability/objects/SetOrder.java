@@ -207,14 +207,15 @@ final class SetOrder {
     Wording wording = violation.wording();
     Json value = value(element);
     int answered = operations.completion(seer);
-    String found = wording.told(operations.invocation(seer), "found " + Wording.text(value)) + ", ";
+    String found =
+        wording.told(operations.invocation(seer), "read element " + Wording.text(value)) + ", ";
     List<Operation> adds =
         violation.possible().stream()
             .filter(o -> o.call().f().equals(SetOfValues.ADD) && o.call().argument().equals(value))
             .limit(1)
             .toList();
     if (adds.isEmpty()) {
-      return Explanation.of(ObjectAnomaly.GARBAGE_READ, found + "which nobody had added");
+      return Explanation.of(ObjectAnomaly.GARBAGE_READ, found + "but no client added it");
     }
     int added = adds.getFirst().invocation();
     return added < answered
@@ -222,7 +223,7 @@ final class SetOrder {
         : Optional.of(
             new Explanation(
                 ObjectAnomaly.FUTURE_READ,
-                found + wording.between(answered, added) + " before its add was invoked",
+                found + wording.between(answered, added) + " before any client began to add it",
                 adds));
   }
 
@@ -237,11 +238,9 @@ final class SetOrder {
           ObjectAnomaly.MISSING_ELEMENT,
           "%s, %s after %s"
               .formatted(
-                  wording.told(asked, "did not find " + value),
+                  wording.told(asked, "did not see element " + value),
                   wording.between(operations.completion(seer), asked),
-                  added
-                      ? "its add had been acknowledged"
-                      : wording.process(seen) + " had found it"));
+                  added ? "its addition was acknowledged" : wording.client(seen) + " saw it"));
     }
     // Two reads of which each found what the other did not.
     Set<Json> found = new HashSet<>(elements(seer));
@@ -250,8 +249,8 @@ final class SetOrder {
         .findFirst()
         .map(Wording::text)
         .flatMap(other -> {
-          String first = wording.told(seen, "found " + value + " but not " + other);
-          String second = wording.told(asked, "found " + other + " but not " + value);
+          String first = wording.told(seen, "saw " + value + " but not " + other);
+          String second = wording.told(asked, "saw " + other + " but not " + value);
           return Explanation.of(
               ObjectAnomaly.LONG_FORK,
               seer < later ? first + ", and " + second : second + ", and " + first);

@@ -80,14 +80,14 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
         .told(
             ObjectAnomaly.NO_ORDER,
             wording ->
-                "%s, and %s: there is no order in which both can have seen that"
+                "%s and %s; no order of the operations allows both results"
                     .formatted(
                         wording.told(operations.invocation(one), saw(one)),
                         wording.told(operations.invocation(other), saw(other))));
   }
 
   private String saw(int operation) {
-    return "saw "
+    return "read "
         + sums[operation]
         + (amounts[operation] == 0 ? "" : " after adding " + amounts[operation]);
   }

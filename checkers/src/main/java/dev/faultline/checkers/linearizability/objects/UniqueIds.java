@@ -65,7 +65,7 @@ public record UniqueIds() implements Model<Set<Json>>, ObjectAlgorithm {
       return UnsuitableCallException.unknownFunction(name(), call);
     }
     return call.answer() == Call.Answer.OK && call.result() instanceof Json.Null
-        ? "generate must be answered with an id"
+        ? "generate must return an ID"
         : null;
   }
 
@@ -100,7 +100,7 @@ public record UniqueIds() implements Model<Set<Json>>, ObjectAlgorithm {
                             .wording()
                             .told(
                                 again.completion(),
-                                "got id " + Wording.text(again.call().result())),
-                        violation.wording().told(first.completion(), "had got"))));
+                                "received ID " + Wording.text(again.call().result())),
+                        violation.wording().told(first.completion(), "had already received"))));
   }
 }

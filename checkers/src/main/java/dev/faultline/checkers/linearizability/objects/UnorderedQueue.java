@@ -113,8 +113,7 @@ public record UnorderedQueue(boolean redelivers)
                   || call.result() instanceof Json.Array
                   || call.result() instanceof Json.Null
               ? null
-              : "drain must be answered with a list, not with "
-                  + JsonWriter.toString(call.result());
+              : "drain must return a list, not " + JsonWriter.toString(call.result());
       default -> UnsuitableCallException.unknownFunction(name(), call);
     };
   }
@@ -188,10 +187,9 @@ public record UnorderedQueue(boolean redelivers)
 
   private static Explanation explanation(List<Operation> lost, Operation drain, Wording wording) {
     Operation first = lost.getFirst();
-    String all =
-        lost.size() == 1 ? "" : " (" + Counted.of(lost.size(), "value") + " lost in this way)";
+    String all = lost.size() == 1 ? "" : " (" + Counted.of(lost.size(), "value") + " lost)";
     String sentence =
-        "%s, and nobody ever got it, though %s%s"
+        "%s, but it was never delivered, although %s%s"
             .formatted(
                 wording.told(
                     first.invocation(), "enqueued " + Wording.text(first.call().argument())),

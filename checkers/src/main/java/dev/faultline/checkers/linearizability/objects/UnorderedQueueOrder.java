@@ -66,19 +66,18 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
   private Optional<Explanation> explanation(Violation violation, Json value) {
     Operation blocked = violation.blocked();
     Wording wording = violation.wording();
-    String took = wording.told(blocked.invocation(), "took " + Wording.text(value)) + ", ";
+    String took = wording.told(blocked.invocation(), "removed " + Wording.text(value)) + ", ";
     long puts = violation.kept().stream().filter(o -> isPut(o.call())).count();
     if (puts > 0) {
       String other =
           violation.kept().stream()
               .filter(o -> !isPut(o.call()) && !o.equals(blocked))
               .findFirst()
-              .map(o -> wording.told(o.invocation(), "took it"))
-              .orElse("it is there twice");
+              .map(o -> wording.told(o.invocation(), "had already removed it"))
+              .orElse("it was removed more often");
       String times = puts == 1 ? "once" : puts + " times";
       return Explanation.of(
-          ObjectAnomaly.TAKEN_TWICE,
-          took + "which had been put in " + times + " and was already out: " + other);
+          ObjectAnomaly.TAKEN_TWICE, took + "but it was added only " + times + " and " + other);
     }
     return violation.failed().stream()
         .filter(o -> o.invocation() < blocked.completion())
@@ -87,11 +86,12 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
         .map(failed ->
             new Explanation(
                 ObjectAnomaly.ABORTED_READ,
-                "%swhose %s by %s %s"
+                "%sbut its %s by %s %s"
                     .formatted(
-                        took, put, wording.process(failed.invocation()), wording.failed(failed)),
+                        took, put, wording.client(failed.invocation()), wording.failed(failed)),
                 List.of(failed)))
         .or(() ->
-            Explanation.of(ObjectAnomaly.GARBAGE_READ, took + "which nobody had put in by then"));
+            Explanation.of(
+                ObjectAnomaly.GARBAGE_READ, took + "but no client had added it by then"));
   }
 }

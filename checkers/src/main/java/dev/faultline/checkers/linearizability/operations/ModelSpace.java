@@ -112,7 +112,7 @@ public final class ModelSpace<S> implements StateSpace {
       return model.step(state, call);
     } catch (RuntimeException e) {
       throw new IllegalStateException(
-          "model " + model.name() + " cannot tell what " + call + " does in state " + state, e);
+          "model " + model.name() + " threw an exception for " + call + " in state " + state, e);
     }
   }
 

@@ -2,57 +2,63 @@ package dev.faultline.checkers.linearizability.operations;
 
 import dev.faultline.checkers.Finding;
 
-/** What an object can do wrong, as far as the operations of its clients show it. */
+/** The ways in which the operations on one object can violate linearizability. */
 public enum ObjectAnomaly implements Finding.Kind {
-  /** Some operations have no order, and there is no simpler way to say why. */
-  NO_ORDER,
-
-  /** A read missed a write that had been acknowledged. */
-  STALE_READ,
-  /** So did several reads, and no client ever saw what was written. */
-  LOST_WRITE,
-  /** A value that had been overwritten came back, and stayed. */
-  REVIVED_VALUE,
-  /** A newer value was seen before an older one. */
-  NONMONOTONIC_READ,
-  /** Two operations changed one value, which was there only once. */
-  LOST_UPDATE,
-  /** A compare-and-set was refused though the value that it asked for was there. */
-  FALSE_REFUSAL,
-  /** A value was seen whose write had failed. */
-  ABORTED_READ,
-  /** A value was seen before its write had begun. */
-  FUTURE_READ,
-  /** A value was seen that no client had written. */
-  GARBAGE_READ,
-
-  /** A client got a lock, or a permit, while none was free. */
-  LOCK_NOT_FREE,
-  /** A client released a lock that it did not have. */
-  LOCK_NOT_HELD,
-  /** Two clients got the same id. */
-  DUPLICATE_ID,
-
-  /** A read of a set missed an element that had been added or seen. */
-  MISSING_ELEMENT,
-  /** Two reads of a set each missed what the other one saw. */
-  LONG_FORK,
-
-  /** A queue gave a value to more clients than had put it in. */
-  TAKEN_TWICE,
-  /** A queue gave out a value while an earlier one was still inside. */
-  OVERTAKEN,
-  /** A queue said that it was empty, and it was not. */
-  NOT_EMPTY,
-  /** A value never came out of a queue that was drained. */
-  NEVER_TAKEN,
-
+  /** The operations have no valid order, and no more specific kind applies. */
+  NO_ORDER("Linearizability violation"),
+  /** A read missed an acknowledged write. */
+  STALE_READ("Stale read"),
+  /** Several reads missed an acknowledged write, and no client ever saw its value. */
+  LOST_WRITE("Lost write"),
+  /** An overwritten value came back and stayed. */
+  REVIVED_VALUE("Resurrected value"),
+  /** A newer value was read before an older one. */
+  NONMONOTONIC_READ("Non-monotonic read"),
+  /** Two operations replaced the same value, which was stored only once. */
+  LOST_UPDATE("Lost update"),
+  /** A compare-and-set failed although the register held the expected value. */
+  FALSE_REFUSAL("Compare-and-set wrongly refused"),
+  /** A client read the value of a failed write. */
+  ABORTED_READ("Aborted read"),
+  /** A client read a value before its write began. */
+  FUTURE_READ("Read from the future"),
+  /** A client read a value that no client wrote. */
+  GARBAGE_READ("Garbage read"),
+  /** A client acquired a lock or permit that was not available. */
+  LOCK_NOT_FREE("Lock wrongly granted"),
+  /** A client released a lock that it did not hold. */
+  LOCK_NOT_HELD("Invalid lock release"),
+  /** Two clients received the same ID. */
+  DUPLICATE_ID("Duplicate ID"),
+  /** A read of a set missed an element that had been added or read. */
+  MISSING_ELEMENT("Missing element"),
+  /** Two reads of a set each missed an element that the other saw. */
+  LONG_FORK("Long fork"),
+  /** A value was dequeued more often than it was enqueued. */
+  TAKEN_TWICE("Duplicate delivery"),
+  /** A value was dequeued while an earlier one was still in the queue. */
+  OVERTAKEN("Out-of-order delivery"),
+  /** A queue that held a value was reported as empty. */
+  NOT_EMPTY("Queue wrongly empty"),
+  /** An enqueued value was never delivered, although the queue was drained. */
+  NEVER_TAKEN("Lost message"),
   /** An account was overdrawn. */
-  OVERDRAFT,
-  /** All accounts together held another sum than before. */
-  WRONG_TOTAL,
-  /** A counter showed less than had been added. */
-  COUNT_TOO_LOW,
-  /** A counter showed more than can have been added. */
-  COUNT_TOO_HIGH
+  OVERDRAFT("Negative balance"),
+  /** The sum of all balances changed. */
+  WRONG_TOTAL("Wrong total balance"),
+  /** A counter returned less than had been added. */
+  COUNT_TOO_LOW("Counter too low"),
+  /** A counter returned more than can have been added. */
+  COUNT_TOO_HIGH("Counter too high");
+
+  private final String title;
+
+  ObjectAnomaly(String title) {
+    this.title = title;
+  }
+
+  @Override
+  public String title() {
+    return title;
+  }
 }

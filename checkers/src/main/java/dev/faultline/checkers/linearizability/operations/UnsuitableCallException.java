@@ -19,6 +19,6 @@ public final class UnsuitableCallException extends RuntimeException {
   }
 
   public static String unknownFunction(String model, Call call) {
-    return "model " + model + " does not know the function " + call.f();
+    return "model " + model + " does not support the operation " + call.f();
   }
 }

@@ -3,6 +3,7 @@ package dev.faultline.checkers.linearizability.operations;
 import dev.faultline.checkers.linearizability.Call;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A violation that is to be put into words.
@@ -36,10 +37,19 @@ public record Violation(
   /**
    * A violation in words.
    *
-   * @param sentence what happened, without key and full stop
+   * @param sentence what happened, without the title and a full stop
    * @param further the operations that it names beside those kept
+   * @param impossible the operation with the impossible result; null if it is the blocked one
    */
-  public record Explanation(ObjectAnomaly kind, String sentence, List<Operation> further) {
+  public record Explanation(
+      ObjectAnomaly kind,
+      String sentence,
+      List<Operation> further,
+      @Nullable Operation impossible) {
+
+    public Explanation(ObjectAnomaly kind, String sentence, List<Operation> further) {
+      this(kind, sentence, further, null);
+    }
 
     /** Returns one that names no further operations. */
     public static Optional<Explanation> of(ObjectAnomaly kind, String sentence) {

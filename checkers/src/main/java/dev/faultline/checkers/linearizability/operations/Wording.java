@@ -10,15 +10,17 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.RegisterAccess;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Names operations and their times. */
+/** Describes operations, their clients and their times for the headlines of findings. */
 public final class Wording {
 
-  private static final int MOST_CHARACTERS = 120;
+  private static final int MAX_CHARACTERS = 120;
 
-  /** So many operations are told one by one. */
-  private static final int MOST_TOLD = 4;
+  /** Up to this many operations are described one by one. */
+  private static final int MAX_DESCRIBED = 4;
 
   private final History history;
   private final Model<?> model;
@@ -33,48 +35,62 @@ public final class Wording {
     this.timed = history.hasTimes(); // Otherwise places in the history have to do.
   }
 
-  /** Returns, for example, {@code process 2 read 17 at 12.402 s}. */
+  /** Returns, for example, {@code client 2 read k1=17 at 12.402 s}. */
   public String didAt(Operation operation) {
     return told(operation.invocation(), did(operation));
   }
 
-  /** Returns that the process of {@code event} {@code did} something, and when. */
+  /** Returns that the client of {@code event} {@code did} something, and when. */
   public String told(int event, String did) {
-    return process(event) + " " + did + " at " + moment(event);
+    return client(event) + " " + did + " at " + moment(event);
   }
 
   /**
-   * Returns that nothing explains {@code blocked}, which with the others of {@code kept} has no
-   * order, and what those did if they are few.
+   * Says that the result of {@code blocked} is impossible together with the other operations of
+   * {@code kept}, and describes those if they are few.
    */
   public String unexplained(Operation blocked, List<Operation> kept) {
-    String claim = "nothing explains that " + didAt(blocked);
-    if (kept.size() > MOST_TOLD) {
-      return "%s: these %d operations have no order in which each could happen"
-          .formatted(claim, kept.size());
+    String impossible = didAt(blocked) + ", which is impossible ";
+    if (kept.size() > MAX_DESCRIBED) {
+      return impossible + "in every order of these " + kept.size() + " operations";
     }
     String others =
         kept.stream()
             .filter(other -> !other.equals(blocked))
             .map(this::didAt)
-            .collect(Collectors.joining(", and "));
-    return others.isEmpty() ? claim : claim + ", if " + others;
+            .collect(Collectors.joining(" and "));
+    return impossible
+        + (others.isEmpty() ? "whatever the other clients did" : "given that " + others);
   }
 
-  /** Returns, for example, {@code write 18} or {@code compare-and-set 17 to 18}. */
-  public String noun(Operation operation) {
-    Call call = operation.call();
-    RegisterAccess access = isRegister ? model.access(call) : null;
-    if (access == null || access.leaves() == null) {
-      return call.f();
+  /**
+   * Returns the value that a write to a register stored: {@code k1=8}, or {@code the write of 8}.
+   */
+  public String written(Operation write) {
+    Json value = Objects.requireNonNullElse(write.access(model).leaves(), Json.NULL);
+    String key = key(write);
+    if (value instanceof Json.Null) {
+      return "the deletion" + (key == null ? "" : " of " + key);
     }
-    return access.needs() == null
-        ? call.f() + " " + text(access.leaves())
-        : "compare-and-set " + text(access.needs()) + " to " + text(access.leaves());
+    return key == null ? "the write of " + text(value) : key + "=" + text(value);
   }
 
-  public String process(int event) {
-    return history.processName(history.process(event));
+  /** Returns the key of {@code operation}, or {@code the register} if it has none. */
+  public String register(Operation operation) {
+    return Objects.requireNonNullElse(key(operation), "the register");
+  }
+
+  private @Nullable String key(Operation operation) {
+    return history.key(operation.invocation());
+  }
+
+  /** Returns the content of a register for people: null is {@code empty}. */
+  public static String content(Json value) {
+    return value instanceof Json.Null ? "empty" : text(value);
+  }
+
+  public String client(int event) {
+    return history.clientName(history.process(event));
   }
 
   public String moment(int event) {
@@ -88,18 +104,19 @@ public final class Wording {
         : Counted.of(history.place(second) - history.place(first), "event");
   }
 
-  /** Returns that {@code operation} is not supposed to have happened. */
+  /** Returns, for example, {@code failed at 0.042 s with error leader-changed}. */
   public String failed(Operation operation) {
     OperationError error = history.error(operation.completion());
-    return "was reported as definitely failed (%s) at %s"
-        .formatted(error == null ? "no error code" : error.code(), moment(operation.completion()));
+    return "failed at "
+        + moment(operation.completion())
+        + (error == null ? "" : " with error " + error.code());
   }
 
   public static String text(Json value) {
     String text = JsonWriter.toString(value);
-    return text.length() <= MOST_CHARACTERS
+    return text.length() <= MAX_CHARACTERS
         ? text
-        : text.substring(0, MOST_CHARACTERS) + "… (" + text.length() + " characters)";
+        : text.substring(0, MAX_CHARACTERS) + "… (" + text.length() + " characters)";
   }
 
   private String did(Operation operation) {
@@ -109,14 +126,25 @@ public final class Wording {
       return called(call);
     }
     if (access.refutes() != null) {
-      return "found another value than " + text(access.refutes());
+      return "was told that " + register(operation) + " was not " + content(access.refutes());
     }
     if (access.leaves() == null) {
-      return "read " + (access.needs() == null ? "something" : text(access.needs()));
+      return "read "
+          + (access.needs() == null ? register(operation) : holding(operation, access.needs()));
     }
     return access.needs() == null
-        ? "wrote " + text(access.leaves())
-        : "changed " + text(access.needs()) + " to " + text(access.leaves());
+        ? "wrote " + holding(operation, access.leaves())
+        : "changed %s from %s to %s"
+            .formatted(register(operation), content(access.needs()), content(access.leaves()));
+  }
+
+  /** Returns {@code k1=8} or {@code k1 as empty}; the value alone if there is no key. */
+  private String holding(Operation operation, Json value) {
+    if (value instanceof Json.Null) {
+      return register(operation) + " as empty";
+    }
+    String key = key(operation);
+    return key == null ? text(value) : key + "=" + text(value);
   }
 
   private String called(Call call) {

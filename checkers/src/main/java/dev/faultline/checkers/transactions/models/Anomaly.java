@@ -93,6 +93,54 @@ public enum Anomaly implements Finding.Kind {
     return word;
   }
 
+  /** Returns a description with the formal name, such as {@code Dirty read (G1a)}. */
+  @Override
+  public String title() {
+    return switch (this) {
+      case INTERNAL -> "Internal inconsistency";
+      case FUTURE_READ -> "Read from the future";
+      case DIRTY_UPDATE -> "Dirty update";
+      case DUPLICATE_ELEMENTS -> "Duplicate element";
+      case INCOMPATIBLE_ORDER -> "Incompatible orders";
+      case LOST_UPDATE -> "Lost update";
+      case CYCLIC_VERSIONS -> "Contradictory version order";
+      case GARBAGE_READ -> "Garbage read";
+      case WRITE_SKEW -> "Write skew";
+      case PREDICATE_READ_MISS -> "Predicate read miss";
+      case G1A, G1B -> titled("Dirty read");
+      case G0, G0_PROCESS, G0_REALTIME -> titled("Write cycle");
+      case G1C, G1C_PROCESS, G1C_REALTIME -> titled("Circular information flow");
+      case G1, G1_PROCESS, G1_REALTIME -> titled("Dirty read or circular information flow");
+      case G_SINGLE_ITEM,
+          G_SINGLE_ITEM_PROCESS,
+          G_SINGLE_ITEM_REALTIME,
+          G_SINGLE,
+          G_SINGLE_PROCESS,
+          G_SINGLE_REALTIME,
+          G_NONADJACENT_ITEM,
+          G_NONADJACENT_ITEM_PROCESS,
+          G_NONADJACENT_ITEM_REALTIME,
+          G_NONADJACENT,
+          G_NONADJACENT_PROCESS,
+          G_NONADJACENT_REALTIME,
+          G2_ITEM,
+          G2_ITEM_PROCESS,
+          G2_ITEM_REALTIME,
+          G2,
+          G2_PROCESS,
+          G2_REALTIME ->
+          titled("Anti-dependency cycle");
+      case G_CURSOR, G_MONOTONIC, G_MSR, G_SI, G_SIB, G_UPDATE -> titled("Dependency cycle");
+    };
+  }
+
+  /**
+   * Returns the title of an instance that has a more specific name: {@code Write skew (G2-item)}.
+   */
+  public String titled(String commonName) {
+    return commonName + " (" + word + ")";
+  }
+
   /** Returns the anomaly called {@code word}. */
   public static Optional<Anomaly> named(String word) {
     return Arrays.stream(values()).filter(anomaly -> anomaly.word.equals(word)).findFirst();

@@ -110,7 +110,7 @@ class EtcdKvTest {
     assertThat(model.problem(Told.call(PUT_X1))).isNull();
     assertThat(model.problem(Told.call(got("x", "1")))).isNull();
     assertThat(model.problem(Told.call("get 1")))
-        .contains("etcd-kv does not know the function get");
+        .contains("etcd-kv does not support the operation get");
     for (String argument :
         new String[] {"1", "[1]", "[[\"get\",\"x\"]]", "[[7,\"x\",1]]", "[[\"inc\",\"x\",1]]"}) {
       assertThat(model.problem(Told.call("txn " + argument + " lost")))
@@ -118,7 +118,7 @@ class EtcdKvTest {
     }
     for (String answer : new String[] {"[]", "7", "[[\"get\",\"x\"]]"}) {
       assertThat(model.problem(Told.call("txn [[\"get\",\"x\",null]] -> [1," + answer + "]")))
-          .contains("must be answered with", "not with " + answer, "for [[\"get\",\"x\",null]]");
+          .contains("must return", "not " + answer, "for [[\"get\",\"x\",null]]");
     }
   }
 

@@ -76,11 +76,9 @@ class OwnedLockTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "owned-mutex|k: process 1 released the lock at 0.003 s while process 0 had it (since 0.002"
-            + " s)",
-        "reentrant-mutex|k: process 1 released the lock at 0.003 s while process 0 had it (since"
-            + " 0.002 s)",
-        "owned-semaphore|k: process 1 released a permit at 0.003 s without having one"
+        "owned-mutex|Invalid lock release: client 1 released the lock at 0.003 s while client 0 had held it since 0.002 s (key k)",
+        "reentrant-mutex|Invalid lock release: client 1 released the lock at 0.003 s while client 0 had held it since 0.002 s (key k)",
+        "owned-semaphore|Invalid lock release: client 1 released a permit at 0.003 s without holding one (key k)"
       })
   void nobodyReleasesWhatAnotherHas(String model, String claim) {
     CheckResult result =

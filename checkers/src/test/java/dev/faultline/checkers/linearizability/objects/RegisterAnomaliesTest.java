@@ -427,7 +427,7 @@ class RegisterAnomaliesTest {
   private void assertTold(ObjectAnomaly kind) {
     Explanation named = named().orElseThrow();
     assertThat(named.kind()).isEqualTo(kind);
-    Sentences.check(kind, named.sentence());
+    Sentences.check(kind, kind.headline(named.sentence()));
   }
 
   /** Returns the invocations of the operations that are shown beside those kept. */

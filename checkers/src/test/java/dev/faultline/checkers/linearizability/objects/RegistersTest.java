@@ -58,9 +58,9 @@ class RegistersTest {
       assertThat(model.problem(Told.call("cas 1"))).contains("must be [expected, new], not 1");
       assertThat(model.problem(Told.call("write 1 refused"))).isNull();
       assertThat(model.problem(Told.call("push 1")))
-          .isEqualTo("model cas-register does not know the function push");
+          .isEqualTo("model cas-register does not support the operation push");
       assertThat(OneKey.model("register").problem(Told.call("cas [1,2]")))
-          .isEqualTo("model register does not know the function cas");
+          .isEqualTo("model register does not support the operation cas");
     }
 
     private static boolean possible(String... calls) {
@@ -164,7 +164,7 @@ class RegistersTest {
 
     @Test
     void sayWhatTheyDoNotUnderstand() {
-      assertThat(model.problem(Told.call("read"))).contains("does not know the function read");
+      assertThat(model.problem(Told.call("read"))).contains("does not support the operation read");
       assertThat(model.problem(Told.call("txn 1"))).contains("must be a list of", "not 1");
       assertThat(model.problem(Told.call("txn [1]"))).contains("must be a list of");
       assertThat(model.problem(Told.call("txn [[\"r\",\"x\"]]"))).contains("must be a list of");

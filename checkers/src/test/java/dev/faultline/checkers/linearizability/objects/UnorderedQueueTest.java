@@ -117,7 +117,7 @@ class UnorderedQueueTest {
     assertThat(check(again).verdict()).isEqualTo(Verdict.invalid());
     CheckResult drained = atLeastOnce(again.did(3, "drain", "null", "[2]"));
     assertThat(drained.verdict()).isEqualTo(Verdict.valid());
-    assertThat(drained.summary()).endsWith("1 value came out again, as is allowed");
+    assertThat(drained.summary()).endsWith("1 value redelivered, which the model allows");
   }
 
   @Test

@@ -22,13 +22,12 @@ class WordingTest {
     script.invoke(3, "cas", "[3,4]").fail(3, "compare-failed").invoke(4, "read", "null").ok(4);
     assertThat(done("cas-register", script))
         .containsExactly(
-            "process 0 wrote 1 at 0.001 s",
-            "process 1 changed 1 to 2 at 0.003 s",
-            "process 2 read 2 at 0.005 s",
-            "process 3 found another value than 3 at 0.007 s",
-            "process 4 read null at 0.009 s");
-    assertThat(nouns("cas-register", script))
-        .containsExactly("write 1", "compare-and-set 1 to 2", "read", "cas", "read");
+            "client 0 wrote k=1 at 0.001 s",
+            "client 1 changed k from 1 to 2 at 0.003 s",
+            "client 2 read k=2 at 0.005 s",
+            "client 3 was told that k was not 3 at 0.007 s",
+            "client 4 read k as empty at 0.009 s");
+    assertThat(written("cas-register", script)).startsWith("k=1", "k=2");
   }
 
   @Test
@@ -37,13 +36,12 @@ class WordingTest {
     script.did(2, "read", "null", "3").invoke(3, "add", "4").info(3);
     assertThat(done("counter", script))
         .containsExactly(
-            "process 0 called add 1 at 0.001 s",
-            "process 1 called add-and-get 2 and got 3 at 0.003 s",
-            "process 2 read 3 at 0.005 s",
-            "process 3 called add 4 at 0.007 s");
-    assertThat(nouns("counter", script)).containsExactly("add", "add-and-get", "read", "add");
+            "client 0 called add 1 at 0.001 s",
+            "client 1 called add-and-get 2 and got 3 at 0.003 s",
+            "client 2 read 3 at 0.005 s",
+            "client 3 called add 4 at 0.007 s");
     assertThat(done("mutex", new Script().did(5, "acquire", "null")))
-        .containsExactly("process 5 called acquire at 0.001 s");
+        .containsExactly("client 5 called acquire at 0.001 s");
   }
 
   @Test
@@ -78,7 +76,7 @@ class WordingTest {
     Model<?> model = OneKey.model("register");
     List<Operation> operations = OneKey.operations(model, history);
     Wording wording = new Wording(history, model, true);
-    assertThat(wording.didAt(operations.get(1))).isEqualTo("process 1 wrote 1 at #2");
+    assertThat(wording.didAt(operations.get(1))).isEqualTo("client 1 wrote k=1 at #2");
     assertThat(between(wording, operations.get(0), operations.get(1))).isEqualTo("1 event");
     assertThat(between(wording, operations.get(0), operations.get(2))).isEqualTo("3 events");
   }
@@ -91,8 +89,8 @@ class WordingTest {
     Model<?> model = OneKey.model("register");
     List<Operation> all = OneKey.first(model, history).all(Limits.NONE);
     Wording wording = new Wording(history, model, true);
-    assertThat(wording.failed(all.getFirst())).contains("(unavailable)");
-    assertThat(wording.failed(all.getLast())).contains("(no error code)");
+    assertThat(wording.failed(all.getFirst())).endsWith(" with error unavailable");
+    assertThat(wording.failed(all.getLast())).isEqualTo("failed at 0.004 s");
   }
 
   private static String between(Wording wording, Operation first, Operation second) {
@@ -104,8 +102,8 @@ class WordingTest {
     return OneKey.operations(model, script).stream().map(wording::didAt).toList();
   }
 
-  private static List<String> nouns(String model, Script script) {
+  private static List<String> written(String model, Script script) {
     Wording wording = new Wording(script.history(), OneKey.model(model), true);
-    return OneKey.operations(model, script).stream().map(wording::noun).toList();
+    return OneKey.operations(model, script).stream().map(wording::written).toList();
   }
 }
