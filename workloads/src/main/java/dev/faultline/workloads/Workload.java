@@ -80,7 +80,7 @@ public interface Workload {
               .or(() -> SpecialModels.named(model))
               .orElseThrow(() ->
                   new IllegalStateException(
-                      "the workload " + name() + " names no model that there is: " + model));
+                      "workload " + name() + " uses the unknown model " + model));
     };
   }
 

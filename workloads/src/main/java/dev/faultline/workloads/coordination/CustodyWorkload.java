@@ -98,7 +98,7 @@ public final class CustodyWorkload {
       case "service" -> true;
       case "recipe" -> false;
       default ->
-          throw new IllegalArgumentException("'" + way + "' is neither 'service' nor 'recipe'");
+          throw new IllegalArgumentException("'" + way + "' is not valid; use service or recipe");
     };
   }
 
@@ -205,7 +205,9 @@ public final class CustodyWorkload {
           return token < highest
               ? new Effect.Refused(
                   new OperationError(
-                      FencingChecker.REFUSED, "token " + highest + " had been there before", true))
+                      FencingChecker.REFUSED,
+                      "the resource has already seen the higher token " + highest,
+                      true))
               : new Effect.Changed(Map.of(key, Long.toString(token)), Json.of(token));
         });
   }

@@ -33,39 +33,45 @@ public record ErrorTable(List<Rule> rows) {
       new ErrorTable(
           List.of(
               // Nothing was sent: the only definite failures that the client can prove by itself.
-              definiteUnsent("DEADLINE_EXCEEDED", "not-connected", "no connection was up in time"),
+              definiteUnsent(
+                  "DEADLINE_EXCEEDED",
+                  "not-connected",
+                  "no connection was established before the deadline"),
               definiteUnsent("UNAVAILABLE", "not-connected", "no connection could be opened"),
-              definiteUnsent(ANY, "not-sent", "the call ended before a connection took it up"),
+              definiteUnsent(
+                  ANY, "not-sent", "the call ended before it was assigned to a connection"),
               // Refused before anything was proposed, or by every node alike when applied.
               definite("RESOURCE_EXHAUSTED", "etcdserver: too many requests", "too-many-requests")
-                  .because("refused before it is proposed: applying lags too far behind"),
+                  .because(
+                      "rejected before being proposed, because the node is too far behind in applying its log"),
               definite("UNKNOWN", "etcdserver: too many requests", "too-many-requests")
-                  .because("the same refusal, as etcd's releases send it (no gRPC code)"),
+                  .because("the same rejection, which etcd releases send without a gRPC code"),
               definite("FAILED_PRECONDITION", "etcdserver: not leader", "not-leader")
-                  .because("the node refused instead of proposing"),
+                  .because("the node rejected the request without proposing it"),
               definite("FAILED_PRECONDITION", "", "failed-precondition")
-                  .because("refused for the state that the system is in"),
+                  .because("rejected because of the system's current state"),
               definite("INVALID_ARGUMENT", "", "invalid-argument")
-                  .because("refused for what the request says, whatever the state"),
-              definite("NOT_FOUND", "", "not-found").because("what the request names is not there"),
+                  .because("rejected because the request is invalid"),
+              definite("NOT_FOUND", "", "not-found").because("the requested object does not exist"),
               definite("OUT_OF_RANGE", "", "out-of-range")
-                  .because("the revision asked for is compacted or not reached yet"),
+                  .because("the requested revision is compacted or in the future"),
               definite("UNIMPLEMENTED", "", "unimplemented")
-                  .because("the server has no such method"),
+                  .because("the server does not implement the method"),
               definite("UNAVAILABLE", "rpc not supported for learner", "not-a-voter")
-                  .because("the node refused instead of proposing"),
+                  .because("the node rejected the request without proposing it"),
               // etcd's lock and election services, which have no gRPC codes for what they refuse.
               definite("UNKNOWN", "mutex: session is expired", "lease-ended")
-                  .because("the lease ended while its owner waited, and the place in line with it"),
+                  .because(
+                      "the lease expired while the client was waiting, which removed it from the queue"),
               definite("UNKNOWN", "etcdserver: requested lease not found", "not-found")
-                  .because("the lease that is to hold the place in line is not there"),
+                  .because("the lease for the lock or election does not exist"),
               definite("UNKNOWN", "election: not leader", "not-elected")
-                  .because("the leader's key is not there any more, and nothing was written"),
+                  .because("the leader's key no longer exists, so nothing was written"),
               definite("UNKNOWN", "election: no leader", "nobody-elected")
-                  .because("said to those who ask who leads"),
+                  .because("the election has no leader"),
               // In the log, perhaps, and perhaps committed later.
               indefinite("UNAVAILABLE", "etcdserver: request timed out", "timeout")
-                  .because("proposed and not seen to commit in time; it still may"),
+                  .because("the proposal did not commit in time, but may still commit"),
               indefinite("UNAVAILABLE", "etcdserver: leader changed", "leader-changed")
                   .because("the proposal may be in the new leader's log"),
               indefinite("UNAVAILABLE", "etcdserver: no leader", "no-leader")
@@ -73,22 +79,26 @@ public record ErrorTable(List<Rule> rows) {
               indefinite("UNAVAILABLE", "etcdserver: server stopped", "server-stopped")
                   .because("the server may have stopped after the proposal"),
               indefinite("UNAVAILABLE", "", "unavailable")
-                  .because("the connection broke, at a moment that the client does not know"),
+                  .because("the connection broke, possibly after the request was processed"),
               indefinite("RESOURCE_EXHAUSTED", "database space exceeded", "no-space")
-                  .because("etcd answers with this after it has applied the put"),
+                  .because("etcd returns this error after applying the put"),
               indefinite("RESOURCE_EXHAUSTED", "", "resource-exhausted")
-                  .because("also said of a reply that is too large, after the fact"),
+                  .because(
+                      "also returned for an oversized response, after the request was applied"),
               indefinite("DEADLINE_EXCEEDED", "", "timeout")
-                  .because("no answer in time says nothing of what was done"),
-              indefinite("CANCELLED", "", "cancelled").because("given up while under way"),
-              indefinite("ABORTED", "", "aborted").because("etcd does not say when it aborts"),
-              indefinite("INTERNAL", "", "internal").because("anything may have gone wrong"),
-              indefinite("DATA_LOSS", "", "data-loss").because("the store says it is corrupt"),
+                  .because("a request that timed out may still take effect"),
+              indefinite("CANCELLED", "", "cancelled")
+                  .because("the call was cancelled while in progress"),
+              indefinite("ABORTED", "", "aborted")
+                  .because("etcd does not specify at which point it aborts"),
+              indefinite("INTERNAL", "", "internal")
+                  .because("an internal error can occur at any point"),
+              indefinite("DATA_LOSS", "", "data-loss").because("the store reports corruption"),
               indefinite("UNKNOWN", "context deadline exceeded", "timeout")
-                  .because("the same, where the server's clock was the first to say so"),
+                  .because("a timeout that the server detected first"),
               indefinite("UNKNOWN", "", "unknown")
-                  .because("what etcd has no code for, such as a dropped proposal"),
-              indefinite(ANY, "", "unknown").because("no rule says otherwise")));
+                  .because("an error without a gRPC code, such as a dropped proposal"),
+              indefinite(ANY, "", "unknown").because("no other rule matches")));
 
   /**
    * One row: which failures it is about and what is known of them.

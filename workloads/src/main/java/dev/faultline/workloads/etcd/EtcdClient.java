@@ -88,7 +88,8 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
       case EtcdOperation own -> own.perform(etcd);
       case Operation.Other other ->
           CompletableFuture.completedFuture(
-              refused("unsupported", "etcd's client cannot " + other.f() + " anything"));
+              refused(
+                  "unsupported", "the etcd client does not support the operation " + other.f()));
     };
   }
 

@@ -111,7 +111,7 @@ record EtcdLocks(EtcdTransport etcd) {
     var gaveUp =
         new OperationError(
             Vocabulary.GAVE_UP,
-            "gave its lease up after " + failure.status() + ", and its place with it",
+            "revoked the lease after " + failure.status() + ", which cancels the attempt",
             true);
     return etcd.call(client -> client.getLeaseClient().revoke(lease))
         .handle((unused, second) ->
@@ -141,7 +141,7 @@ record EtcdLocks(EtcdTransport etcd) {
           List<KeyValue> holders = found.getKvs();
           return holders.isEmpty()
               ? CompletableFuture.completedFuture(
-                  refused("lost", key + " was gone before its token was known"))
+                  refused("lost", key + " was deleted before its fencing token could be read"))
               : held(holders.getFirst().getCreateRevision(), key);
         })
         .thenCompose(Function.identity());
@@ -158,7 +158,7 @@ record EtcdLocks(EtcdTransport etcd) {
             CompletableFuture.completedFuture(
                 made.isSucceeded()
                     ? new Outcome.Ok(Json.of(made.getHeader().getRevision()), null)
-                    : refused(LockOperation.TAKEN, "somebody else had the lock")));
+                    : refused(LockOperation.TAKEN, "another client held the lock")));
   }
 
   /** Deletes a key that a recipe made only if it is still that one. */

@@ -104,7 +104,7 @@ record EtcdRevisions(EtcdTransport etcd) {
               ? done(change.value(), revision)
               : refused(
                   OperationError.COMPARE_FAILED,
-                  "a key to be deleted had been changed by revision " + revision);
+                  "a key to delete had changed as of revision " + revision);
         });
   }
 

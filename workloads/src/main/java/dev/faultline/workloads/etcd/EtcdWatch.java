@@ -172,7 +172,7 @@ record EtcdWatch(Follow watch) {
 
     @Override
     public void onCompleted() {
-      onError(new IllegalStateException("the node ended the watch"));
+      onError(new IllegalStateException("the server closed the watch"));
     }
   }
 

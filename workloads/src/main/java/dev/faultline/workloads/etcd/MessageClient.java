@@ -76,7 +76,7 @@ public record MessageClient(
   }
 
   private static UnsupportedOperationException unsupported() {
-    return new UnsupportedOperationException("no operation needs this call");
+    return new UnsupportedOperationException("this etcd call is not supported in simulation");
   }
 
   @Override

@@ -28,7 +28,7 @@ public final class ThreadSet {
   /** Returns the threads from {@code from}, inclusive, to {@code to}, exclusive. */
   public static ThreadSet range(int from, int to) {
     if (from < 0 || to < from) {
-      throw new IllegalArgumentException("no range of threads: " + from + " to " + to);
+      throw new IllegalArgumentException("invalid thread range: " + from + " to " + to);
     }
     BitSet range = new BitSet(to);
     range.set(from, to);

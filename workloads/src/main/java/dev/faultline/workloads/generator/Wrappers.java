@@ -64,7 +64,7 @@ final class Wrappers {
 
     static Paced atRate(Generator inner, double perSecond) {
       if (!(perSecond > 0) || Double.isInfinite(perSecond)) {
-        throw new IllegalArgumentException("a rate must be above 0 a second, not " + perSecond);
+        throw new IllegalArgumentException("a rate must be greater than 0, not " + perSecond);
       }
       return new Paced(inner, 1e9 / perSecond, true, Long.MIN_VALUE);
     }

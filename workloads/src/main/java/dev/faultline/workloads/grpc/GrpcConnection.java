@@ -105,7 +105,8 @@ final class GrpcConnection implements ClientLoop.Listener {
       this.stream = lastStream;
       this.responses = responses;
       this.end = end;
-      this.noDeadline = loop.after(timeout, () -> cancel("DEADLINE_EXCEEDED", "no answer in time"));
+      this.noDeadline =
+          loop.after(timeout, () -> cancel("DEADLINE_EXCEEDED", "no response before the deadline"));
       calls.put(stream, this);
       out.addHeaders(stream, authority, method.getFullMethodName(), timeout);
     }
@@ -207,7 +208,7 @@ final class GrpcConnection implements ClientLoop.Listener {
         | InvalidProtocolBufferException
         | IllegalArgumentException
         | IndexOutOfBoundsException e) {
-      close("INTERNAL", "the server's words make no sense: " + e.getMessage());
+      close("INTERNAL", "malformed response from the server: " + e.getMessage());
     }
     in.discardReadBytes();
   }

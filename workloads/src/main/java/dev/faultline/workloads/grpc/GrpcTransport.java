@@ -138,7 +138,7 @@ public final class GrpcTransport implements EtcdTransport {
             responses,
             failure -> {
               if (failure != null && failure.putsConnectionInDoubt()) {
-                used.close("UNAVAILABLE", "the connection was given up");
+                used.close("UNAVAILABLE", "the connection was closed after a failed call");
               }
               end.accept(failure);
             }));

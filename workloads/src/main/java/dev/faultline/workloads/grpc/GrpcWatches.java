@@ -39,7 +39,7 @@ record GrpcWatches(GrpcTransport node) implements Watch {
 
   @Override
   public void requestProgress() {
-    throw new UnsupportedOperationException("watches are asked one by one");
+    throw new UnsupportedOperationException("request progress on a single watcher instead");
   }
 
   private static final class OneWatch implements Watcher {
@@ -100,7 +100,7 @@ record GrpcWatches(GrpcTransport node) implements Watch {
     public void close() {
       isClosed = true;
       if (call != null) {
-        call.cancel("CANCELLED", "nobody watches any more");
+        call.cancel("CANCELLED", "the watcher was closed");
       }
     }
   }

@@ -143,7 +143,7 @@ public final class JetcdClientFactory implements ClientFactory {
     if (address == null) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
-              "no node is called " + node + "; there are " + new TreeSet<>(endpoints.keySet())));
+              "unknown node " + node + "; the nodes are " + new TreeSet<>(endpoints.keySet())));
     }
     return connect(address)
         .thenApply(connection ->
@@ -203,7 +203,8 @@ public final class JetcdClientFactory implements ClientFactory {
     @Override
     public void run(Timeout unused) {
       var notEnded =
-          new CallFailure("DEADLINE_EXCEEDED", "the transport did not end the call in time", true);
+          new CallFailure(
+              "DEADLINE_EXCEEDED", "the call did not complete before its deadline", true);
       outcome.complete(ErrorTable.etcd().outcome(operation, notEnded));
     }
   }
@@ -247,7 +248,7 @@ public final class JetcdClientFactory implements ClientFactory {
     try {
       return new URI("ip", "", "/" + authority(address), null, null).toString();
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("not the address of a node: " + address, e);
+      throw new IllegalArgumentException("invalid node address: " + address, e);
     }
   }
 

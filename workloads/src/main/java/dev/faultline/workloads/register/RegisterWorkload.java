@@ -50,7 +50,7 @@ public record RegisterWorkload(
         case "unique" -> UNIQUE;
         case "small" -> SMALL;
         default ->
-            throw new IllegalArgumentException("'" + word + "' is neither 'unique' nor 'small'");
+            throw new IllegalArgumentException("'" + word + "' is not valid; use unique or small");
       };
     }
 

@@ -29,7 +29,7 @@ record StoreRequest(Json.Obj json) {
     if (json instanceof Json.Obj request && !request.members().isEmpty()) {
       return new StoreRequest(request);
     }
-    throw new IllegalArgumentException("this is no request: " + json);
+    throw new IllegalArgumentException("invalid request: " + json);
   }
 
   String word() {
@@ -74,7 +74,7 @@ record StoreRequest(Json.Obj json) {
           && words.get(2) instanceof Json.Text(String sign)) {
         return new Condition(of, key, sign, words.get(3));
       }
-      throw new IllegalArgumentException("this is no condition: " + json);
+      throw new IllegalArgumentException("invalid condition: " + json);
     }
 
     Json json() {

@@ -56,7 +56,7 @@ record WatchedWorkload(
     return switch (text) {
       case "yes", "true" -> true;
       case "no", "false" -> false;
-      default -> throw new IllegalArgumentException("'" + text + "' is neither yes nor no");
+      default -> throw new IllegalArgumentException("'" + text + "' is not valid; use yes or no");
     };
   }
 
@@ -82,7 +82,7 @@ record WatchedWorkload(
   private Generator mainPhase(int concurrency) {
     if (concurrency < 2) {
       throw new IllegalArgumentException(
-          "somebody has to write and somebody else to watch; a concurrency of 2 is the least");
+          "this workload needs a writer and a watcher; use --concurrency 2 or more");
     }
     return Generators.reserve(
             concurrency / 2, new WatcherGenerator(prefix, look, bookmarks, new TreeMap<>()))

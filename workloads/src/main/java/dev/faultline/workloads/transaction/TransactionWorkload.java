@@ -143,7 +143,8 @@ public record TransactionWorkload(
             .map(ConsistencyModel::word)
             .collect(Collectors.joining(", "));
     return ConsistencyModel.named(name)
-        .orElseThrow(() -> new IllegalArgumentException("'" + name + "' is none of " + all));
+        .orElseThrow(
+            () -> new IllegalArgumentException("'" + name + "' is not valid; use one of " + all));
   }
 
   @Override

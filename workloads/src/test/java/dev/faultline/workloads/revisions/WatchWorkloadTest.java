@@ -127,7 +127,7 @@ class WatchWorkloadTest {
   @Test
   void oneClientIsNotEnough() {
     assertThatThrownBy(() -> WatchWorkload.of(3, true).mainPhase(List.of("n1"), 1))
-        .hasMessageContaining("a concurrency of 2 is the least");
+        .hasMessageContaining("use --concurrency 2 or more");
   }
 
   @Test

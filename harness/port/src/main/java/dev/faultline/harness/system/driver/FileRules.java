@@ -65,7 +65,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     /** Returns the only text of a command that has to be a single {@code thing}. */
     YamlNode.Text only(String thing) {
       if (texts.size() > 1) {
-        throw texts.get(1).wrong("only one " + thing + " can be sent for an operation");
+        throw texts.get(1).wrong("an operation or rule must be a single " + thing);
       }
       return texts.getFirst();
     }
@@ -139,7 +139,8 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
       put(commands, said, rule, "ask", List.of());
       Optional<YamlNode.Text> always = rule.text(ALWAYS);
       if (always.isPresent() && rule.text(RECOVERED).isPresent()) {
-        throw rule.wrong("say either 'always' or 'recovered'; two rules can ask the same");
+        throw rule.wrong(
+            "a rule cannot have both 'always' and 'recovered'; write two rules instead");
       }
       rules.add(
           new Rule(
@@ -148,12 +149,11 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
                   always.isPresent()
                       ? always.get()
                       : rule.required(
-                          RECOVERED,
-                          "what must the answer be, 'always' or once the system has recovered?")),
+                          RECOVERED, "add the expected result under 'always' or 'recovered'")),
               always.isPresent()));
     }
     if (rules.isEmpty() && !kinds.isEmpty()) {
-      throw system.wrong("'operations' need 'rules', else nothing could be found to be wrong");
+      throw system.wrong("'operations' requires 'rules'; add at least one rule to check");
     }
     return new FileRules(new RulesWorkload(kinds, rules), commands);
   }
@@ -167,11 +167,12 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     String name = said.getKey();
     List<YamlNode.Text> texts = within.list(key);
     if (texts.isEmpty()) {
-      throw within.wrong("'" + key + "' is missing: which statement or request is it?");
+      throw within.wrong("'" + key + "' is missing: add the SQL statement or HTTP request");
     }
     if (name.equals(RulesChecker.EXPECT) || COMMON.contains(name) || commands.containsKey(name)) {
       throw new UserError(
-          said.getValue().where(), "'" + name + "' means something else already; rename it");
+          said.getValue().where(),
+          "the name '" + name + "' is reserved or already in use; choose another");
     }
     commands.put(
         name, new Command(texts, arguments, within.text("value").map(YamlNode.Text::value)));
@@ -179,7 +180,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
 
   private static Condition condition(YamlNode.Text text) {
     if (TWO_RELATIONS.matcher(text.value()).lookingAt()) {
-      throw text.wrong("'" + text.value() + "' compares in no way; write one of = != < <= > >=");
+      throw text.wrong("'" + text.value() + "' has an invalid operator; use one of = != < <= > >=");
     }
     try {
       return new Condition(text.value());
@@ -194,17 +195,17 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
       List<String> among = new ArrayList<>();
       for (YamlNode item : items) {
         if (!(item instanceof YamlNode.Text(String unused, String text))) {
-          throw item.wrong("an argument is one of a list of plain texts");
+          throw item.wrong("the values of an argument must be strings or numbers");
         }
         among.add(text);
       }
       if (among.isEmpty()) {
-        throw new UserError(where, "an argument is drawn from this list, which is empty");
+        throw new UserError(where, "this argument has no values; add at least one");
       }
       return random -> among.get(random.nextInt(among.size()));
     }
     if (!(said instanceof YamlNode.Text text)) {
-      throw said.wrong("an argument is a range such as 1..5, a list, or a text");
+      throw said.wrong("an argument must be a range such as 1..5, a list, or a single value");
     }
     Matcher range = RANGE.matcher(text.value());
     if (!range.matches()) {
@@ -213,7 +214,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     long least = Long.parseLong(range.group(1));
     long most = Long.parseLong(range.group(2));
     if (most < least) {
-      throw text.wrong("in '" + text.value() + "' the first number is greater than the last");
+      throw text.wrong("the range '" + text.value() + "' is empty; put the smaller number first");
     }
     return random -> Long.toString(random.nextLong(least, most + 1));
   }

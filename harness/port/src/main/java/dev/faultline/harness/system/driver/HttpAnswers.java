@@ -58,7 +58,8 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
       } else if (text.value().matches("[1-5]\\d\\d")) {
         statuses.add(Integer.valueOf(text.value()));
       } else {
-        throw text.wrong("'" + text.value() + "' is no HTTP status");
+        throw text.wrong(
+            "'" + text.value() + "' is not an HTTP status code; use a number such as 503");
       }
     }
     return statuses;
@@ -105,7 +106,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
       return new Outcome.Ok(Json.NULL, null);
     }
     if (text.isEmpty() && mayBeCut(answer.headers())) {
-      return unreadable("nothing, and not that this is all");
+      return unreadable("(empty body without Content-Length, possibly truncated)");
     }
     if (text.startsWith("<") || (value.isEmpty() && text.startsWith("{"))) {
       return unreadable(text); // A page or an object in place of the value.
@@ -136,6 +137,6 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
   static Outcome unreadable(String body) {
     return new Outcome.Fail(
         new OperationError(
-            "unreadable", "no value is where one should be: " + firstLine(body), false));
+            "unreadable", "the response does not contain a value: " + firstLine(body), false));
   }
 }

@@ -110,7 +110,7 @@ public record HttpDriver(
           own.getKey(), request(command.only("request"), command.arguments(), command.value()));
     }
     if (rules.isNone() && !(requests.containsKey("read") && requests.containsKey("write"))) {
-      throw keys.wrong("say how to 'read' and how to 'write', such as  read: GET /kv/{key}");
+      throw keys.wrong("'read' and 'write' are required, for example  read: GET /kv/{key}");
     }
     Map<String, String> headers = new LinkedHashMap<>();
     keys.within("headers", List.of())
@@ -133,7 +133,10 @@ public record HttpDriver(
       YamlNode.Text text, List<String> variables, Optional<String> value) {
     Matcher parts = REQUEST.matcher(text.value().strip());
     if (!parts.matches()) {
-      throw text.wrong("'" + text.value() + "' is no request; write it as  PUT /kv/{key} {value}");
+      throw text.wrong(
+          "'"
+              + text.value()
+              + "' is not a valid request; write METHOD /path [body], for example  PUT /kv/{key} {value}");
     }
     FileRules.refuseMistyped(text, VARIABLE, variables);
     for (MatchResult found : VARIABLE.matcher(parts.group(2)).results().toList()) {
@@ -274,7 +277,10 @@ public record HttpDriver(
       try {
         return send(request.method(method, single));
       } catch (ConnectException | HttpConnectTimeoutException e) {
-        throw single.isSent() ? new IOException("no answer, and then " + e, e) : e;
+        throw single.isSent()
+            ? new IOException(
+                "the request was sent but got no response; reconnecting failed: " + e, e)
+            : e;
       }
     }
 
@@ -330,7 +336,7 @@ public record HttpDriver(
     @Override
     public long contentLength() {
       if (sent.getAndSet(true)) {
-        throw new IllegalStateException("the connection ended without an answer");
+        throw new IllegalStateException("the connection closed without a response");
       }
       return body.contentLength();
     }

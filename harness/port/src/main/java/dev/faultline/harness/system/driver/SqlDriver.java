@@ -154,7 +154,7 @@ public record SqlDriver(
     known.addAll(FUNCTIONS);
     YamlNode.Mapping keys = jdbc.mapping("'jdbc'", known);
     YamlNode.Text url =
-        keys.required("url", "where is a node, such as  jdbc:postgresql://{client}/postgres");
+        keys.required("url", "add the JDBC URL, for example  jdbc:postgresql://{client}/postgres");
     Map<String, Statement> statements = new LinkedHashMap<>();
     for (String f : FUNCTIONS) {
       keys.text(f).ifPresent(text -> statements.put(f, Statement.of(text, PARAMETERS)));
@@ -170,7 +170,7 @@ public record SqlDriver(
                     .toList()));
     if (rules.isNone() && !(statements.containsKey("read") && statements.containsKey("write"))) {
       throw keys.wrong(
-          "say how to 'read' and how to 'write', such as  read: select v from kv where k = :key");
+          "'read' and 'write' are required, for example  read: select v from kv where k = :key");
     }
     List<String> rolledBack = keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
     return new SqlDriver(
@@ -206,9 +206,9 @@ public record SqlDriver(
       }
     }
     throw url.wrong(
-        "no JDBC driver knows '"
+        "no JDBC driver accepts the URL '"
             + url.value()
-            + "'; name its jar with --plugin, or under 'libraries' as GROUP:ARTIFACT:VERSION");
+            + "'; pass the driver's jar with --plugin, or list it under 'libraries' as GROUP:ARTIFACT:VERSION");
   }
 
   @Override
@@ -279,7 +279,7 @@ public record SqlDriver(
                 all.values().stream().map(NodeAddresses::text).collect(Collectors.joining(",")));
     Connection database = driver.connect(place, new Properties());
     if (database == null) {
-      throw new SQLException("the JDBC driver refuses " + place);
+      throw new SQLException("the JDBC driver does not accept the URL " + place);
     }
     return database;
   }
@@ -357,7 +357,7 @@ public record SqlDriver(
             answer = first(statement.getResultSet());
           } else if (statement.getUpdateCount() == 0 && each.countsRows()) {
             return new Outcome.Fail(
-                new OperationError("no-row", "no row was changed by: " + each.sql(), true));
+                new OperationError("no-row", "the statement changed no rows: " + each.sql(), true));
           }
         }
       }
@@ -434,7 +434,7 @@ public record SqlDriver(
       try (PreparedStatement statement = statement(f).on(database, key, value, "")) {
         boolean answered = statement.execute();
         if (!answered && statement.getUpdateCount() == 0 && statement(f).countsRows()) {
-          throw new SQLException("'" + f + "' has changed no row of " + key);
+          throw new SQLException("'" + f + "' changed no rows for key " + key);
         }
       }
     }
@@ -464,10 +464,10 @@ public record SqlDriver(
       boolean isCount = answer instanceof Number && (text.equals("0") || text.equals("1"));
       if (isCount == sent.contains(text)) {
         throw new SQLException(
-            "'cas' answers "
+            "'cas' returned "
                 + text
-                + ", which does not say whether it changed a row;"
-                + " let it return the key, or true or false");
+                + ", which does not show whether it changed a row;"
+                + " make it return the key, or true or false");
       }
       return !text.equals("0");
     }

@@ -44,7 +44,7 @@ final class EtcdChannels implements EtcdCalls {
       String node, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
     InetSocketAddress endpoint = endpoints.get(node);
     if (endpoint == null) {
-      return CompletableFuture.failedFuture(new IllegalArgumentException("no node " + node));
+      return CompletableFuture.failedFuture(new IllegalArgumentException("unknown node " + node));
     }
     ManagedChannel channel = connections.computeIfAbsent(node, unused -> connect(endpoint));
     CallOptions options =

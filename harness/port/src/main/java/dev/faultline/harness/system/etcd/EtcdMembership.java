@@ -194,7 +194,8 @@ public final class EtcdMembership implements Membership {
   private static CompletionStage<Long> orFail(Optional<Long> id, String through, String node) {
     return id.<CompletionStage<Long>>map(CompletableFuture::completedFuture)
         .orElseGet(() ->
-            CompletableFuture.failedFuture(new IOException(through + " knows no member " + node)));
+            CompletableFuture.failedFuture(
+                new IOException(node + " is not in the member list of " + through)));
   }
 
   private synchronized Optional<Long> known(String node) {

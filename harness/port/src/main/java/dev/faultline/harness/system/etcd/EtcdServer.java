@@ -68,14 +68,15 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
     Duration least = heartbeat.multipliedBy(LEAST_HEARTBEATS);
     if (election.compareTo(least) < 0) {
       return Optional.of(
-          "an election timeout of %s is too short for a heartbeat every %s; use at least %s"
+          "an election timeout of %s is too short for a heartbeat interval of %s; use at least %s"
               .formatted(
                   HumanDuration.format(election),
                   HumanDuration.format(heartbeat),
                   HumanDuration.format(least)));
     }
     return election.compareTo(LONGEST_ELECTION) > 0
-        ? Optional.of("an election timeout is at most " + HumanDuration.format(LONGEST_ELECTION))
+        ? Optional.of(
+            "the election timeout must be at most " + HumanDuration.format(LONGEST_ELECTION))
         : Optional.empty();
   }
 

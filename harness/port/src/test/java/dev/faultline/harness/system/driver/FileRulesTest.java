@@ -78,9 +78,8 @@ class FileRulesTest {
   @ValueSource(strings = {"how-to/http.md", "how-to/sql.md"})
   void theExamplesOfTheManualAreUnderstood(String page) throws Exception {
     String text = Files.readString(Path.of("../../docs", page));
-    String section = text.substring(text.indexOf("## Operations and rules of your own"));
-    int begin = section.indexOf("```yaml\n") + "```yaml\n".length();
-    String example = section.substring(begin, section.indexOf("```", begin));
+    int begin = text.lastIndexOf("```yaml\n", text.indexOf("\nrules:")) + "```yaml\n".length();
+    String example = text.substring(begin, text.indexOf("```", begin));
     String here =
         example.replaceAll("libraries: .*", "").replaceAll("jdbc:postgresql:.*", "jdbc:h2:mem:x");
     assertThat(read(here).rules()).isPresent();
@@ -112,15 +111,15 @@ class FileRulesTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "rules: {a: {ask: select 1}}|is missing: what must the answer be",
-        "rules: {a: {ask: select 1, always: 1, recovered: 1}}|say either 'always'",
-        "rules: {a: {always: 1}}|is missing: which statement",
+        "rules: {a: {ask: select 1}}|is missing: add the expected result",
+        "rules: {a: {ask: select 1, always: 1, recovered: 1}}|cannot have both 'always'",
+        "rules: {a: {always: 1}}|is missing: add the SQL statement",
         "rules: {a: {ask: select 1, always: '> x'}}|needs a number after '>'",
-        "rules: {read: {ask: select 1, always: 1}}|means something else already",
-        "operations: {a: {do: select 1}}|need 'rules'",
-        "operations: {a: {do: x, arguments: {n: 5..1}}}|the first number is greater than the last",
+        "rules: {read: {ask: select 1, always: 1}}|is reserved or already in use",
+        "operations: {a: {do: select 1}}|requires 'rules'",
+        "operations: {a: {do: x, arguments: {n: 5..1}}}|put the smaller number first",
         "operations: {a: {doo: x}}|unknown key 'doo'; did you mean 'do'?",
-        "rules: {a: {ask: select 1, always: => 0}}|'=> 0' compares in no way; write one of = != <",
+        "rules: {a: {ask: select 1, always: => 0}}|'=> 0' has an invalid operator; use one of = != <",
       })
   void saysWhatIsWrong(String text, String message) {
     assertThatThrownBy(() -> read("name: db\nprogram: sh\npeers: direct\n" + text + "\n"))
