@@ -138,7 +138,7 @@ class LargeHistoryTest {
           && reason.contains(" events unchecked")) {
         assertThat(reason).startsWith("the check timed out after 10.0 s with ");
         left.add(
-            Integer.valueOf(reason.replaceAll(".*before ([\\d,]+) .*", "$1").replace(",", "")));
+            Integer.valueOf(reason.replaceAll(".*with ([\\d,]+) .*", "$1").replace(",", "")));
       }
     }
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1_200);
