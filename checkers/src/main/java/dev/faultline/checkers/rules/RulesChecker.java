@@ -36,11 +36,8 @@ public final class RulesChecker implements Checker {
   /** The function by which a history asks for a rule; its key is the rule's name. */
   public static final String EXPECT = "expect";
 
-  /** The member of an answer's {@code meta} that has the request or statement that was sent. */
-  public static final String REQUEST = "request";
-
-  /** The member of an answer's {@code meta} that names the field of the response that was read. */
-  public static final String FIELD = "field";
+  private static final String REQUEST = "request";
+  private static final String FIELD = "field";
 
   /** The only kind of finding of this checker. */
   public enum Breach implements Finding.Kind {
@@ -60,6 +57,18 @@ public final class RulesChecker implements Checker {
 
   /** How many changes before a wrong answer are shown; most often it was the last one. */
   private static final int CHANGES_SHOWN = 5;
+
+  /**
+   * Returns the {@code meta} with which a driver records how it got an answer, so that a finding
+   * can name the operation.
+   *
+   * @param request the request or statement that was sent, such as {@code GET /audit}
+   * @param pointer the JSON pointer to the answer within the response; empty for the whole response
+   */
+  public static Json.Obj meta(String request, String pointer) {
+    Json.Obj meta = new Json.Obj(Map.of(REQUEST, Json.of(request.strip().replaceAll("\\s+", " "))));
+    return pointer.isEmpty() ? meta : meta.with(FIELD, Json.of(pointer.replaceFirst("^/", "")));
+  }
 
   @Override
   public String name() {

@@ -137,8 +137,7 @@ class LargeHistoryTest {
       if (result.verdict() instanceof Verdict.Unknown(String reason)
           && reason.contains(" events unchecked")) {
         assertThat(reason).startsWith("the check timed out after 10.0 s with ");
-        left.add(
-            Integer.valueOf(reason.replaceAll(".*with ([\\d,]+) .*", "$1").replace(",", "")));
+        left.add(Integer.valueOf(reason.replaceAll(".*with ([\\d,]+) .*", "$1").replace(",", "")));
       }
     }
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1_200);
