@@ -218,7 +218,27 @@ public record SqlDriver(
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return clients(endpoints, timeout, unused -> {});
+    return clients(endpoints, timeout, unused -> {}, new Preparation());
+  }
+
+  /** Runs the {@code prepare} statements once, through the first node that accepts them. */
+  static final class Preparation {
+    private boolean done;
+
+    synchronized void run(Connection database, List<String> statements) throws SQLException {
+      if (done || statements.isEmpty()) {
+        return;
+      }
+      try (java.sql.Statement statement = database.createStatement()) {
+        for (String sql : statements) {
+          statement.execute(sql);
+        }
+        database.commit();
+        done = true;
+      } catch (SQLException unused) {
+        database.rollback(); // For example on a standby, which gets the tables by replication.
+      }
+    }
   }
 
   /** Configures a new connection before a client uses it. */
@@ -227,7 +247,10 @@ public record SqlDriver(
   }
 
   ClientFactory clients(
-      Map<String, InetSocketAddress> endpoints, Duration timeout, ConnectionSetup setup) {
+      Map<String, InetSocketAddress> endpoints,
+      Duration timeout,
+      ConnectionSetup setup,
+      Preparation preparation) {
     Set<Class<? extends Operation>> known = new LinkedHashSet<>();
     if (!own.isEmpty()) {
       known.addAll(FileRules.OPERATIONS);
@@ -239,7 +262,7 @@ public record SqlDriver(
       known.remove(Operation.CompareAndSet.class);
     }
     return new BlockingClients<>(
-        this, new Transactions(endpoints, setup), known, endpoints, timeout);
+        this, new Transactions(endpoints, setup, preparation), known, endpoints, timeout);
   }
 
   @Override
@@ -288,11 +311,13 @@ public record SqlDriver(
   private final class Transactions implements BlockingClients.Library<Connection> {
     private final Map<String, InetSocketAddress> nodes;
     private final ConnectionSetup setup;
-    private boolean prepared = prepare.isEmpty();
+    private final Preparation preparation;
 
-    Transactions(Map<String, InetSocketAddress> nodes, ConnectionSetup setup) {
+    Transactions(
+        Map<String, InetSocketAddress> nodes, ConnectionSetup setup, Preparation preparation) {
       this.nodes = nodes;
       this.setup = setup;
+      this.preparation = preparation;
     }
 
     @Override
@@ -311,26 +336,10 @@ public record SqlDriver(
       }
     }
 
-    /** Makes the tables, through the first node that lets it and as soon as it does. */
-    private synchronized void prepare(Connection database) throws SQLException {
-      if (prepared) {
-        return;
-      }
-      try (java.sql.Statement statement = database.createStatement()) {
-        for (String sql : prepare) {
-          statement.execute(sql);
-        }
-        database.commit();
-        prepared = true;
-      } catch (SQLException unused) {
-        database.rollback(); // Such as on a standby, which has the tables or will get them.
-      }
-    }
-
     @Override
     public Outcome perform(Connection database, Operation operation, BlockingClients.Gate gate)
         throws SQLException {
-      prepare(database);
+      preparation.run(database, prepare);
       Outcome outcome =
           operation instanceof NamedOperation named
               ? perform(database, named)

@@ -22,8 +22,11 @@ import java.util.regex.Pattern;
  * SqlSchema} puts those names in a schema of their own where the server allows it.
  *
  * @param driver has the rewritten statements
+ * @param preparation shared by all clients of the run, so that none drops a table that is in use
  */
-record SqlKeyspace(SqlDriver driver, SqlNames names, SqlSchema schema) implements Keyspace {
+record SqlKeyspace(
+    SqlDriver driver, SqlNames names, SqlSchema schema, SqlDriver.Preparation preparation)
+    implements Keyspace {
 
   /** With these URL parameters, H2 and MariaDB run SQL on every new connection. */
   private static final Pattern RUNS_SQL = Pattern.compile("(?i)[;?&]\\s*init(sql)?\\s*=");
@@ -67,7 +70,8 @@ record SqlKeyspace(SqlDriver driver, SqlNames names, SqlSchema schema) implement
             original.leads(),
             original.tables()),
         names,
-        new SqlSchema(names.schema()));
+        new SqlSchema(names.schema()),
+        new SqlDriver.Preparation());
   }
 
   private static Statement confine(String where, Statement statement, SqlNames names) {
@@ -99,7 +103,7 @@ record SqlKeyspace(SqlDriver driver, SqlNames names, SqlSchema schema) implement
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return driver.clients(endpoints, timeout, schema::enter);
+    return driver.clients(endpoints, timeout, schema::enter, preparation);
   }
 
   @Override

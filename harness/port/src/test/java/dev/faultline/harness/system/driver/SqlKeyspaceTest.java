@@ -114,6 +114,26 @@ class SqlKeyspaceTest {
     assertThat(contents()).isEqualTo(before);
   }
 
+  /** A run has two client factories. A second {@code DROP TABLE} would look like lost writes. */
+  @Test
+  void aRunPreparesItsTablesOnlyOnce() throws Exception {
+    Keyspace keyspace =
+        keyspace(
+            FILE.replaceAll("(?m)^.*(SEQUENCE|child \\(|VIEW).*\n", "")
+                .replace(", n int default next value for ids", "")
+                .replace("FROM latest", "FROM kv"));
+    try (ClientFactory first = keyspace.clients(NODES, Duration.ofSeconds(30));
+        ClientFactory second = keyspace.clients(NODES, Duration.ofSeconds(30))) {
+      invoke(first, new Operation.Write("k", 2));
+      assertThat(invoke(second, new Operation.Read("k")))
+          .isEqualTo(new Outcome.Ok(Json.of(2), null));
+    }
+  }
+
+  private static Outcome invoke(ClientFactory clients, Operation operation) {
+    return clients.open("n1").thenCompose(c -> c.invoke(operation)).toCompletableFuture().join();
+  }
+
   @Test
   void anUnsafeFileIsRefusedBeforeAnythingIsChanged() throws Exception {
     List<String> before = contents();
