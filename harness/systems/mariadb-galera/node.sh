@@ -7,7 +7,7 @@ shift 7
 PATH=$PATH:/usr/sbin
 galera=$(ls /usr/lib/galera/libgalera_smm.so /usr/lib64/galera*/libgalera_smm.so 2>/dev/null | head -n 1)
 if [ -z "$galera" ] || ! command -v mariadbd >/dev/null; then
-  echo "there is no MariaDB with Galera here; install it (Debian: apt install mariadb-server galera-4)" >&2
+  echo "MariaDB with Galera is not installed (Debian: apt install mariadb-server galera-4)" >&2
   exit 4
 fi
 # Servers copy their files by a script that asks 'ss' who listens, which simulated nodes do not know. It does not if SELinux is on.

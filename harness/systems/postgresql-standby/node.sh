@@ -6,7 +6,7 @@ set -e
 index=$1 data=$2 port=$3 other=$4 takeover=$5
 shift 5
 postgres=$(command -v postgres || ls /usr/lib/postgresql/*/bin/postgres 2>/dev/null | sort -V | tail -n 1)
-[ -n "$postgres" ] || { echo "there is no PostgreSQL here; install it (Debian: apt install postgresql)" >&2; exit 4; }
+[ -n "$postgres" ] || { echo "PostgreSQL is not installed (Debian: apt install postgresql)" >&2; exit 4; }
 bin=$(dirname "$(readlink -f "$postgres")")
 mkdir -p "$data"
 as=

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Starts a RabbitMQ server that needs neither epmd nor the machine's resolver: node.sh DATA [WORDS FOR erl]
 server=/usr/lib/rabbitmq/bin/rabbitmq-server
-[ -x $server ] || { echo "there is no RabbitMQ here; install it (Debian: apt install rabbitmq-server)" >&2; exit 4; }
+[ -x $server ] || { echo "RabbitMQ is not installed (Debian: apt install rabbitmq-server)" >&2; exit 4; }
 data=$1
 shift
 # Erlang finds resolv.conf and hosts there. The script becomes the server if it believes in systemd.

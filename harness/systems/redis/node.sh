@@ -5,7 +5,7 @@ set -e
 data=$1 sentinel=$2 server=$3 all=$4 takeover=$5 first=${4%%,*} # Servers are HOST:PORT.
 shift 5
 for program in redis-server redis-sentinel; do
-  command -v $program >/dev/null || { echo "there is no $program here; install it (Debian: apt install $program)" >&2; exit 4; }
+  command -v $program >/dev/null || { echo "$program is not installed (Debian: apt install $program)" >&2; exit 4; }
 done
 mkdir -p "$data"
 cd "$data"

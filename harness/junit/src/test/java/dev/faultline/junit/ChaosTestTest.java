@@ -114,7 +114,7 @@ class ChaosTestTest {
         .containerEvents()
         .skipped()
         .assertEventsMatchExactly(
-            event(skippedWithReason(reason -> reason.contains("no program /nowhere/etcd"))));
+            event(skippedWithReason(reason -> reason.contains("not executable: /nowhere/etcd"))));
   }
 
   /** The runs are over before a fault can strike, so that they prove nothing. */

@@ -85,7 +85,7 @@ class FaultlineTest {
             Faultline.start(
                 scenario -> scenario.system("etcd").option("program", "/nowhere/etcd").nodes(1)))
         .isInstanceOf(NotReadyException.class)
-        .hasMessageContaining("there is no program /nowhere/etcd");
+        .hasMessageContaining("program not found or not executable: /nowhere/etcd");
   }
 
   @Test

@@ -78,9 +78,9 @@ public record CompiledSource(Path directory, String mainClass) {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
       throw new DoesNotCompileException(
-          "the Java in "
+          "the Java installation in "
               + System.getProperty("java.home")
-              + " has no compiler; set JAVA_HOME to a whole JDK, or compile it yourself");
+              + " has no compiler; set JAVA_HOME to a full JDK, or compile the source yourself");
     }
     Path work = directoryIn(directoryOf(kept));
     StringWriter said = new StringWriter();

@@ -40,14 +40,14 @@ public final class Plugins {
   /** A class loader passes over what it cannot read, and then misses a class. */
   private static URL place(Path jar) {
     if (!Files.isRegularFile(jar)) {
-      throw new UserError("plugin", "there is no jar " + jar);
+      throw new UserError("plugin", "JAR file not found: " + jar);
     }
     try (var unused = new ZipFile(jar.toFile())) {
       return jar.toUri().toURL();
     } catch (MalformedURLException e) {
       throw new IllegalStateException(e);
     } catch (IOException e) {
-      throw new UserError("plugin", jar + " is no jar: " + e.getMessage());
+      throw new UserError("plugin", jar + " is not a valid JAR file: " + e.getMessage());
     }
   }
 
@@ -93,15 +93,13 @@ public final class Plugins {
       }
       return maker.make(found.asSubclass(type));
     } catch (ClassNotFoundException unused) {
-      throw wrong(
-          name, where, "is not on the class path; name the jar that it is in with --plugin");
+      throw wrong(name, where, "is not on the class path; add its JAR file with --plugin");
     } catch (NoSuchMethodException unused) {
-      throw wrong(name, where, "has no public constructor without parameters");
+      throw wrong(name, where, "has no public no-argument constructor");
     } catch (InvocationTargetException e) {
-      throw wrong(name, where, "cannot be made, its constructor throws " + e.getCause());
+      throw wrong(name, where, "cannot be instantiated: its constructor threw " + e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw wrong(
-          name, where, "cannot be made, it must be a public class that is not abstract: " + e);
+      throw wrong(name, where, "cannot be instantiated; it must be public and not abstract: " + e);
     } catch (LinkageError e) { // A class of a later Java, or one that lacks what it extends.
       throw wrong(name, where, "cannot be loaded: " + explain(e));
     }
@@ -117,17 +115,17 @@ public final class Plugins {
     Throwable cause = wrapped == null ? error : wrapped;
     return switch (cause) {
       case UnsupportedClassVersionError unused ->
-          "it was compiled for a later Java than %s, which runs this: compile it with --release %s (%s)"
+          "it was compiled for a newer Java version, but Faultline is running on Java %s; recompile it with --release %s (%s)"
               .formatted(
                   Runtime.version().feature(), Runtime.version().feature(), cause.getMessage());
       case NoClassDefFoundError unused when !mentionsOurs(cause) ->
           "it needs the class "
               + cause.getMessage()
-              + ", which is in no jar that --plugin names; name that jar too";
+              + ", which was not found; add the JAR file that contains it to --plugin";
       case LinkageError unused when mentionsOurs(cause) ->
-          "it was compiled against another release of Faultline, which has what this one has not: "
+          "it was compiled against another version of Faultline and uses an API that this version lacks: "
               + cause.getMessage()
-              + "; compile it against this release, or run that one";
+              + "; recompile it against this version, or run the other version";
       case LinkageError unused when wrapped == null -> error.toString();
       default -> error.getMessage() + (wrapped == null ? "" : ": " + wrapped);
     };

@@ -35,7 +35,9 @@ public record Seed(long value) {
               : Long.parseLong(digits));
     } catch (NumberFormatException unused) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no seed; write 64 bits as 0x9e3779b97f4a7c15 or a number such as 42");
+          "'"
+              + text
+              + "' is not a valid seed; use a 64-bit number such as 42 or 0x9e3779b97f4a7c15");
     }
   }
 

@@ -44,7 +44,7 @@ public final class TextFile {
    */
   public static String read(Path file) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new UnreadableException(file + " is a directory; name a file");
+      throw new UnreadableException(file + " is a directory; expected a file");
     }
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
     Charset encoding = isUtf16(bytes) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
@@ -54,7 +54,7 @@ public final class TextFile {
       return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     } catch (CharacterCodingException unused) {
       throw new UnreadableException(
-          "%s is not %s: line %d holds byte 0x%02x, which is no character there; save it as UTF-8"
+          "%s is not valid %s: line %d contains the byte 0x%02x; save the file as UTF-8"
               .formatted(file, encoding.name(), line(bytes), bytes.get(bytes.position())));
     }
   }

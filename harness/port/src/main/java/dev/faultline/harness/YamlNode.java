@@ -33,7 +33,7 @@ public sealed interface YamlNode {
    */
   default Mapping mapping(String what, List<String> keys) {
     if (!(this instanceof Mapping map)) {
-      throw wrong(what + " is a list of 'key: value' lines");
+      throw wrong(what + " must be a mapping of 'key: value' pairs");
     }
     for (Map.Entry<String, Entry> entry : map.entries().entrySet()) {
       if (!keys.isEmpty() && !keys.contains(entry.getKey())) {
@@ -58,7 +58,7 @@ public sealed interface YamlNode {
 
     /** Says that this is none of {@code words}. */
     public String notIn(List<String> words) {
-      return "'%s' is none of %s%s"
+      return "'%s' is not one of %s%s"
           .formatted(value, String.join(", ", words), NearestName.hint(value, words));
     }
   }
@@ -114,9 +114,12 @@ public sealed interface YamlNode {
         return text;
       }
       throw value.wrong(
-          "'%s' takes plain text here%s"
+          "'%s' must be a single value here%s"
               .formatted(
-                  key, value instanceof Mapping ? "; a text that begins with { needs quotes" : ""));
+                  key,
+                  value instanceof Mapping
+                      ? "; put quotes around a value that starts with {"
+                      : ""));
     }
   }
 

@@ -61,7 +61,7 @@ final class YamlReader {
       if (yaml.nextToken() != null) {
         throw new UserError(
             reader.where(),
-            "a second document begins here; a file holds one scenario, campaign or system");
+            "a second YAML document starts here; a file can contain only one scenario, campaign or system");
       }
       return content;
     } catch (JacksonException e) {
@@ -81,14 +81,15 @@ final class YamlReader {
     String begun = places.isEmpty() ? where(file, e.getLocation()) : places.getFirst();
     String gaveUp = places.isEmpty() ? begun : places.getLast();
     if (said.contains("(TAB)")) {
-      return noYaml(gaveUp, "a tab stands before a word; use blanks");
+      return noYaml(gaveUp, "this line is indented with a tab; use spaces");
     }
     if (said.contains("cannot start any token")) {
-      return noYaml(gaveUp, "a value that begins like this needs quotes");
+      return noYaml(gaveUp, "a value that starts with this character needs quotes");
     }
     if (said.startsWith("mapping values")) {
       return noYaml(
-          gaveUp, "no ':' can stand here; is a value without quotes, or a line too far right?");
+          gaveUp,
+          "unexpected ':'; put quotes around the value, or check the indentation of this line");
     }
     if (said.contains("quoted scalar")) {
       return noYaml(begun, "this quote is never closed");
@@ -97,16 +98,15 @@ final class YamlReader {
       return noYaml(begun, "this bracket is never closed, or a comma is missing after it");
     }
     if (said.contains("expected ':'")) {
-      return noYaml(begun, "a ':' is missing after this word");
+      return noYaml(begun, "a ':' is missing after this key");
     }
     return said.contains("expected <block end>")
-        ? noYaml(
-            gaveUp, "this does not go on from what stands above; look at its blanks and quotes")
+        ? noYaml(gaveUp, "unexpected text; check the indentation and the quotes of this line")
         : noYaml(gaveUp, said.lines().findFirst().orElse("?"));
   }
 
   private static UserError noYaml(String where, String why) {
-    return new UserError(where, "not YAML: " + why);
+    return new UserError(where, "invalid YAML: " + why);
   }
 
   /**
@@ -133,7 +133,10 @@ final class YamlReader {
       YamlNode named = anchors.get(yaml.getString());
       if (named == null) {
         throw new UserError(
-            where(), "nothing above is marked with '&" + yaml.getString() + "', or this is in it");
+            where(),
+            "undefined or recursive alias; define the anchor '&"
+                + yaml.getString()
+                + "' before this value");
       }
       return named;
     }
@@ -186,7 +189,7 @@ final class YamlReader {
       if (key.equals(MERGE)) {
         merged.addAll(mappings(value));
       } else if (entries.put(key, new Entry(place, value)) != null) {
-        throw new UserError(place, "'" + key + "' is said twice; keep one of them");
+        throw new UserError(place, "duplicate key '" + key + "'; remove one of them");
       }
     }
     merged.forEach(other -> other.entries().forEach(entries::putIfAbsent));
@@ -198,7 +201,7 @@ final class YamlReader {
     List<Mapping> mappings = new ArrayList<>();
     for (YamlNode each : merged instanceof Items several ? several.items() : List.of(merged)) {
       if (!(each instanceof Mapping mapping)) {
-        throw each.wrong("'<<' takes the alias of a mapping, or a list of such aliases");
+        throw each.wrong("'<<' requires an alias of a mapping, or a list of such aliases");
       }
       mappings.add(mapping);
     }

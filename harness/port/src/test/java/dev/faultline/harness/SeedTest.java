@@ -17,7 +17,7 @@ class SeedTest {
 
   @Test
   void refusesWhatIsNoSeed() {
-    assertThatThrownBy(() -> Seed.parse("0xzz")).hasMessageContaining("'0xzz' is no seed");
+    assertThatThrownBy(() -> Seed.parse("0xzz")).hasMessageContaining("'0xzz' is not a valid seed");
   }
 
   @Test

@@ -47,7 +47,7 @@ class TextFileTest {
     assertThatThrownBy(() -> TextFile.read(file))
         .isInstanceOf(TextFile.UnreadableException.class)
         .hasMessageContaining(file.toString())
-        .hasMessageContaining("is not UTF-8")
+        .hasMessageContaining("is not valid UTF-8")
         .hasMessageContaining("line 2")
         .hasMessageContaining("0xfc");
   }

@@ -51,7 +51,7 @@ class YamlNodeTest {
   void onlyMappingsAreMerged() {
     assertThatThrownBy(() -> read("a: &a text\nb:\n  <<: *a\n"))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("'<<' takes");
+        .hasMessageContaining("'<<' requires");
   }
 
   private static String text(YamlNode.Mapping read, String mapping, String key) {

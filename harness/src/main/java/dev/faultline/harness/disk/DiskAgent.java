@@ -85,7 +85,7 @@ public final class DiskAgent {
   public static void main(String[] arguments) throws IOException {
     Optional<String> missing = FailingDisks.missing(ClusterKind.PROCESS);
     if (missing.isPresent()) {
-      System.out.println(FAILED + "disks that fail take " + missing.get());
+      System.out.println(FAILED + "disk faults require " + missing.get());
       return;
     }
     NodeDisk disk;

@@ -92,7 +92,8 @@ final class FuseMount {
     try {
       return new FuseMount(FailingDisks.mayMount() ? mount(directory) : haveMounted(directory));
     } catch (LastErrorException e) {
-      throw new IOException(directory + " cannot be mounted over: " + e.getMessage(), e);
+      throw new IOException(
+          "cannot mount a FUSE file system at " + directory + ": " + e.getMessage(), e);
     }
   }
 
@@ -141,7 +142,7 @@ final class FuseMount {
       int received = LibC.INSTANCE.recvmsg(ends[0], message, MSG_CMSG_CLOEXEC).intValue();
       LibC.INSTANCE.waitpid(pid.getValue(), null, 0);
       if (received != 1 || message.getLong(40) == 0) {
-        throw new IOException(HELPER + " does not mount over " + directory);
+        throw new IOException(HELPER + " failed to mount a FUSE file system at " + directory);
       }
       return message.getInt(CONTROL + 16);
     } finally {

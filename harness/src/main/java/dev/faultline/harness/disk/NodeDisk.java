@@ -84,7 +84,7 @@ public final class NodeDisk {
 
   private DiskFiles files() {
     if (files == null) {
-      throw new UnsupportedOperationException("this disk cannot be made to fail");
+      throw new UnsupportedOperationException("this disk does not support fault injection");
     }
     return files;
   }

@@ -83,7 +83,7 @@ public final class OrphanSweeper {
       try {
         ended.addAll(sweeper.sweep(line.subList(1, line.size())));
       } catch (SweepPostponedException e) {
-        later.add("left for later: " + e.getMessage());
+        later.add("cleanup postponed: " + e.getMessage());
       } catch (IOException e) {
         failures.add(e);
       } catch (RuntimeException e) {

@@ -113,7 +113,7 @@ public final class RunLedger implements AutoCloseable {
     try {
       append(what);
     } catch (IOException e) {
-      throw new UncheckedIOException("the ledger " + file + " cannot be written", e);
+      throw new UncheckedIOException("cannot write the cleanup ledger " + file, e);
     }
   }
 

@@ -192,11 +192,12 @@ final class NodeProcess implements ClusterNode {
     Set<ProcessHandle> hit = current.tree().kill();
     current.askedToEnd.forEach(ProcessHandle::destroyForcibly);
     if (!ProcessTree.exitsWithin(current.process.onExit(), GONE_WITHIN_SECONDS)) {
-      throw new IOException(name + " (process " + current.process.pid() + ") survived SIGKILL");
+      throw new IOException(
+          name + " (process " + current.process.pid() + ") is still running after SIGKILL");
     }
     if (!ProcessTree.haveEnded(hit, GONE_WITHIN_SECONDS)
         || !ProcessTree.haveEnded(current.askedToEnd, GONE_WITHIN_SECONDS)) {
-      throw new IOException("a process that " + name + " had started survived SIGKILL");
+      throw new IOException("a child process of " + name + " is still running after SIGKILL");
     }
     marker.killAll(GONE_WITHIN_SECONDS); // Daemons outlive a root that has already exited.
     disk.nodeIsGone();
@@ -263,7 +264,7 @@ final class NodeProcess implements ClusterNode {
   public void pause() throws IOException {
     Life current = life;
     if (current == null || !current.process.isAlive()) {
-      throw new IOException(name + " does not run");
+      throw new IOException(name + " is not running");
     }
     current.tree().stop();
   }
@@ -312,7 +313,7 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public void setClock(ClockState state) throws IOException {
-    Objects.requireNonNull(start.clock(), "no clock of its own").set(state);
+    Objects.requireNonNull(start.clock(), "the node has no adjustable clock").set(state);
     clockState = state;
   }
 
@@ -324,6 +325,6 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public ClockReading readClock() throws IOException {
-    return Objects.requireNonNull(start.clock(), "no clock of its own").read();
+    return Objects.requireNonNull(start.clock(), "the node has no adjustable clock").read();
   }
 }

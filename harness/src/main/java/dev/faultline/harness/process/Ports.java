@@ -37,7 +37,7 @@ public final class Ports {
       }
     }
     throw new IOException(
-        "no free TCP port between %s and %s on 127.0.0.1 in %s tries; end what listens there"
+        "no free TCP port between %s and %s on 127.0.0.1 after %s attempts; stop programs that use ports in this range"
             .formatted(FIRST, LAST, MOST_TRIES));
   }
 

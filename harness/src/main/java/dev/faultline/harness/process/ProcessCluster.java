@@ -158,7 +158,8 @@ public final class ProcessCluster {
       case PROXIES -> ProxiedLinks.create(layout.system(), peers, more, HOST, layout.linkSeed());
       case DIRECT -> new DirectLinks(layout.system(), peers);
       case PACKETS, SIMULATED ->
-          throw new IllegalArgumentException("processes share their packets' filter");
+          throw new IllegalArgumentException(
+              "process clusters support only proxied or direct links");
     };
   }
 
@@ -169,7 +170,7 @@ public final class ProcessCluster {
       processes.values().forEach(process -> all.register(process::kill));
     } catch (IOException e) {
       ledger.keep();
-      throw new IOException("not every node could be ended", e);
+      throw new IOException("some nodes could not be stopped", e);
     }
     disks.close();
   }

@@ -45,7 +45,7 @@ public final class ProcessTree {
           break;
         }
         if (System.nanoTime() - giveUp > 0) {
-          throw new IOException("process " + process.pid() + " was sent SIGSTOP but does not stop");
+          throw new IOException("process " + process.pid() + " did not stop after SIGSTOP");
         }
         LockSupport.parkNanos(LOOK_EVERY_NANOS);
       }
@@ -169,7 +169,7 @@ public final class ProcessTree {
       long giveUp = System.nanoTime() + STOPPED_WITHIN_NANOS;
       while (tree.isStopped()) {
         if (System.nanoTime() - giveUp > 0) {
-          throw new IOException("a signal had no effect");
+          throw new IOException("a stopped process did not resume after SIGCONT");
         }
         LockSupport.parkNanos(LOOK_EVERY_NANOS);
       }
@@ -196,7 +196,12 @@ public final class ProcessTree {
 
     void send(long pid) throws IOException {
       if (LibC.INSTANCE.kill(Math.toIntExact(pid), number) != 0) {
-        throw new IOException("process " + pid + " could not be sent " + name() + "; is it gone?");
+        throw new IOException(
+            "cannot send SIG"
+                + (this == STOP ? "STOP" : "CONT")
+                + " to process "
+                + pid
+                + "; it has exited or belongs to another user");
       }
     }
   }

@@ -25,7 +25,7 @@ class PluginTest {
   void aJarThatIsNotThereIsNamed() {
     Ran ran = runWith("no-such.jar", "raft");
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("plugin: there is no jar", "no-such.jar");
+    assertThat(ran.err()).contains("plugin: JAR file not found", "no-such.jar");
   }
 
   @Test
@@ -33,7 +33,7 @@ class PluginTest {
     Path text = Files.writeString(directory.resolve("notes.txt"), "not a jar");
     Ran ran = runWith(text.toString(), "raft");
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("notes.txt is no jar");
+    assertThat(ran.err()).contains("notes.txt is not a valid JAR file");
   }
 
   @Test
@@ -68,7 +68,8 @@ class PluginTest {
     Path jar = plugin("Twin", PluginFixture.system("Twin", "raft"), true);
     Ran ran = runWith(jar.toString(), "raft");
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("2 systems are called 'raft'", "plugged.Twin", "RaftSystem");
+    assertThat(ran.err())
+        .contains("2 systems have the same name 'raft'", "plugged.Twin", "RaftSystem");
   }
 
   @Test

@@ -51,11 +51,11 @@ class WorkloadPluginTest {
     Path moved = Files.move(jar, directory.resolve("moved.jar"));
     Ran without = run("analyze", kept);
     assertThat(without.status()).as(without.err()).isZero();
-    assertThat(without.err()).contains("'tickets' is missing", "there is no jar", "--plugin");
+    assertThat(without.err()).contains("'tickets' is missing", "JAR file not found", "--plugin");
     Ran with = run("analyze", "--plugin", moved.toString(), kept);
     assertThat(with.err()).isEmpty();
     assertThat(with.out()).startsWith("VALID");
-    assertThat(run("check", kept).err()).contains("there is no jar", "--plugin", "--model");
+    assertThat(run("check", kept).err()).contains("JAR file not found", "--plugin", "--model");
   }
 
   @Test
@@ -87,7 +87,7 @@ class WorkloadPluginTest {
   @Test
   void aValueThatItDoesNotUnderstandIsRefused() throws IOException {
     assertThat(tickets(jar(source), "--seats", "none").err())
-        .contains("--seats: 'none' is no number between 1 and 10000");
+        .contains("--seats: 'none' is not an integer between 1 and 10000");
   }
 
   @Test
@@ -166,8 +166,8 @@ class WorkloadPluginTest {
     assertThat(ran.status()).isEqualTo(254);
     assertThat(ran.err())
         .contains(
-            "compiled against another release of Faultline", "dev/faultline/workloads/Seating")
-        .contains("compile it against this release");
+            "compiled against another version of Faultline", "dev/faultline/workloads/Seating")
+        .contains("recompile it against this version");
   }
 
   private Ran tickets(String jar, String... more) {

@@ -138,7 +138,7 @@ class ComposeFileTest {
         "{image: a, ulimits: {nofile: many}} | 'many' is not a number",
         "{image: a, cap_add: [FLY]} | 'FLY' is not a known Linux capability",
         "{image: a, healthcheck: {test: x, interval: soon}} | 'soon' is not a valid duration",
-        "{image: a, restart: never} | 'never' is none of",
+        "{image: a, restart: never} | 'never' is not one of",
         "{image: a, command: 'say \"so'} | unclosed quote",
         "{image: a, privileged: true} | a privileged container can change the host",
         "{image: a, cap_add: [NET_ADMIN, cap_sys_time]} | capability SYS_TIME can change the host",

@@ -141,7 +141,8 @@ class OrphanSweeperTest {
         new OrphanSweeper(
                 directory, sweepers(new SweepPostponedException("busy", new IOException("no"))))
             .sweep();
-    assertThat(told).containsExactly("n1 (process " + orphan.pid() + ")", "left for later: busy");
+    assertThat(told)
+        .containsExactly("n1 (process " + orphan.pid() + ")", "cleanup postponed: busy");
     assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
     assertThat(ledger).exists();
   }

@@ -109,7 +109,7 @@ class NodeProcessTest {
     assertThat(directory.resolve("logs/node.log")).hasContent("no such luck");
     assertThatThrownBy(process::pause)
         .isInstanceOf(IOException.class)
-        .hasMessage("n1 does not run");
+        .hasMessage("n1 is not running");
   }
 
   @Test

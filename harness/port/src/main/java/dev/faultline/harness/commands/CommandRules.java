@@ -38,7 +38,7 @@ public final class CommandRules {
   /** Goes on to a later part of the run. What runs goes on, too. */
   public void enter(Stage next) {
     if (next.compareTo(stage) < 0) {
-      throw new IllegalArgumentException("after " + stage + " comes no " + next);
+      throw new IllegalArgumentException("stage " + next + " cannot follow stage " + stage);
     }
     stage = next;
   }

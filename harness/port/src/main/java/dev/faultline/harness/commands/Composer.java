@@ -119,8 +119,8 @@ public final class Composer {
           if (all.isEmpty()) {
             throw new CompletionException(
                 new EnvironmentException(
-                    "there are no test commands that use the system",
-                    "At least one must be called parallel_driver_NAME, serial_driver_NAME,"
+                    "found no driver or anytime test command",
+                    "Name at least one executable file parallel_driver_NAME, serial_driver_NAME,"
                         + " singleton_driver_NAME or anytime_NAME."));
           }
           List<String> templates = List.copyOf(all.keySet());
@@ -173,9 +173,9 @@ public final class Composer {
             .forEach(command ->
                 log.missed(
                     command,
-                    "the drivers did not end by themselves within "
+                    "the driver commands did not finish within "
                         + Times.span(patienceNanos)
-                        + "; --recovery gives them more time"));
+                        + "; increase --recovery to give them more time"));
       }
       return endAll(isInTime ? Stage.AFTER_DRIVERS : Stage.AFTER_FAULTS);
     });
@@ -247,7 +247,7 @@ public final class Composer {
     slots.clear(one.slot);
     rules.ended(command);
     if (cancelled.remove(one)) {
-      log.ended(one.slot, command, null, "Faultline ended it");
+      log.ended(one.slot, command, null, "stopped by Faultline");
     } else {
       log.ended(
           one.slot, command, end, failure == null ? "" : String.valueOf(failure.getMessage()));

@@ -152,8 +152,8 @@ record DescribedSystem(
   public Launch process(NodeAddresses node, SystemOptions options) throws EnvironmentException {
     if (program.isEmpty() && options.program().isEmpty()) {
       throw new EnvironmentException(
-          name + " names no program to start as a process",
-          "Add 'program' to its file, name one with --program, or use --cluster docker.");
+          name + " has no 'program', so it cannot run as local processes",
+          "Add 'program' to the system file, pass --program, or use --cluster docker.");
     }
     List<ShellWord> start = new ArrayList<>();
     program.forEach(word -> start.add(word.word(node, options)));

@@ -75,7 +75,8 @@ final class DriverClasses {
     for (YamlNode.Text one : libraries) {
       if (!COORDINATES.matcher(one.value()).matches()) {
         throw new UserError(
-            one.where(), "'" + one.value() + "' is no library; write it as GROUP:ARTIFACT:VERSION");
+            one.where(),
+            "'" + one.value() + "' is not a Maven coordinate; use GROUP:ARTIFACT:VERSION");
       }
     }
     List<String> names = libraries.stream().map(YamlNode.Text::value).toList();
@@ -100,7 +101,8 @@ final class DriverClasses {
       }
     } catch (IOException e) {
       throw new UserError(
-          libraries.getFirst().where(), "the libraries cannot be kept in " + cache + ": " + e);
+          libraries.getFirst().where(),
+          "cannot write the libraries to the cache " + cache + ": " + e);
     }
   }
 
@@ -159,8 +161,7 @@ final class DriverClasses {
     } catch (IOException unused) {
       throw new UserError(
           new EnvironmentException(
-              "the libraries of this system are fetched by Maven, and there is no 'mvn' on the"
-                  + " path",
+              "Maven is required to download this system's libraries, but 'mvn' is not on the PATH",
               "Install it (Debian: apt-get install maven)."));
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();

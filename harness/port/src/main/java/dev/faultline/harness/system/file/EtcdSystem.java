@@ -99,7 +99,7 @@ public final class EtcdSystem extends EtcdServer {
       return found.equals(version)
           ? super.refusal(options)
           : Optional.of(
-              "%s is etcd %s, not %s; name another program with --program, or behind an @ where systems are compared"
+              "%s is etcd %s, not %s; select another binary with --program, or with SYSTEM@PROGRAM in 'compare'"
                   .formatted(program, found, version));
     } catch (EnvironmentException e) {
       return Optional.of(e.what() + ". " + e.remedy());
@@ -117,7 +117,7 @@ public final class EtcdSystem extends EtcdServer {
             .start()
             .getInputStream()) {
       Matcher told = VERSION.matcher(new String(said.readAllBytes(), StandardCharsets.UTF_8));
-      return told.find() ? told.group(1) : "of no version that it tells";
+      return told.find() ? told.group(1) : "of an unknown version";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -130,7 +130,7 @@ public final class EtcdSystem extends EtcdServer {
 
   @Override
   public String description() {
-    return "etcd 3.3 and later: a binary on the path, or a container";
+    return "etcd 3.3 and later: a binary on the PATH, or a container";
   }
 
   @Override

@@ -205,7 +205,7 @@ sealed interface FaultAct {
           return answer.body();
         }
         String what =
-            "%s %s was answered with %s %s"
+            "%s %s returned HTTP %s %s"
                 .formatted(method, place, status, answer.body().strip())
                 .strip();
         throw status == NOT_FOUND || status == GONE

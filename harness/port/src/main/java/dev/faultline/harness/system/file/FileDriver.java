@@ -86,30 +86,39 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
     Optional<YamlNode> jdbc = keys.value("jdbc");
     if (client.isPresent()) {
       if (api.isPresent() || http.isPresent() || jdbc.isPresent()) {
-        throw client.get().wrong("say how the system is spoken to once: 'api' or 'client'");
+        throw client
+            .get()
+            .wrong("'client' cannot be combined with 'api', 'http' or 'jdbc'; keep only one");
       }
       return DriverClasses.driver(
           compiled.orElse(client.get().value()), client.get().where(), loader, options);
     }
     List<String> apis = List.of(ETCD_V3, HTTP, JDBC, NONE);
     if (api.isPresent() && !apis.contains(api.get().value())) {
-      throw api.get().wrong(api.get().notIn(apis) + "; another one needs a 'client' class");
+      throw api.get()
+          .wrong(
+              api.get().notIn(apis)
+                  + "; for any other API, write a driver and name it under 'client'");
     }
     return switch (api.map(YamlNode.Text::value)
         .orElse(http.isPresent() ? HTTP : jdbc.isPresent() ? JDBC : ETCD_V3)) {
       case HTTP ->
           HttpDriver.read(
-              http.orElseThrow(() -> keys.wrong("'api: http' needs the requests under 'http'")),
+              http.orElseThrow(() ->
+                  keys.wrong("'api: http' requires the key 'http', which defines the requests")),
               rules);
       case JDBC ->
           SqlDriver.read(
-              jdbc.orElseThrow(() -> keys.wrong("'api: jdbc' needs the statements under 'jdbc'")),
+              jdbc.orElseThrow(() ->
+                  keys.wrong("'api: jdbc' requires the key 'jdbc', which defines the statements")),
               rules,
               loader);
       case NONE ->
           (unused, unused2) -> {
             throw new UnsupportedOperationException(
-                "'api: none' in " + file + " leaves that to the clients of a test.");
+                "'api: none' in "
+                    + file
+                    + " means that Faultline has no client for this system; only test commands and JUnit tests can use it.");
           };
       default -> api.isPresent() ? new EtcdDriver(null) : new SupposedEtcd(file);
     };
@@ -128,9 +137,7 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
     @Override
     public String adviceOnStart() {
       return file
-          + " does not say how the nodes are spoken to, so they were asked as etcd is. Say 'api:"
-          + " http', 'api: jdbc' or a 'client'; or 'api: none' if only a test's own clients speak"
-          + " to them.";
+          + " does not specify an API, so Faultline used the etcd v3 API. Set 'api: http', 'api: jdbc' or 'client', or set 'api: none' if your tests bring their own clients.";
     }
   }
 }

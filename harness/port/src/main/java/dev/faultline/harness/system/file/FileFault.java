@@ -65,7 +65,7 @@ record FileFault(
       if (!OwnFault.isName(name) || name.contains(".")) {
         throw new UserError(
             said.getValue().where(),
-            "'%s' cannot be the name of a fault; use small letters, digits and dashes, and no name that 'list faults' has"
+            "'%s' is not a valid fault name; use lowercase letters, digits and hyphens, and avoid the built-in names in 'list faults'"
                 .formatted(name));
       }
       faults.add(read(name, said.getValue().value().mapping("a fault", KEYS), templates, here));
@@ -80,17 +80,20 @@ record FileFault(
         on.isPresent() ? on.get().choice(List.of(Reach.values()), Reach::word) : Reach.NODE;
     if (fault.list("begin").isEmpty()) {
       throw fault.wrong(
-          "'begin' is missing: which command, or which request such as 'POST /admin/backup'?");
+          "'begin' is missing: give the command that injects the fault, or an HTTP request such as 'POST /admin/backup'");
     }
     boolean endsNodes = is(fault, "heals", RESTART);
     boolean isSeenByEnd = is(fault, "probe", DOWN);
     if (isSeenByEnd && !endsNodes) {
-      throw fault.wrong("'probe: down' needs 'heals: restart': else the node would stay down");
+      throw fault.wrong(
+          "'probe: down' requires 'heals: restart'; otherwise the node would stay down");
     }
     Optional<YamlNode.Text> shows = fault.text("shows");
     FaultAct probe = isSeenByEnd ? null : act(fault, "probe", templates, here, reach);
     if (shows.isPresent() && probe == null) {
-      throw shows.get().wrong("'shows' is what a 'probe' answers; name a command or a request");
+      throw shows
+          .get()
+          .wrong("'shows' requires a 'probe' command or request whose output it can match");
     }
     return new FileFault(
         name,
@@ -182,24 +185,26 @@ record FileFault(
     List<FaultAct> acts = acts();
     List<String> handles = acts.stream().flatMap(act -> act.handles().stream()).toList();
     return switch (cluster) {
-      case "process" -> named(handles, "pid", "processes");
-      case "docker" -> named(handles, "container", "containers");
-      case "ssh" -> named(handles, "host", "on other machines");
-      case "existing" -> named(handles, "node", "somebody else's");
+      case "process" -> named(handles, "pid", cluster);
+      case "docker" -> named(handles, "container", cluster);
+      case "ssh" -> named(handles, "host", cluster);
+      case "existing" -> named(handles, "node", cluster);
       default ->
           acts.stream().anyMatch(FaultAct.OfCommand.class::isInstance)
-              ? Optional.of("it is a command, which finds no simulated node; requests do")
+              ? Optional.of(
+                  "it runs a command, which cannot reach simulated nodes; use an HTTP request instead")
               : Optional.empty();
     };
   }
 
   /** Returns what is wrong if a node is named by anything but what such nodes are known by. */
-  private static Optional<String> named(List<String> handles, String known, String what) {
+  private static Optional<String> named(List<String> handles, String known, String cluster) {
     return handles.stream()
         .filter(handle -> !handle.equals(known))
         .findFirst()
         .map(handle ->
-            "it names {%s}, and its nodes are %s; say {%s}".formatted(handle, what, known));
+            "it uses {%s}, which --cluster %s does not provide; use {%s}"
+                .formatted(handle, cluster, known));
   }
 
   /** Commands may have changed this machine; what they did to a node ended with it. */

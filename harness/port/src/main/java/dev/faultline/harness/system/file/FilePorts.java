@@ -30,7 +30,7 @@ record FilePorts(Map<String, Integer> numbers) {
         .texts()
         .forEach((name, digits) -> {
           if (!name.matches("[a-z]+")) {
-            throw digits.wrong("'" + name + "' is no name of a port; use small letters");
+            throw digits.wrong("'" + name + "' is not a valid port name; use lowercase letters");
           }
           if (!digits.value().isEmpty()) {
             numbers.put(name, number(digits));
@@ -42,7 +42,7 @@ record FilePorts(Map<String, Integer> numbers) {
   private static int number(YamlNode.Text digits) {
     int number = digits.value().matches("\\d{1,5}") ? Integer.parseInt(digits.value()) : 0;
     if (number < 1 || number > HIGHEST) {
-      throw digits.wrong("'" + digits.value() + "' is no port between 1 and " + HIGHEST);
+      throw digits.wrong("'" + digits.value() + "' is not a port number between 1 and " + HIGHEST);
     }
     return number;
   }

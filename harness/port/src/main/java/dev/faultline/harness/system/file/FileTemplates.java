@@ -30,10 +30,10 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
     Template template = Template.of(text, known);
     for (String variable : template.variables()) {
       if (variable.equals(SOCKS) && routing != PeerRouting.SOCKS) {
-        throw text.wrong("'{socks}' needs 'peers: socks'");
+        throw text.wrong("'{socks}' requires 'peers: socks'");
       }
       if (variable.startsWith(METRICS) && !hasMetrics) {
-        throw text.wrong("'{" + variable + "}' needs 'metrics' among the 'ports'");
+        throw text.wrong("'{" + variable + "}' requires a 'metrics' entry under 'ports'");
       }
     }
     return template;

@@ -98,7 +98,7 @@ record MemberCommands(
     return BlockingProbe.ask(() -> {
       run(words.promote(), through, node);
       if (!list(through).getOrDefault(node, false)) {
-        throw new IOException(through + " does not list " + node);
+        throw new IOException(node + " is missing from the member list of " + through);
       }
       added.remove(node);
       return null;

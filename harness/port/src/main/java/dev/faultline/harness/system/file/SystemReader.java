@@ -59,7 +59,7 @@ final class SystemReader {
     known.put(Template.JAVA, Path.of(System.getProperty("java.home"), "bin", "java").toString());
     Optional<YamlNode.Text> standard = keys.text("version");
     if (standard.isEmpty() && version.isPresent()) {
-      throw keys.wrong("no 'version' can be chosen of this system");
+      throw keys.wrong("cannot select a version of this system: its file has no 'version' key");
     }
     standard.ifPresent(own -> known.put(Template.VERSION, version.orElse(own.value())));
     readOptions(arguments);
@@ -81,7 +81,12 @@ final class SystemReader {
         keys.within("options", List.of()).texts().entrySet()) {
       String name = option.getKey();
       if (!name.matches("[a-z][a-z-]*") || Template.names().contains(name)) {
-        throw option.getValue().wrong("'" + name + "' cannot be the name of an option");
+        throw option
+            .getValue()
+            .wrong(
+                "'"
+                    + name
+                    + "' is not a valid option name; use lowercase letters and hyphens, and avoid the names of built-in variables");
       }
       options.put(
           name,
@@ -95,9 +100,12 @@ final class SystemReader {
   }
 
   private String name() {
-    YamlNode.Text said = keys.required("name", "what is the system called?");
+    YamlNode.Text said = keys.required("name", "give the system a name");
     if (!said.value().matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._-]*")) {
-      throw said.wrong("'" + said.value() + "' is no name; use letters, digits, dot, dash");
+      throw said.wrong(
+          "'"
+              + said.value()
+              + "' is not a valid system name; use letters, digits, dots, underscores and hyphens");
     }
     return said.value();
   }
@@ -106,11 +114,10 @@ final class SystemReader {
     if ((routing == PeerRouting.ADDRESSES || routing == PeerRouting.SOCKS)
         && !ports.more().isEmpty()) {
       throw keys.wrong(
-          "only the port 'peer' can be cut off then; say 'peers: java', 'peers: names' or 'peers:"
-              + " direct' beside further 'ports'");
+          "with 'peers: addresses' or 'peers: socks', network faults affect only the port 'peer'; for additional 'ports', use 'peers: java', 'peers: names' or 'peers: direct'");
     }
     if (image.isPresent() && keys.value("files").isPresent()) {
-      throw keys.wrong("'files' are for processes; an image brings its own");
+      throw keys.wrong("'files' cannot be combined with 'image'; put the files into the image");
     }
     DescribedSystem.Words words = nodeWords(keys);
     refuseTlsFiles(words);
@@ -172,15 +179,16 @@ final class SystemReader {
     List<Template> list = command(members, "list");
     List<Template> remove = command(members, "remove");
     if (list.isEmpty() != remove.isEmpty()) {
-      throw members.wrong("'list' and 'remove' need each other");
+      throw members.wrong("'list' and 'remove' must be specified together");
     }
     if (list.isEmpty() && !driver.changesMembers()) {
-      throw members.wrong("how are members changed? Say 'list', 'listed', 'remove' and 'promote'");
+      throw members.wrong(
+          "this system's driver cannot change the membership; specify 'list', 'listed', 'remove' and 'promote'");
     }
     YamlNode.Text listed =
         list.isEmpty()
             ? new YamlNode.Text("", "")
-            : members.required("listed", "what does 'list' print of a member?");
+            : members.required("listed", "give the text that 'list' prints for a member");
     return Optional.of(
         new MemberCommands.Words(
             list,
@@ -216,7 +224,7 @@ final class SystemReader {
         words.variables().filter(variable -> variable.startsWith(Template.TLS)).findFirst();
     if (file.isPresent()) {
       throw keys.wrong(
-          "'{" + file.get() + "}' is only for the 'arguments' and 'environment' under 'tls'");
+          "'{" + file.get() + "}' is only available in 'arguments' and 'environment' under 'tls'");
     }
   }
 
@@ -248,9 +256,7 @@ final class SystemReader {
     YamlNode.Text text =
         keys.required(
             "peers",
-            "how do nodes find their peers? 'addresses': each is told an address of its own for"
-                + " every peer; 'socks': they dial through a SOCKS5 proxy; 'java': Java does that"
-                + " for them; 'names': Java looks names up for them; 'direct': none of these");
+            "specify how nodes connect to each other. Use 'addresses' if each node accepts its own list of peer addresses, 'socks' if nodes support a SOCKS5 proxy, 'java' to set the JVM's proxy, 'names' to give the JVM a hosts file, or 'direct' for no proxies");
     return text.choice(List.of(PeerRouting.values()), PeerRouting::word);
   }
 
@@ -262,15 +268,13 @@ final class SystemReader {
     List<String> used = words.variables().toList();
     if (!used.contains(FileTemplates.SOCKS)) {
       throw keys.wrong(
-          "with 'peers: socks' the nodes must be told of their proxy: use {socks:ADDRESS} in an"
-              + " argument or the environment");
+          "'peers: socks' requires passing the proxy's address to the nodes; use {socks:ADDRESS} in 'arguments' or 'environment'");
     }
     Stream<String> ofFiles = files.values().stream().flatMap(file -> file.variables().stream());
     if (!words("program").isEmpty()
         && Stream.concat(used.stream(), ofFiles).noneMatch(name -> name.startsWith("peer"))) {
       throw keys.wrong(
-          "with 'peers: socks' the nodes must be told where to listen: use {peer} in an argument,"
-              + " the environment or 'files'");
+          "'peers: socks' requires passing the listen address to the nodes; use {peer} in 'arguments', 'environment' or 'files'");
     }
   }
 
@@ -282,7 +286,9 @@ final class SystemReader {
     if (!text.get().value().matches("/\\S*")) {
       throw text.get()
           .wrong(
-              "'" + text.get().value() + "' is neither 'tcp' nor a path that begins with a slash");
+              "'"
+                  + text.get().value()
+                  + "' is not a valid health check; use 'tcp' or an HTTP path such as /health");
     }
     return HealthCheck.http(text.get().value());
   }

@@ -92,7 +92,7 @@ public final class Systems {
         throw new UserError(
             "plugin",
             namesakes.size()
-                + " systems are called '"
+                + " systems have the same name '"
                 + system.name()
                 + "': "
                 + namesakes.stream()
@@ -134,10 +134,10 @@ public final class Systems {
     List<String> choice = new ArrayList<>(names);
     choice.addAll(Gallery.descriptions().keySet());
     throw new IllegalArgumentException(
-        "no system is called '"
+        "unknown system '"
             + name
             + "'"
             + NearestName.choice(name, choice)
-            + ", or a file whose name ends with .yaml");
+            + ", or the path of a system file that ends in .yaml");
   }
 }

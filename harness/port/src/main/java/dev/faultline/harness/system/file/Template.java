@@ -120,8 +120,8 @@ record Template(String text, Map<String, String> known) {
       String wrong =
           switch (braces.group()) {
             case "{{", "}}" -> "";
-            case "{" -> "a '{' has no '}' after it; write '{{' for the character itself";
-            case "}" -> "a '}' has no '{' before it; write '}}' for the character itself";
+            case "{" -> "unmatched '{'; write '{{' for a literal brace";
+            case "}" -> "unmatched '}'; write '}}' for a literal brace";
             default -> mistake(braces.group("name"), braces.group("form"), known);
           };
       if (!wrong.isEmpty()) {
@@ -135,7 +135,8 @@ record Template(String text, Map<String, String> known) {
   private static String mistake(String name, @Nullable String form, Map<String, String> known) {
     if (REPEATED.contains(name)) {
       return form == null || form.equals(":") || form.contains("{")
-          ? "'{%1$s}' takes a form without braces, such as {%1$s:NODE=ADDRESS}".formatted(name)
+          ? "'{%1$s}' requires a format for each address, without braces, such as {%1$s:NODE=ADDRESS}"
+              .formatted(name)
           : mistakeInForm(form, known);
     }
     if (!PLAIN.containsKey(name) && !known.containsKey(name)) {
@@ -146,11 +147,12 @@ record Template(String text, Map<String, String> known) {
           .formatted(name, nearest.isEmpty() ? NearestName.choice(name, all) : nearest);
     }
     if (form != null) {
-      return "'{" + name + "}' takes nothing after its name";
+      return "'{" + name + "}' does not accept a format after ':'";
     }
     return List.of(LIBRARIES, DRIVER, VERSION).contains(name) && !known.containsKey(name)
-        ? "'{%s}' needs %s in this file"
-            .formatted(name, name.equals(DRIVER) ? "a 'client' in Java" : "'" + name + "'")
+        ? "'{%s}' requires %s in this file"
+            .formatted(
+                name, name.equals(DRIVER) ? "a Java source file as 'client'" : "'" + name + "'")
         : "";
   }
 
@@ -171,7 +173,8 @@ record Template(String text, Map<String, String> known) {
         .map(word -> Map.entry(word, NearestName.hint(word, missing)))
         .filter(word -> !word.getValue().isEmpty())
         .findFirst()
-        .map(word -> "'" + word.getKey() + "' is no part of an address" + word.getValue())
+        .map(word ->
+            "'" + word.getKey() + "' is not a placeholder for address lists" + word.getValue())
         .orElse("");
   }
 

@@ -153,7 +153,7 @@ public final class FakeTime {
         new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
     long halfNanos = (System.nanoTime() - askedNanos) / 2;
     if (!said.matches("-?\\d{10,}")) {
-      throw new IOException("'date' does not tell the time: " + said);
+      throw new IOException("cannot read the node's clock: 'date +%s%N' printed " + said);
     }
     long shown = Long.parseLong(said);
     long right = asked.getEpochSecond() * 1_000_000_000L + asked.getNano() + halfNanos;

@@ -50,7 +50,7 @@ public record LocalCommand(List<String> words, Path directory) {
                     this,
                     inTime
                         ? "failed with exit code " + status
-                        : "did not end within " + OVER_WITHIN_SECONDS + " s",
+                        : "timed out after " + OVER_WITHIN_SECONDS + " s",
                     printed.isEmpty() ? "" : ": " + printed));
       }
       return printed;

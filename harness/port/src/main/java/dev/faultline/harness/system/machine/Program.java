@@ -45,15 +45,20 @@ public record Program(String name, String remedy) {
       Path named = Path.of(options.program().get()).toAbsolutePath();
       if (!Files.isExecutable(named)) {
         throw new EnvironmentException(
-            "there is no program " + named, "Name one that can be executed with --program.");
+            "program not found or not executable: " + named,
+            "Pass the path of an executable file to --program.");
       }
       return named.toString();
     }
     return onPath()
         .orElseThrow(() ->
             new EnvironmentException(
-                name.contains("/") ? "there is no program " + name : name + " is not on the path",
-                "Install it (" + remedy + "), name it with --program, or use --cluster docker."))
+                name.contains("/")
+                    ? "program not found or not executable: " + name
+                    : name + " is not on the PATH",
+                "Install it ("
+                    + remedy
+                    + "), pass its path to --program, or use --cluster docker."))
         .toString();
   }
 }

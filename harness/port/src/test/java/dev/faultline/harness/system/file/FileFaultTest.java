@@ -101,7 +101,7 @@ class FileFaultTest {
     assertThatThrownBy(() -> fault.begin(node(false, 1))).hasMessage("n2 is not running");
     assertThat(fault.endAfterCrash(node(true, 1))).isEmpty();
     assertThat(fault.refusal("process")).isEmpty();
-    assertThat(fault.refusal("docker").orElseThrow()).contains("{pid}", "say {container}");
+    assertThat(fault.refusal("docker").orElseThrow()).contains("{pid}", "use {container}");
     assertThat(fault.refusal("simulated").orElseThrow()).contains("a command");
   }
 
@@ -138,7 +138,7 @@ class FileFaultTest {
       assertThat(fault.reach()).isEqualTo(Reach.CLUSTER);
       FaultProvider refused = fault("{begin: DELETE /backup}");
       assertThatThrownBy(() -> refused.begin(node))
-          .hasMessageContaining("/backup was answered with 404 state: running");
+          .hasMessageContaining("/backup returned HTTP 404 state: running");
     } finally {
       server.stop(0);
     }
@@ -149,13 +149,13 @@ class FileFaultTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "{end: rm x} | 'begin' is missing: which command, or which request",
-        "{begin: x, on: nods} | 'nods' is none of node, nodes, cluster; did you mean 'node'?",
+        "{end: rm x} | 'begin' is missing: give the command that injects the fault",
+        "{begin: x, on: nods} | 'nods' is not one of node, nodes, cluster; did you mean 'node'?",
         "{begin: x, stop: y} | unknown key 'stop'",
-        "{begin: x, probe: down} | 'probe: down' needs 'heals: restart'",
-        "{begin: x, shows: y} | 'shows' is what a 'probe' answers",
+        "{begin: x, probe: down} | 'probe: down' requires 'heals: restart'",
+        "{begin: x, shows: y} | 'shows' requires a 'probe'",
         "{begin: 'kill {pdi}'} | unknown variable '{pdi}'; did you mean 'pid'?",
-        "x | a fault is a list of 'key: value' lines"
+        "x | a fault must be a mapping of 'key: value' pairs"
       })
   void mistakesAreToldWithTheirPlace(String said, String why) {
     assertThatThrownBy(() -> fault(said))
@@ -172,6 +172,6 @@ class FileFaultTest {
             directory.resolve("db.yaml"),
             "name: db\nprogram: sh\npeers: direct\nfaults: {'" + name + "': {begin: x}}\n");
     assertThatThrownBy(() -> SystemFile.read(file, getClass().getClassLoader()))
-        .hasMessageContaining("'" + name + "' cannot be the name of a fault");
+        .hasMessageContaining("'" + name + "' is not a valid fault name");
   }
 }

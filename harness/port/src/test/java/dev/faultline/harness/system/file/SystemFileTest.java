@@ -350,12 +350,12 @@ class SystemFileTest {
     SystemUnderTest system = read("name: db\nprogram: ./no-such\npeers: addresses\n");
     assertThatThrownBy(() -> launched(system))
         .isInstanceOf(EnvironmentException.class)
-        .hasMessageContaining("there is no program " + directory)
+        .hasMessageContaining("program not found or not executable: " + directory)
         .hasMessageContaining("--program");
     SystemUnderTest imageOnly = read("name: db\nimage: db\npeers: addresses\n");
     assertThatThrownBy(() -> launched(imageOnly))
         .isInstanceOf(EnvironmentException.class)
-        .hasMessageContaining("names no program");
+        .hasMessageContaining("has no 'program'");
   }
 
   @ParameterizedTest
@@ -363,56 +363,53 @@ class SystemFileTest {
       delimiter = '|',
       value = {
         "nmae: db|:1:1: unknown key 'nmae'; did you mean 'name'?",
-        "name: db\\nname: db2|:2:1: 'name' is said twice",
-        "- a|:1:1: a system is a list of 'key: value' lines",
+        "name: db\\nname: db2|:2:1: duplicate key 'name'",
+        "- a|:1:1: a system must be a mapping of 'key: value' pairs",
         "''|:1:1: 'name' is missing",
-        "name: a b|:1:7: 'a b' is no name",
-        "name: [a]|:1:7: 'name' takes plain text here",
-        "name: db\\nprogram: {java}|:2:10: 'program' takes plain text here; a text that begins with"
-            + " { needs quotes",
+        "name: a b|:1:7: 'a b' is not a valid system name",
+        "name: [a]|:1:7: 'name' must be a single value here",
+        "name: db\\nprogram: {java}|:2:10: 'program' must be a single value here; put quotes around a value that starts with"
+            + " {",
         "name: db|:1:1: a system needs an 'image' or a 'program', or both",
-        "name: db\\nprogram: sh|:1:1: 'peers' is missing: how do nodes find their peers?",
-        "name: db\\nprogram: sh\\npeers: adresses|:3:8: 'adresses' is none of addresses, socks,"
+        "name: db\\nprogram: sh|:1:1: 'peers' is missing: specify how nodes connect",
+        "name: db\\nprogram: sh\\npeers: adresses|:3:8: 'adresses' is not one of addresses, socks,"
             + " java, names, direct; did you mean 'addresses'?",
-        "name: db\\nprogram: sh\\npeers: socks|:1:1: with 'peers: socks' the nodes must be told",
-        "name: db\\nprogram: sh\\npeers: socks\\narguments: ['{socks:ADDRESS}']|:1:1: with 'peers:"
-            + " socks' the nodes must be told where",
-        "LEAST:arguments: ['{socks:ADDRESS}']|:4:13: '{socks}' needs 'peers: socks'",
+        "name: db\\nprogram: sh\\npeers: socks|:1:1: 'peers: socks' requires passing the proxy",
+        "name: db\\nprogram: sh\\npeers: socks\\narguments: ['{socks:ADDRESS}']|:1:1: 'peers:"
+            + " socks' requires passing the listen address",
+        "LEAST:arguments: ['{socks:ADDRESS}']|:4:13: '{socks}' requires 'peers: socks'",
         "LEAST:arguments:\\n  - a\\n  - b {nod}|:6:5: in 'b {nod}': unknown variable '{nod}'",
-        "LEAST:arguments: ['{metrics}']|:4:13: '{metrics}' needs 'metrics' among the 'ports'",
+        "LEAST:arguments: ['{metrics}']|:4:13: '{metrics}' requires a 'metrics' entry under 'ports'",
         "name: db\\npeers: direct\\nprogram: [sh, '{heer}/a']|:3:15: in '{heer}/a': unknown"
             + " variable '{heer}'; did you mean 'here'?",
-        "LEAST:arguments: [[a]]|:4:13: 'arguments' takes plain text here",
-        "LEAST:environment: [a]|:4:14: 'environment' is a list of 'key: value' lines",
+        "LEAST:arguments: [[a]]|:4:13: 'arguments' must be a single value here",
+        "LEAST:environment: [a]|:4:14: 'environment' must be a mapping of 'key: value' pairs",
         "LEAST:environment:\\n  A: '{nodez}'|:5:6: in '{nodez}': unknown variable",
-        "LEAST:clock: lib|:4:8: 'lib' is none of unknown, kernel, libc, monotonic, served; did you"
+        "LEAST:clock: lib|:4:8: 'lib' is not one of unknown, kernel, libc, monotonic, served; did you"
             + " mean 'libc'?",
-        "LEAST:simulated-as: linx|:4:15: 'linx' is none of java, linux; did you mean 'linux'?",
-        "LEAST:ports: {election: 1}|:1:1: only the port 'peer' can be cut off then",
-        "LEAST:arguments: ['{version}']|needs 'version' in this file",
-        "LEAST:arguments: ['{driver}']|needs a 'client' in Java in this file",
-        "LEAST:libraries: [zookeeper]|:4:13: 'zookeeper' is no library; write it as GROUP",
+        "LEAST:simulated-as: linx|:4:15: 'linx' is not one of java, linux; did you mean 'linux'?",
+        "LEAST:ports: {election: 1}|:1:1: with 'peers: addresses' or 'peers: socks', network faults",
+        "LEAST:arguments: ['{version}']|requires 'version' in this file",
+        "LEAST:arguments: ['{driver}']|requires a Java source file as 'client' in this file",
+        "LEAST:libraries: [zookeeper]|:4:13: 'zookeeper' is not a Maven coordinate; use GROUP",
         "LEAST:ports: {clients: 1}|:4:9: unknown key 'clients'; did you mean 'client'?",
-        "LEAST:ports: {client: 0}|:4:17: '0' is no port between 1 and 65535",
-        "LEAST:image: x\\nports: {peer: 65536}|:5:15: '65536' is no port",
-        "LEAST:health: ready|:4:9: 'ready' is neither 'tcp' nor a path",
-        "LEAST:api: etcd-v2|:4:6: 'etcd-v2' is none of etcd-v3, http, jdbc, none; did you mean"
+        "LEAST:ports: {client: 0}|:4:17: '0' is not a port number between 1 and 65535",
+        "LEAST:image: x\\nports: {peer: 65536}|:5:15: '65536' is not a port number",
+        "LEAST:health: ready|:4:9: 'ready' is not a valid health check",
+        "LEAST:api: etcd-v2|:4:6: 'etcd-v2' is not one of etcd-v3, http, jdbc, none; did you mean"
             + " 'etcd-v3'?",
-        "LEAST:api: etcd-v3\\nclient: x.Y|:5:9: say how the system is spoken to once: 'api' or"
-            + " 'client'",
-        "LEAST:client: x.Y|:4:9: the class x.Y is not on the class path; name the jar",
+        "LEAST:api: etcd-v3\\nclient: x.Y|:5:9: 'client' cannot be combined with 'api'",
+        "LEAST:client: x.Y|:4:9: the class x.Y is not on the class path; add its JAR file",
         "LEAST:client: java.lang.String|:4:9: the class java.lang.String does not implement",
-        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Broken|constructor throws"
+        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Broken|constructor threw"
             + " java.lang.IllegalStateException: no license",
-        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Needy|has no public"
-            + " constructor without parameters",
-        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Abstract|it must be a"
-            + " public class that is not abstract",
-        "LEAST:members: {list: [a], listed: b}|and 'remove' need each other",
-        "LEAST:members: {list: [a], remove: [b]}|is missing: what does 'list' print",
-        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Silent\\nmembers: {}|how"
-            + " are members changed?",
-        "name: [|not YAML",
+        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Needy|has no public no-argument constructor",
+        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Abstract|it must be"
+            + " public and not abstract",
+        "LEAST:members: {list: [a], listed: b}|and 'remove' must be specified together",
+        "LEAST:members: {list: [a], remove: [b]}|is missing: give the text that 'list' prints",
+        "LEAST:client: dev.faultline.harness.system.file.SystemFileTest$Silent\\nmembers: {}|cannot change the membership",
+        "name: [|invalid YAML",
       })
   void saysWhereAndWhatIsWrong(String text, String message) {
     assertThatThrownBy(() -> read(text.replace("LEAST:", LEAST).replace("\\n", "\n")))
@@ -470,7 +467,7 @@ class SystemFileTest {
     }
   }
 
-  /** One whose constructor throws. */
+  /** One whose constructor threw. */
   public static final class Broken extends Silent {
     public Broken() {
       throw new IllegalStateException("no license");

@@ -60,16 +60,16 @@ class TemplateTest {
       value = {
         "{nod}|unknown variable '{nod}'; did you mean 'node'?",
         "{leader}|unknown variable '{leader}'; there is: node, index,",
-        "{node|a '{' has no '}' after it; write '{{'",
-        "node}|a '}' has no '{' before it; write '}}'",
-        "{node:NODE}|'{node}' takes nothing after its name",
-        "{cluster}|'{cluster}' takes a form without braces, such as {cluster:NODE=ADDRESS}",
-        "{cluster:}|'{cluster}' takes a form",
-        "{cluster:{node}}|'{cluster}' takes a form without braces",
+        "{node|unmatched '{'; write '{{'",
+        "node}|unmatched '}'; write '}}'",
+        "{node:NODE}|'{node}' does not accept a format",
+        "{cluster}|'{cluster}' requires a format for each address, without braces, such as {cluster:NODE=ADDRESS}",
+        "{cluster:}|'{cluster}' requires a format",
+        "{cluster:{node}}|'{cluster}' requires a format",
         "{}|unknown variable '{}'",
         "{heer}|unknown variable '{heer}'; did you mean 'here'?",
-        "{cluster:NODE=ADRESS}|'ADRESS' is no part of an address; did you mean 'ADDRESS'?",
-        "{others:HOST:ELECTOIN}|'ELECTOIN' is no part of an address; did you mean 'ELECTION'?",
+        "{cluster:NODE=ADRESS}|'ADRESS' is not a placeholder for address lists; did you mean 'ADDRESS'?",
+        "{others:HOST:ELECTOIN}|'ELECTOIN' is not a placeholder for address lists; did you mean 'ELECTION'?",
       })
   void saysWhereAndWhatIsWrong(String template, String message) {
     assertThatThrownBy(() -> template(template))
