@@ -79,7 +79,7 @@ class SshRunIT {
   @Test
   void theBundledServerIsValidUnderFaults() throws Exception {
     String[] options = {
-      "--faults=kill,pause,partition", "--every=4s", "--for=2s", "--duration=15s"
+      "--faults=kill,pause,partition", "--every=4s", "--fault-duration=2s", "--duration=15s"
     };
     HarnessProcess harness = run(options);
     for (int i = 0; i < 3 && harness.status() == 2; i++) {
@@ -162,7 +162,8 @@ class SshRunIT {
   @Tag("nightly")
   @Test
   void hostsCleanUpWhenFaultlineIsKilled() throws Exception {
-    HarnessProcess harness = run("--faults=partition", "--every=2s", "--for=1m", "--duration=5m");
+    HarnessProcess harness =
+        run("--faults=partition", "--every=2s", "--fault-duration=1m", "--duration=5m");
     await().atMost(PATIENCE).until(() -> machines.left().toString().contains("table"));
     harness.endForcibly();
     assertNothingLeft();
@@ -176,7 +177,7 @@ class SshRunIT {
       "--deviation=acknowledge-before-flush",
       "--faults=disk:lost-writes",
       "--every=4s",
-      "--for=1s",
+      "--fault-duration=1s",
       "--duration=12s"
     };
     HarnessProcess harness = run("n1", machines.config(), options);
@@ -191,7 +192,7 @@ class SshRunIT {
   void faultyDisksAreUnmountedWhenFaultlineIsKilled() throws Exception {
     assumeTrue(FailingDisks.mayMount(), "no disks can be mounted here");
     HarnessProcess harness =
-        run("--faults=disk:full,disk:error", "--every=3s", "--for=2s", "--duration=5m");
+        run("--faults=disk:full,disk:error", "--every=3s", "--fault-duration=2s", "--duration=5m");
     await().atMost(PATIENCE).until(() -> harness.said().split("fault healed: ", -1).length > 3);
     assertThat(harness.said()).doesNotContain("exited unexpectedly");
     assertThat(machines.left().toString()).contains("has mounted");
@@ -209,7 +210,7 @@ class SshRunIT {
             "--faults=clock:offset",
             "--set-clocks",
             "--every=2s",
-            "--for=1m",
+            "--fault-duration=1m",
             "--duration=5m");
     await().atMost(PATIENCE).until(() -> machines.clocksAhead().compareTo(MUCH) > 0);
     harness.signal("STOP");
@@ -228,7 +229,8 @@ class SshRunIT {
   @Tag("nightly")
   @Test
   void linksAreSlowWhereTheKernelHasTheMeans() throws Exception {
-    HarnessProcess harness = run("--faults=slow", "--every=3s", "--for=2s", "--duration=12s");
+    HarnessProcess harness =
+        run("--faults=slow", "--every=3s", "--fault-duration=2s", "--duration=12s");
     int status = harness.status();
     assumeFalse(harness.err().contains("kernel cannot delay packets"), harness.err());
     assertThat(status).as(harness.said()).isZero();
