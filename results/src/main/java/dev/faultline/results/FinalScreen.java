@@ -136,7 +136,7 @@ final class FinalScreen {
   /** Returns why {@code result} is UNKNOWN, with the name of its checker. */
   private static String reason(CheckResult result) {
     return result.verdict() instanceof Verdict.Unknown(String reason)
-        ? reason + " (" + result.checker() + " checker)"
+        ? reason + " (" + result.displayName() + " checker)"
         : "";
   }
 

@@ -192,7 +192,7 @@ public final class FindingEvidence {
         timed ? NumberText.seconds(history.timeNanos(invocation)) : "",
         "–",
         known ? end(completion) : "?",
-        history.processName(history.process(invocation)),
+        history.clientName(history.process(invocation)),
         node == null ? "" : node,
         history.f(invocation),
         text.value(invocation),

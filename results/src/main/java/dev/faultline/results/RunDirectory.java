@@ -92,7 +92,7 @@ public record RunDirectory(Path path) {
     Path directory = follow(path);
     if (!Files.exists(directory)) {
       throw new StoredResultsException(
-          directory + " does not exist. Runs lie in results/runs unless --out said otherwise.");
+          directory + " does not exist. Runs are stored in results/runs unless --out was given.");
     }
     if (!Files.isDirectory(directory)) {
       throw new StoredResultsException(directory + " is a file; give the run's directory.");

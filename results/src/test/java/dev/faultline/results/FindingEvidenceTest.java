@@ -35,7 +35,7 @@ class FindingEvidenceTest {
 
     assertThat(lines)
         .containsExactly(
-            "  #4  2.200 – 3.400 s  process 0  n2  read  1  ok   n2 paused from 2.0 s",
+            "  #4  2.200 – 3.400 s  client 0  n2  read  1  ok   n2 paused from 2.0 s",
             "  faults on other nodes: n3 and n4 cut off from the others from 2.1 s",
             "  leader: n2, term 3; n5, term 4, seen from 3.5 s");
   }
@@ -110,8 +110,8 @@ class FindingEvidenceTest {
             lines(
                 told, new Finding(Finding.Severity.VIOLATION, "x", "k", List.of(1, 3), List.of())))
         .containsExactly(
-            "  #1  2.010 – 2.020 s  process 0  n2  read  1  ok",
-            "  #3  2.110 – 5.010 s  process 0  n2  read  1  ok   n2 paused from 2.1 s");
+            "  #1  2.010 – 2.020 s  client 0  n2  read  1  ok",
+            "  #3  2.110 – 5.010 s  client 0  n2  read  1  ok   n2 paused from 2.1 s");
   }
 
   @Test
@@ -151,9 +151,9 @@ class FindingEvidenceTest {
                 told,
                 new Finding(Finding.Severity.VIOLATION, "x", null, List.of(0, 2, 4), List.of())))
         .containsExactly(
-            "  #0  0.000 – 0.001 s  process 0  read  [3,7]  ok",
-            "  #2  0.002 – 0.003 s  process 0  cas   7 → 8  ok",
-            "  #4  0.004 – 0.005 s  process 0  read  null   ok");
+            "  #0  0.000 – 0.001 s  client 0  read  [3,7]  ok",
+            "  #2  0.002 – 0.003 s  client 0  cas   7 → 8  ok",
+            "  #4  0.004 – 0.005 s  client 0  read  null   ok");
   }
 
   /** What a server replies to a change says nothing of it. */
@@ -176,9 +176,9 @@ class FindingEvidenceTest {
                 told,
                 new Finding(Finding.Severity.VIOLATION, "x", null, List.of(0, 2, 4), List.of())))
         .containsExactly(
-            "  #0  – #1  process 0  write     1         ok",
-            "  #2  – #3  process 0  cas       5 → 2     ok",
-            "  #4  – #5  process 0  contains  3 → true  ok");
+            "  #0  – #1  client 0  write     1         ok",
+            "  #2  – #3  client 0  cas       5 → 2     ok",
+            "  #4  – #5  client 0  contains  3 → true  ok");
   }
 
   private static List<String> lines(History history, Finding finding) {

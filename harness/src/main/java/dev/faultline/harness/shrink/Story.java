@@ -109,8 +109,8 @@ final class Story {
     Json exit = history.value(history.indexOf(finding.events().getLast()));
     String reason = Members.text(exit, "reason");
     return Members.member(exit, Phase.ABOUT) instanceof Json.Obj
-        ? reason
-        : Members.text(exit, "node") + " ends by itself" + (reason.isEmpty() ? "" : ": " + reason);
+        ? LogsChecker.INVARIANT_VIOLATED + ": " + reason
+        : Members.text(exit, "node") + " crashed" + (reason.isEmpty() ? "" : ": " + reason);
   }
 
   /** Returns a story in lines of up to {@code width} columns, one or more for each step. */

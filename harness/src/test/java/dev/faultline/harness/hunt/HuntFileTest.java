@@ -155,9 +155,9 @@ class HuntFileTest {
   void partsOfOtherHuntsAreRefused() {
     HuntFile first = part(new Shard(1, 2), 10, 60, 800, "a");
     assertThatThrownBy(() -> merge(first, first))
-        .hasMessage("a and b are both part 1/2; give one of them.");
+        .hasMessage("a and b are both shard 1/2; give only one of them.");
     assertThatThrownBy(() -> merge(first, part(new Shard(2, 3), 1, 1, 1, "b")))
-        .hasMessageStartingWith("a and b are no parts of one whole: ");
+        .hasMessageStartingWith("a and b are not shards of the same job: ");
     HuntFile other = part(new Shard(2, 2), 1, 1, 1, "b");
     HuntFile seeded =
         new HuntFile(
@@ -168,7 +168,7 @@ class HuntFileTest {
             other.record(),
             other.leads());
     assertThatThrownBy(() -> merge(first, seeded))
-        .hasMessageStartingWith("a and b are no parts of one whole: ");
+        .hasMessageStartingWith("a and b are not shards of the same job: ");
   }
 
   private static HuntFile merge(HuntFile a, HuntFile b) {

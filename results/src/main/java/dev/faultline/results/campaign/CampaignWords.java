@@ -156,7 +156,7 @@ public final class CampaignWords {
   static String claim(CampaignFinding finding) {
     return finding
         .foundWith()
-        .map(main -> finding.identity().kind() + ", in the same run as " + main.shortName())
+        .map(main -> finding.identity().kind().title() + ", in the same run as " + main.shortName())
         .orElseGet(() -> outcome(finding).sentence());
   }
 
@@ -172,7 +172,7 @@ public final class CampaignWords {
 
   /**
    * Returns one line of {@code accepted.yaml} for each new or known finding, without its reason:
-   * {@code F-3f2a91c0: # register: stale-read}.
+   * {@code F-3f2a91c0: # register: Stale read}.
    */
   public static List<String> toAccept(CampaignComparison comparison) {
     return comparison.findings().stream()
@@ -180,7 +180,7 @@ public final class CampaignWords {
         .map(CampaignFinding::identity)
         .map(finding ->
             "%s: # %s: %s"
-                .formatted(finding.shortName(), finding.workload(), finding.kind().violation()))
+                .formatted(finding.shortName(), finding.workload(), finding.kind().title()))
         .map(line -> ScreenText.fitting(line.replaceAll("\\s+", " "), ScreenText.WIDTH))
         .toList();
   }

@@ -55,7 +55,7 @@ final class CommonCause {
     String all = "all " + NumberText.count(broken.size()) + " failed runs";
     Set<String> said = shared(broken, CommonCause::wordsOfNodes);
     if (!said.isEmpty()) {
-      return "in " + all + " a node " + said.iterator().next();
+      return all + " have the same finding (" + said.iterator().next() + ")";
     }
     List<Cell> passed = ended(campaign, false);
     Set<String> traits = shared(broken, CommonCause::traits);
@@ -91,7 +91,7 @@ final class CommonCause {
   private static List<String> wordsOfNodes(Cell cell) {
     return Objects.requireNonNull(cell.outcome()).kinds().stream()
         .filter(kind -> kind.checker().equals("logs"))
-        .map(FindingKind::violation)
+        .map(FindingKind::title)
         .toList();
   }
 

@@ -28,7 +28,7 @@ public record Shard(int number, int of) {
 
   public Shard {
     if (of < 1 || of > MOST || number < 1 || number > of) {
-      throw new IllegalArgumentException("there is no part " + number + " of " + of);
+      throw new IllegalArgumentException("there is no shard " + number + " of " + of);
     }
   }
 
@@ -50,7 +50,7 @@ public record Shard(int number, int of) {
     Matcher parts = FORM.matcher(text.strip());
     int of = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
     if (of == 0) {
-      throw new IllegalArgumentException("'" + text + "' is no part of a whole; write " + example);
+      throw new IllegalArgumentException("'" + text + "' is not a valid shard; write " + example);
     }
     int number = Integer.parseInt(parts.group(1)) - first + 1;
     if (number == 0) {
@@ -59,7 +59,7 @@ public record Shard(int number, int of) {
     }
     if (number > of || of > MOST) {
       throw new IllegalArgumentException(
-          "there is no part %s; %sthe last one is %s/%s"
+          "there is no shard %s; %sthe last one is %s/%s"
               .formatted(text, counted, of - 1 + first, of));
     }
     return new Shard(number, of);
@@ -98,13 +98,13 @@ public record Shard(int number, int of) {
       if (first.of() != second.of()
           || !whole.apply(one.getValue()).equals(whole.apply(next.getValue()))) {
         throw new StoredResultsException(
-            ("%s and %s are no parts of one whole: what they were told to do, or the number of"
-                    + " parts, differs. Give all machines the same options but --shard.")
+            ("%s and %s are not shards of the same job: their options or shard counts differ."
+                    + " Use the same options on all machines, except for --shard.")
                 .formatted(one.getKey(), next.getKey()));
       }
       if (first.equals(second)) {
         throw new StoredResultsException(
-            "%s and %s are both part %s; give one of them."
+            "%s and %s are both shard %s; give only one of them."
                 .formatted(one.getKey(), next.getKey(), first));
       }
     }

@@ -77,7 +77,7 @@ final class ComparisonTable {
     }
     for (String checker : all(system -> system.checks().stream().map(CheckRow::checker).toList())) {
       table.row(
-          checker,
+          checker.equals("logs") ? "logs, invariants" : checker,
           system ->
               system.checks().stream()
                   .filter(check -> check.checker().equals(checker))
@@ -107,7 +107,7 @@ final class ComparisonTable {
   }
 
   private void operations() {
-    table.section("operations");
+    table.section("operations; rates are the median (min–max) of all rounds");
     figure("outcomes", system -> system.allOperations().words());
     figure("ok per second", system -> throughput(system, MAIN_PHASE));
     figure("  without faults", system -> throughput(system, OUTSIDE_FAULTS));

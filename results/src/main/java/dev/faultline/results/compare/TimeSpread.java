@@ -42,16 +42,17 @@ public record TimeSpread(
       return never == 0 ? "–" : "never (n=" + never + ")";
     }
     String middle = NumberText.duration(medianNanos);
-    String most = never > 0 ? "never" : inUnitOf(middle, NumberText.duration(maxNanos));
-    return occasions() == 1
-        ? middle + " (n=1)"
-        : "%s (%s–%s, n=%s)"
-            .formatted(middle, inUnitOf(middle, NumberText.duration(minNanos)), most, occasions());
+    String min = NumberText.duration(minNanos);
+    String max = never > 0 ? "never" : NumberText.duration(maxNanos);
+    String unit = middle.substring(middle.lastIndexOf(' '));
+    String range =
+        hasUnit(min, unit) && hasUnit(max, unit)
+            ? min.replace(unit, "") + "–" + max.replace(unit, "")
+            : min + "–" + max;
+    return "%s (%sn=%s)".formatted(middle, occasions() == 1 ? "" : range + ", ", occasions());
   }
 
-  private static String inUnitOf(String middle, String span) {
-    String unit = middle.substring(middle.lastIndexOf(' '));
-    boolean same = span.endsWith(unit) && span.indexOf(' ') == span.lastIndexOf(' ');
-    return same && !span.contains("min") ? span.substring(0, span.length() - unit.length()) : span;
+  private static boolean hasUnit(String duration, String unit) {
+    return duration.endsWith(unit) && !duration.contains("min");
   }
 }

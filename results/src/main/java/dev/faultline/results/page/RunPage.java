@@ -151,7 +151,8 @@ public final class RunPage {
             RequestRate.of(history).orElse(null),
             run.results().stream()
                 .map(result ->
-                    new RunStory.Check(result.checker(), result.verdict().word(), result.summary()))
+                    new RunStory.Check(
+                        result.displayName(), result.verdict().word(), result.summary()))
                 .toList(),
             nemesis.windows().stream().map(fault -> RunStory.Fault.of(fault, 0)).toList(),
             leaders(LeaderTimeline.of(nemesis)),
@@ -215,12 +216,12 @@ public final class RunPage {
     RunStory.Violation tell(CheckResult result, Finding finding) {
       List<Integer> all =
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
-      Optional<Integer> last = impossible(all);
+      Optional<Integer> last = impossible(finding, all);
       List<Integer> proof =
           Stream.concat(last.stream(), all.stream()).distinct().limit(MOST_PROOF).sorted().toList();
       Optional<Integer> newest = last.flatMap(read -> missedBy(read, proof));
       return new RunStory.Violation(
-          result.checker(),
+          result.displayName(),
           finding.claim(),
           finding.key(),
           finding.lines().stream().limit(MOST_LINES).toList(),
@@ -238,9 +239,17 @@ public final class RunPage {
       return end < 0 || history.type(end) == EventType.INFO ? -1 : end;
     }
 
-    /** Returns the invocation whose result is impossible: by default, the last one that has one. */
-    private Optional<Integer> impossible(List<Integer> invocations) {
-      return invocations.stream().filter(i -> end(i) >= 0).max(Comparator.naturalOrder());
+    /**
+     * Returns the invocation whose result is impossible. If the checker names none, this is the
+     * last invocation that has a result.
+     */
+    private Optional<Integer> impossible(Finding finding, List<Integer> invocations) {
+      Integer named = finding.impossibleEvent();
+      int event = named == null ? -1 : history.indexOf(named);
+      return invocations.stream()
+          .filter(i -> event >= 0 && (i == event || history.counterpart(i) == event))
+          .findFirst()
+          .or(() -> invocations.stream().filter(i -> end(i) >= 0).max(Comparator.naturalOrder()));
     }
 
     /** Returns when the impossible result arrived, or else the time of the finding's last event. */

@@ -95,7 +95,7 @@ function logarithmic(times) {
 function latencies() {
   const functions = [...new Set(story.curves.map(curve => curve.function))], conditions = [...new Set(story.curves.map(curve => curve.condition))];
   if (!functions.length) return null;
-  return section("latency", "Latency percentiles", "Latency of successful operations, from the median on the left to the tail on the right. Both axes are logarithmic.",
+  return section("latency", "Latency percentiles", "Successful operations only. Both axes are logarithmic.",
     chosen([{ label: "operation", options: functions, all: "all" }, { label: "phase or fault", options: conditions }], drawLatencies));
 }
 

@@ -2,6 +2,7 @@ package dev.faultline.results.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.Runs;
@@ -10,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +98,19 @@ class RunPageIT {
     open(Pages.STALE_READ, 4, 5, 7, 8);
 
     assertThat(browser.evaluate("timeline.marks.join()").asString()).isEqualTo("12409000");
+
+    Finding write =
+        new Finding(Finding.Severity.VIOLATION, CLAIM, null, List.of(4, 5, 7, 8), List.of())
+            .withImpossibleEvent(5);
+    Pages.render(
+        scratch,
+        Pages.STALE_READ,
+        Runs.summary("INVALID", CLAIM, 1),
+        Runs.result("linearizable", Verdict.invalid(), CLAIM, write));
+    browser.open(scratch.resolve("report.html"));
+
+    assertThat(browser.evaluate("timeline.marks.join()").asString()).isEqualTo("12388000");
+    assertThat(browser.text(".log li.end")).contains("write 18");
   }
 
   @Test
