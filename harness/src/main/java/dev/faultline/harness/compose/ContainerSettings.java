@@ -141,7 +141,7 @@ final class ContainerSettings {
     return pairs;
   }
 
-  static Capability[] capabilities(String key, YamlNode value) {
+  private static Capability[] capabilities(String key, YamlNode value) {
     List<Capability> all = new ArrayList<>();
     for (String word : words(key, value)) {
       try {

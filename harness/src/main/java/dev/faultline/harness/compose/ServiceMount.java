@@ -27,7 +27,7 @@ public record ServiceMount(
      * fills it from the image if it is empty.
      */
     BOUND_VOLUME,
-    /** A socket, device or kernel file system that the user allowed with {@code host-access}. */
+    /** A socket, device or kernel file system: read-only, or allowed with {@code host-access}. */
     HOST_RESOURCE
   }
 

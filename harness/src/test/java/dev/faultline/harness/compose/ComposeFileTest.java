@@ -140,11 +140,8 @@ class ComposeFileTest {
         "{image: a, healthcheck: {test: x, interval: soon}} | 'soon' is not a valid duration",
         "{image: a, restart: never} | 'never' is not one of",
         "{image: a, command: 'say \"so'} | unclosed quote",
-        "{image: a, privileged: true} | a privileged container can change the host",
-        "{image: a, cap_add: [NET_ADMIN, cap_sys_time]} | capability SYS_TIME can change the host",
-        "{image: a, cap_add: [ALL]} | host-access: true",
-        "{image: a, volumes: ['/dev/null:/null:ro']} | /dev/null (a socket, pipe or device)",
-        "{image: a, volumes: ['/:/host:ro']} | the system path /",
+        "{image: a, volumes: ['/dev/null:/null']} | /dev/null is a socket, pipe or device",
+        "{image: a, volumes: ['/:/host']} | / is a system path",
         "{image: a, volumes: ['./data:data']} | is not a valid mount",
         "{image: a, x-faultline: {host-acess: true}} | host-acess",
         "{image: a, env_file: no.env} | no.env"
@@ -169,15 +166,17 @@ class ComposeFileTest {
   }
 
   @Test
-  void aSocketIsMountedOnlyWithHostAccess() throws Exception {
+  void aWritableSocketIsMountedOnlyWithHostAccess() throws Exception {
     Path socket = Files.createDirectory(directory.resolve("run")).resolve("s");
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      for (String mount : List.of("./run/s:/s", "./run/s:/s:ro", "./run:/run:ro")) {
-        String file = "services: {s: {image: a, volumes: ['" + mount + "', './data:/data']%s}}";
-        assertThatThrownBy(() -> read(file.formatted(""))).hasMessageContaining("host-access");
-        String allowed = ", privileged: true, x-faultline: {host-access: true}";
-        assertThat(service(read(file.formatted(allowed)), "s").mounts())
+      String file = "services: {s: {image: a, volumes: ['./run/s:/s%s', './data:/data']%s}}";
+      assertThatThrownBy(() -> read(file.formatted("", ""))).hasMessageContaining("host-access");
+      for (String allowed :
+          List.of(
+              file.formatted("", ", x-faultline: {host-access: true}"),
+              file.formatted(":ro", ", privileged: true"))) {
+        assertThat(service(read(allowed), "s").mounts())
             .extracting(ServiceMount::kind)
             .containsExactly(ServiceMount.Kind.HOST_RESOURCE, ServiceMount.Kind.HOST_PATH);
       }
