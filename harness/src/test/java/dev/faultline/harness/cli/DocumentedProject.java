@@ -25,6 +25,8 @@ record DocumentedProject(List<String> files, List<String> scripts, Path director
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+  private static final int MAX_TRIES = 4;
+
   private static final Pattern COMMANDS = Pattern.compile("(?m)^```sh\\n([\\s\\S]*?)^```$");
 
   /** What a script printed, and its exit code. */
@@ -67,6 +69,18 @@ record DocumentedProject(List<String> files, List<String> scripts, Path director
         HarnessProcess.JVM.stream().collect(Collectors.joining("' '", "exec '", "' \"$@\"\n"));
     Files.writeString(launcher, "#!/bin/sh\n" + words);
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
+  }
+
+  /**
+   * Like {@link #follow}, but repeats the commands while they end UNKNOWN. On a busy machine a real
+   * fault can end before it is observed.
+   */
+  Ran followUntilDecided(String script) throws IOException, InterruptedException {
+    Ran ran = follow(script);
+    for (int i = 1; i < MAX_TRIES && ran.status() == 2; i++) {
+      ran = follow(script);
+    }
+    return ran;
   }
 
   /** Runs commands, and returns what became of them. */

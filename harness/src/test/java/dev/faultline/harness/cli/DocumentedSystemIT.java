@@ -13,8 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class DocumentedSystemIT {
 
-  private static final int MOST_TRIES = 4;
-
   @TempDir Path project;
 
   @Test
@@ -22,7 +20,7 @@ class DocumentedSystemIT {
     DocumentedProject page = DocumentedProject.of("how-to/http.md", "web", project);
     assertThat(page.files())
         .containsExactly("web/Store.java", "web/store.yaml", "web/Bank.java", "web/bank.yaml");
-    Ran sound = followed(page, page.scripts().get(0));
+    Ran sound = page.followUntilDecided(page.scripts().get(0));
     assertThat(sound.status()).as(sound.said()).isZero();
     Ran forgetful = page.follow(page.scripts().get(1));
     assertThat(forgetful.status()).as(forgetful.said()).isEqualTo(1);
@@ -39,7 +37,7 @@ class DocumentedSystemIT {
     assertThat(page.files())
         .containsExactly(
             "tests/first_write", "tests/parallel_driver_write", "tests/eventually_is_there");
-    Ran sound = followed(page, page.scripts().get(0));
+    Ran sound = page.followUntilDecided(page.scripts().get(0));
     assertThat(sound.status()).as(sound.said()).isZero();
     Ran forgetful = page.follow(page.scripts().get(1));
     assertThat(forgetful.status()).as(forgetful.said()).isEqualTo(1);
@@ -60,15 +58,6 @@ class DocumentedSystemIT {
         .contains("INVALID", "n1 broke its assertion 'two writers at most' at ", "{\"writers\":3}");
   }
 
-  /** On a busy machine a fault may be over before it was seen; such a run is made again. */
-  private static Ran followed(DocumentedProject page, String script) throws Exception {
-    Ran ran = page.follow(script);
-    for (int i = 1; i < MOST_TRIES && ran.status() == 2; i++) {
-      ran = page.follow(script);
-    }
-    return ran;
-  }
-
   @Test
   void thePageLeadsToAVerdictAndToAFinding() throws Exception {
     DocumentedProject page = DocumentedProject.of("how-to/java-driver.md", "kv", project);
@@ -78,7 +67,7 @@ class DocumentedSystemIT {
     Ran built = page.follow(scripts.get(0));
     assertThat(built.status()).as(built.said()).isZero();
 
-    Ran sound = followed(page, scripts.get(1));
+    Ran sound = page.followUntilDecided(scripts.get(1));
     assertThat(sound.status()).as(sound.said()).isZero();
     assertThat(sound.said())
         .contains("VALID")

@@ -27,11 +27,10 @@ class InitIT {
     // As root, PostgreSQL runs under another user, who must be able to reach its data directory.
     Files.setPosixFilePermissions(project, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-    Ran ran =
-        DocumentedProject.empty(project)
-            .follow(
-                "./faultline init %s\n./faultline run --system chaos/system.yaml --duration 12s --seed 1"
-                    .formatted(api));
+    DocumentedProject runner = DocumentedProject.empty(project);
+    assertThat(runner.follow("./faultline init " + api).status()).isZero();
+
+    Ran ran = runner.followUntilDecided("./faultline run --system chaos/system.yaml --seed 1");
 
     GalleryIT.assumeLibraries(ran.said());
     assertThat(ran.status()).as(ran.said()).isZero();

@@ -30,7 +30,7 @@ class TutorialIT {
 
     assertThat(steps).hasSizeGreaterThan(10);
     for (MatchResult step : steps) {
-      Ran ran = project.follow(step.group(2));
+      Ran ran = project.followUntilDecided(step.group(2));
       int expected = step.group(1) == null ? 0 : Integer.parseInt(step.group(1));
       assertThat(ran.status()).as("%s%n%s", step.group(2), ran.said()).isEqualTo(expected);
     }

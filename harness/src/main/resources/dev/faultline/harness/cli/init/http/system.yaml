@@ -33,7 +33,8 @@ http:
 peers: direct            # Nodes connect to each other directly, so local processes can be killed and paused only.
 run:                     # Default options of `faultline run`; the command line overrides them.
   nodes: 1
+  rate: 50               # Operations per second.
   faults: [kill, pause]
-  every: 5s
+  every: 8s
   fault-duration: 1s
   duration: 20s

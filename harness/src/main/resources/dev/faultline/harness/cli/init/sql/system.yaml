@@ -28,7 +28,8 @@ run:                     # Default options of `faultline run`; the command line 
   concurrency: 12
   workload: append                    # Transactions that append to lists, as in Jepsen's Elle.
   consistency-model: serializable     # Must match `isolation` above.
+  rate: 50               # Transactions per second.
   faults: [kill, pause]
-  every: 5s
+  every: 8s
   fault-duration: 1s
   duration: 20s
