@@ -274,7 +274,7 @@ class SshRunIT {
     HarnessProcess harness =
         run("--system=" + system, "--faults=kill", "--every=4s", "--duration=10s");
     assertThat(harness.status()).as(harness.said()).isEqualTo(1);
-    assertThat(harness.out()).containsPattern("n\\d reached 'again' at ");
+    assertThat(harness.out()).containsPattern("Unreachable code reached: 'again' on n\\d at ");
   }
 
   /** An unexpected reboot of a host is not a bug in the system, so the verdict is UNKNOWN. */
