@@ -2,6 +2,7 @@ package dev.faultline.harness.system.driver;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.Keyspace;
@@ -259,7 +260,7 @@ public record HttpDriver(
             || elsewhere.isEmpty()
             || redirects == MOST_REDIRECTS) {
           return operation instanceof NamedOperation
-              ? request.value().map(answers::at).orElse(answers).outcome(operation, answer)
+              ? customOutcome(request, operation, answer)
               : outcome(operation, answer);
         }
         uri = uri.resolve(elsewhere.get());
@@ -282,6 +283,18 @@ public record HttpDriver(
                 "the request was sent but got no response; reconnecting failed: " + e, e)
             : e;
       }
+    }
+
+    /** A rule's result carries its request, so that a finding can quote it. */
+    private Outcome customOutcome(
+        Request request, Operation operation, HttpResponse<String> answer) {
+      Outcome outcome = request.value().map(answers::at).orElse(answers).outcome(operation, answer);
+      return operation instanceof NamedOperation.Question && outcome instanceof Outcome.Ok ok
+          ? new Outcome.Ok(
+              ok.value(),
+              RulesChecker.meta(
+                  request.method() + " " + request.path(), request.value().orElse("")))
+          : outcome;
     }
 
     private Outcome outcome(Operation operation, HttpResponse<String> answer) {

@@ -2,6 +2,7 @@ package dev.faultline.harness.system.driver;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.Leaders;
@@ -360,17 +361,21 @@ public record SqlDriver(
      */
     private Outcome perform(Connection database, NamedOperation operation) throws SQLException {
       Json answer = Json.NULL;
+      String query = "";
       for (Statement each : Objects.requireNonNull(own.get(operation.name()), operation.name())) {
         try (PreparedStatement statement = each.with(database, operation.arguments())) {
           if (statement.execute()) {
             answer = first(statement.getResultSet());
+            query = each.sql();
           } else if (statement.getUpdateCount() == 0 && each.countsRows()) {
             return new Outcome.Fail(
                 new OperationError("no-row", "the statement changed no rows: " + each.sql(), true));
           }
         }
       }
-      return new Outcome.Ok(operation.isReadOnly() ? answer : operation.value(), null);
+      return operation.isReadOnly()
+          ? new Outcome.Ok(answer, RulesChecker.meta(query, ""))
+          : new Outcome.Ok(operation.value(), null);
     }
 
     private static Json first(ResultSet rows) throws SQLException {
