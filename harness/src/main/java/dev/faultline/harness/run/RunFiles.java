@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
@@ -184,7 +185,7 @@ record RunFiles(RunRequest request, RunListener listener) {
       List<Sized> files = new ArrayList<>();
       try {
         for (Path path : MoreFiles.fileTraverser().breadthFirst(node)) {
-          if (Files.isRegularFile(path)) {
+          if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             files.add(new Sized(path, Files.getLastModifiedTime(path), writtenBytes(path)));
           }
         }
