@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -61,16 +62,16 @@ class FileRulesTest {
     try (ClientFactory clients = bank.clients(nodes, Duration.ofSeconds(20))) {
       assertThat(clients.supports()).containsExactlyInAnyOrder(Change.class, Question.class);
       Client client = clients.open("n1").toCompletableFuture().join();
-      assertThat(invoke(client, new Question("no-debts", ">= 0"))).isEqualTo(ok("0"));
+      assertThat(invoke(client, new Question("no-debts", ">= 0"))).isEqualTo(ok("0", "min"));
       Change transfer = transfer(1, 2, 4);
       assertThat(invoke(client, transfer)).isEqualTo(new Outcome.Ok(transfer.value(), null));
-      assertThat(invoke(client, new Question("no-debts", ">= 0"))).isEqualTo(ok("4"));
+      assertThat(invoke(client, new Question("no-debts", ">= 0"))).isEqualTo(ok("4", "min"));
 
       assertThat(invoke(client, transfer(2, 1, 5)))
           .as("the second account has 4, so that the first gets nothing")
           .isInstanceOfSatisfying(
               Outcome.Fail.class, refused -> assertThat(refused.error().definite()).isTrue());
-      assertThat(invoke(client, new Question("total", "10"))).isEqualTo(ok("10"));
+      assertThat(invoke(client, new Question("total", "10"))).isEqualTo(ok("10", "sum"));
     }
   }
 
@@ -178,9 +179,10 @@ class FileRulesTest {
     return new Change("transfer", Map.of("from", "" + from, "to", "" + to, "amount", "" + amount));
   }
 
-  private static Outcome ok(String json) {
+  private static Outcome ok(String json, String aggregate) {
     Json value = JsonReader.parse(json);
-    return new Outcome.Ok(value, null);
+    return new Outcome.Ok(
+        value, RulesChecker.meta("select " + aggregate + "(balance) from account", ""));
   }
 
   private static Outcome invoke(Client client, Operation operation) {

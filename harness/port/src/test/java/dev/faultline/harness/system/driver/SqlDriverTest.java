@@ -384,7 +384,7 @@ class SqlDriverTest {
   @Test
   void aFileThatCannotWorkIsRefusedWithItsPlace() {
     assertRefused(FILE.replace("jdbc:h2", "jdbc:none"), "db.yaml:6:", "no JDBC driver accepts");
-    assertRefused(FILE.replace("read committed", "snapshot"), "db.yaml:7:", "is none of read");
+    assertRefused(FILE.replace("read committed", "snapshot"), "db.yaml:7:", "is not one of read");
     assertRefused(FILE.replace("  read:", "  readd:"), "db.yaml:9:", "did you mean 'read'");
     assertRefused(FILE.replace("= :key", "= :kye"), "db.yaml:9:", "did you mean 'key'");
   }
