@@ -4,6 +4,14 @@
 set -e
 index=$1 data=$2 port=$3 group=$4 ist=$5 sst=$6 all=$7
 shift 7
+# MariaDB pastes its data directory into the shell commands of a state transfer without escaping it.
+case $data in *[\'\"\`\$\\\;\&\|\<\>\(\)]* | *"
+"*)
+  printf '%s\n' "MariaDB cannot safely use a path with shell special characters: $data" \
+    "Choose another directory with --out." >&2
+  exit 4
+  ;;
+esac
 PATH=$PATH:/usr/sbin
 galera=$(ls /usr/lib/galera/libgalera_smm.so /usr/lib64/galera*/libgalera_smm.so 2>/dev/null | head -n 1)
 if [ -z "$galera" ] || ! command -v mariadbd >/dev/null; then

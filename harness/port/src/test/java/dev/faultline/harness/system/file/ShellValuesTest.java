@@ -172,6 +172,14 @@ class ShellValuesTest {
         .hasMessageContaining("is outside the node's data directory");
   }
 
+  /** MariaDB itself would pass the path to a shell. */
+  @Test
+  void theGaleraScriptRefusesSuchADataDirectory() {
+    String script = Path.of("../systems/mariadb-galera/node.sh").toAbsolutePath().toString();
+    assertThatThrownBy(() -> run(List.of(script, "1", here.toString(), "1", "2", "3", "4", "all")))
+        .hasMessageContaining("cannot safely use a path with shell special characters");
+  }
+
   @Test
   void membershipCommands() throws Exception {
     String keys =
