@@ -28,6 +28,8 @@ import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
@@ -47,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -280,6 +283,17 @@ public record SimulatedRun(
       return settings.with(options.added()).without(options.spared());
     }
 
+    /** Returns the directories of the system file and of the test commands. */
+    private static List<Path> inputs(Scenario scenario) {
+      String system = scenario.cluster().system();
+      Optional<Path> file =
+          SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : Gallery.file(system);
+      return Stream.concat(
+              file.map(each -> each.toAbsolutePath().resolveSibling("")).stream(),
+              scenario.load().commands().stream())
+          .toList();
+    }
+
     private WorldSettings drawnSettings() {
       return WorldSettings.draw(request.scenario().seed().fork("world").random())
           .without(request.workload().trustsClocks() ? Set.of(WorldFault.LEAP) : Set.of());
@@ -307,6 +321,7 @@ public record SimulatedRun(
                         events,
                         request.watch(),
                         logs,
+                        inputs(scenario),
                         request.plan().needs(nodes.size()).contains(Capability.DISK)));
         created = released;
         Optional<Path> folder = scenario.load().commands();

@@ -44,6 +44,8 @@ public interface UnmodifiedServers {
    * @param events told of nodes that end by themselves
    * @param watch told of each turn of each of their threads
    * @param logs where each node gets a directory for its log
+   * @param inputs the directories of the system file and of test commands, which programs must be
+   *     able to read wherever they are
    * @param breaksDisks whether a plan makes disks fail
    */
   record Surroundings(
@@ -54,6 +56,7 @@ public interface UnmodifiedServers {
       ClusterEvents events,
       NodeWatch watch,
       Path logs,
+      List<Path> inputs,
       boolean breaksDisks) {
 
     /** Returns chance of its own for what is called {@code name}. */

@@ -19,6 +19,7 @@ record Birth(long flags, long parentNumberAt, long childNumberAt) {
   private static final long THREAD = 0x10000;
   private static final long PARENT_SETTID = 0x100000;
   private static final long CHILD_CLEARTID = 0x200000;
+  private static final long CLONE_UNTRACED = 0x800000;
   private static final long CHILD_SETTID = 0x1000000;
 
   /** The beginning of struct clone_args: flags, pidfd, child_tid, parent_tid. */
@@ -42,6 +43,10 @@ record Birth(long flags, long parentNumberAt, long childNumberAt) {
 
   private boolean has(long flag) {
     return (flags & flag) != 0;
+  }
+
+  boolean isUntraced() {
+    return has(CLONE_UNTRACED);
   }
 
   boolean isThread() {

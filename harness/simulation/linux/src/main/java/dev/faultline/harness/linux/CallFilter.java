@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class CallFilter {
 
-  /** What the kernel does without asking us. */
+  /** The calls that the scheduler does not see. Some still stop: see {@link #isUnscheduled}. */
   private static final Set<SystemCall> FREE =
       EnumSet.of(
           MMAP,
@@ -118,22 +118,53 @@ final class CallFilter {
   private static final int INSTRUCTION_BYTES = 8;
   private static final int MOST_INSTRUCTIONS = 1024;
 
+  // fcntl(2) and ioctl(2).
+  private static final int F_SETOWN = 8;
+  private static final int F_SETOWN_EX = 15;
+  private static final int IOC_IN = 0x40000000;
+
   private CallFilter() {}
+
+  /**
+   * Returns whether a call stops only for the {@link WriteMonitor}. The scheduler does not see such
+   * a stop, so the schedule is the same under each {@link Confinement}.
+   */
+  static boolean isUnscheduled(SystemCall call, LinuxNode node) {
+    return FREE.contains(call)
+        && isMonitored(call, node.view().confinement())
+        && !(node.disk().isWatched()
+            && (NameCalls.CHANGES.contains(call) || DiskCalls.CHANGES.contains(call)));
+  }
+
+  private static boolean isMonitored(SystemCall call, Confinement confinement) {
+    return confinement == Confinement.LANDLOCK
+        ? !PathArgument.of(call).isEmpty()
+        : PathArgument.mayWrite(call);
+  }
 
   /**
    * Returns the filter as the kernel takes it: {@code struct sock_fprog}, and what it points to.
    *
    * @param address where the program will have it
    */
-  static byte[] at(long address) {
+  static byte[] at(long address, Confinement confinement) {
     ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
     code.order(ByteOrder.LITTLE_ENDIAN);
     add(code, LOAD, 0, 0, ARCHITECTURE);
     add(code, JUMP_IF_EQUAL, 1, 0, X86_64);
     add(code, RETURN, 0, 0, FAIL | Errno.ENOSYS);
     add(code, LOAD, 0, 0, NUMBER);
-    returnIfOneOf(code, FREE, ALLOW);
+    Set<SystemCall> allowed = EnumSet.copyOf(FREE);
+    allowed.removeIf(call -> isMonitored(call, confinement));
+    returnIfOneOf(code, allowed, ALLOW);
     returnIfOneOf(code, REFUSED, FAIL | Errno.ENOSYS);
+    // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
+    answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
+    answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
+    if (confinement == Confinement.LANDLOCK) {
+      // Landlock allows requests such as FS_IOC_SETFLAGS on a file that is open for reading.
+      answerOnRealFiles(code, IOCTL, JUMP_IF_SET, IOC_IN, Errno.ENOTTY);
+    }
     stopAtLocks(code);
     int left = FREE_ON_REAL_FILES.size();
     for (SystemCall each : FREE_ON_REAL_FILES) {
@@ -146,6 +177,18 @@ final class CallFilter {
     add(code, RETURN, 0, 0, STOP);
     add(code, RETURN, 0, 0, ALLOW);
     return program(code, address);
+  }
+
+  /** Skips a call on a kernel descriptor if its command matches, and returns {@code errno}. */
+  private static void answerOnRealFiles(
+      ByteBuffer code, SystemCall call, int comparison, int command, int errno) {
+    add(code, JUMP_IF_EQUAL, 0, 6, call.number());
+    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
+    add(code, JUMP_IF_AT_LEAST, 3, 0, FileTable.FIRST);
+    add(code, LOAD, 0, 0, SECOND_ARGUMENT);
+    add(code, comparison, 0, 1, command);
+    add(code, RETURN, 0, 0, FAIL | errno);
+    add(code, LOAD, 0, 0, NUMBER);
   }
 
   /** Stops at calls that would wait in the kernel for a lock, or tell of who has one. */

@@ -110,14 +110,16 @@ final class CallTable {
   /** Answers the call of a thread; see {@link CallFamily#answer}. */
   long answer(LinuxThread call) {
     if (!call.isKnown()) {
-      call.process().home().lacks("the system call with the number " + call.callNumber());
+      call.process().home().lacks("system call number " + call.callNumber());
       return -Errno.ENOSYS;
     }
     try {
       boolean isMadeUp =
           ON_FILES.contains(call.kind())
               && (OpenDescriptor.of(call) != null || (int) call.argument(0) >= FileTable.FIRST);
-      return (isMadeUp ? madeUpFiles : families[call.kind().ordinal()]).answer(call);
+      long answer = (isMadeUp ? madeUpFiles : families[call.kind().ordinal()]).answer(call);
+      boolean isError = answer < 0 && answer > CallFamily.YIELD;
+      return isError ? call.process().home().writes().observe(call, answer) : answer;
     } catch (BadAddressException _) {
       return -Errno.EFAULT;
     }

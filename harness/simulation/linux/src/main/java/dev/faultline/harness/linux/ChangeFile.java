@@ -32,7 +32,10 @@ final class ChangeFile extends Descriptor {
     this.scheduler = scheduler;
     this.number = (int) library.call(SystemCall.INOTIFY_INIT1, OpenDescriptor.FLAGS, 0, 0);
     if (number < 0) {
-      throw new IllegalStateException("the kernel watches no more folders: error " + -number);
+      throw new IllegalStateException(
+          "inotify_init1 failed with errno "
+              + -number
+              + "; raise the sysctl fs.inotify.max_user_instances");
     }
   }
 
@@ -40,6 +43,14 @@ final class ChangeFile extends Descriptor {
   long add(LinuxThread thread, String path, int events) {
     String place = "/proc/" + thread.tracee.id() + (path.startsWith("/") ? "/root" : "/cwd/");
     byte[] name = (place + path + '\0').getBytes(StandardCharsets.ISO_8859_1);
+    FileSystemView view = thread.process().home().view();
+    if (view.confinement() == Confinement.LANDLOCK) {
+      FileSystemView.Lookup found =
+          PathArgument.resolve(thread, PathArgument.AT_FDCWD, path, false);
+      if (found != null && found.crossesPrivate()) {
+        name = (view.onHost(found.path()) + "\0").getBytes(StandardCharsets.ISO_8859_1);
+      }
+    }
     MemorySegment text = library.buffer(name.length).copyFrom(MemorySegment.ofArray(name));
     long added = library.call(SystemCall.INOTIFY_ADD_WATCH, number, text.address(), events);
     if (added >= 0 && !isLookedAt) {

@@ -142,7 +142,7 @@ final class FileCalls implements CallFamily {
   private static long replace(Call call) {
     int to = (int) call.argument(1);
     if (to >= FileTable.FIRST) {
-      call.process().home().lacks("a file of the disk with the number " + to);
+      call.process().home().lacks("dup2 of a regular file to descriptor " + to);
       return -Errno.EBADF;
     }
     call.process().files().close(to);

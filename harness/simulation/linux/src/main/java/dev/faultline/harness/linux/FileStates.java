@@ -102,6 +102,12 @@ final class FileStates {
     }
   }
 
+  /** Replaces the owner and the group in a statx from a user namespace with the host's ids. */
+  static void translateOwner(ByteBuffer state) {
+    state.putInt(OWNER, Credentials.hostUid(state.getInt(OWNER)));
+    state.putInt(GROUP, Credentials.hostGid(state.getInt(GROUP)));
+  }
+
   private static long nanos(Instant time) {
     return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
   }

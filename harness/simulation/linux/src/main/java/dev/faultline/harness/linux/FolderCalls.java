@@ -2,6 +2,7 @@ package dev.faultline.harness.linux;
 
 import static dev.faultline.harness.linux.SystemCall.*;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.io.IOException;
@@ -107,8 +108,16 @@ final class FolderCalls implements CallFamily {
     }
     Path place = DiskCalls.file(call, folder);
     try {
-      if (Files.readSymbolicLink(place).equals(PROCESSES)) {
+      Path directory = Files.readSymbolicLink(place);
+      if (directory.equals(PROCESSES)) {
         showOwnProcesses(call.process().home(), entries);
+      }
+      for (Path hidden : call.process().home().view().passedThrough()) {
+        if (directory.equals(hidden.getParent())) {
+          String name =
+              new String(String.valueOf(hidden.getFileName()).getBytes(UTF_8), ISO_8859_1);
+          entries.removeIf(entry -> entry.name.equals(name));
+        }
       }
       entries.sort(Comparator.comparing(Entry::name));
       long device = (long) Files.getAttribute(place, "unix:dev");

@@ -5,7 +5,6 @@ import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ final class LinuxDisk {
   private final Map<Object, UnsyncedFile> files = new LinkedHashMap<>();
   private final UnsyncedNames names;
   private final FileStates states;
-  private final SharedMemory memory;
+  private final SharedMemory memory = new SharedMemory();
 
   /** What hears that the disk has changed: syncs that wait. */
   private final List<Runnable> waiting = new ArrayList<>();
@@ -76,7 +75,6 @@ final class LinuxDisk {
     this.isWatched = isWatched;
     this.powerFails = powerFails;
     this.states = new FileStates(this.folder);
-    this.memory = new SharedMemory(this.folder.resolveSibling(folder.getFileName() + ".memory"));
     this.names = new UnsyncedNames(this.folder.resolveSibling(folder.getFileName() + ".attic"));
   }
 
@@ -245,12 +243,13 @@ final class LinuxDisk {
     return hasRefused;
   }
 
-  /** The program has ended, and its operating system goes on, unless a plan has it otherwise. */
-  void programHasEnded() throws IOException {
+  /** Notes that the program has exited. Returns whether a planned power loss followed. */
+  boolean programHasEnded() throws IOException {
     waiting.clear();
     if (planned.forgetful()) {
       losePower();
     }
+    return planned.forgetful();
   }
 
   /**
@@ -275,13 +274,5 @@ final class LinuxDisk {
       file.close();
     }
     files.clear();
-  }
-
-  /** Returns a path without links in it, but for its last name, which need not be there. */
-  static Path place(Path path) throws IOException {
-    Path parent = path.getParent();
-    return parent == null || !Files.exists(parent, LinkOption.NOFOLLOW_LINKS)
-        ? path
-        : parent.toRealPath().resolve(path.getFileName());
   }
 }

@@ -27,6 +27,7 @@ final class LinuxMachine implements NodeMachine {
   private final Worlds worlds;
   private final LinuxClock clock;
   private final LinuxDisk disk;
+  private final FileSystemView view;
   private int lives;
   private @Nullable LinuxNode node;
   private @Nullable String missed;
@@ -44,6 +45,7 @@ final class LinuxMachine implements NodeMachine {
       int place,
       int lives,
       ProgramFile program,
+      FileSystemView view,
       Worlds worlds)
       throws IOException {
     this.setup = setup;
@@ -52,6 +54,7 @@ final class LinuxMachine implements NodeMachine {
     this.place = place;
     this.lives = lives;
     this.program = program;
+    this.view = view;
     this.worlds = worlds;
     this.clock = new LinuxClock(setup.clock());
     FileStates.permitAsUsual(setup.folder());
@@ -82,6 +85,8 @@ final class LinuxMachine implements NodeMachine {
             clock,
             around.seed().fork("chance of " + setup.node() + ", life " + life).random(),
             disk,
+            view,
+            around.scheduler()::nowNanos,
             setup.log(),
             status -> around.scheduler().post(() -> exited(life, status)));
     node = begun;
@@ -90,7 +95,13 @@ final class LinuxMachine implements NodeMachine {
     try {
       world.trace(() -> {
         try {
-          world.lives().start(begun, program.command(), program.environment(), setup.folder());
+          world
+              .lives()
+              .start(
+                  begun,
+                  program.command(),
+                  program.environment(view.directories().home()),
+                  setup.folder());
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -115,7 +126,7 @@ final class LinuxMachine implements NodeMachine {
       node = null;
       LinuxWorld world = worlds.world();
       world.trace(() -> world.lives().killAll(last));
-      disk.programHasEnded();
+      programHasEnded();
       missed = last.missed();
     }
   }
@@ -127,6 +138,13 @@ final class LinuxMachine implements NodeMachine {
     }
     kill();
     disk.losePower();
+    view.directories().losePower();
+  }
+
+  private void programHasEnded() throws IOException {
+    if (disk.programHasEnded()) {
+      view.directories().losePower();
+    }
   }
 
   /** Lets go of what it has of this machine; its program has ended. */
@@ -166,7 +184,7 @@ final class LinuxMachine implements NodeMachine {
     disk.become(state);
     if (node == null) { // It may have been killed before its power fails.
       try {
-        disk.programHasEnded();
+        programHasEnded();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

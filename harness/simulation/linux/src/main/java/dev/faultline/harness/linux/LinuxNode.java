@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,8 @@ final class LinuxNode implements Owner {
   private final LinuxClock clock;
   private final RandomGenerator chance;
   private final LinuxDisk disk;
+  private final FileSystemView view;
+  private final WriteMonitor writes;
   private final Path log;
   private final IntConsumer exited;
   private final List<LinuxProcess> processes = new ArrayList<>();
@@ -45,6 +48,7 @@ final class LinuxNode implements Owner {
    * @param place its number among the nodes of the world
    * @param life which of its lives this is, from 1: numbers of processes are not used again soon
    * @param chance what its programs get when they ask for chance
+   * @param nowNanos returns the virtual time
    * @param log the file that takes what they print
    * @param exited told of the first program's exit code if it ends by itself
    */
@@ -55,6 +59,8 @@ final class LinuxNode implements Owner {
       LinuxClock clock,
       RandomGenerator chance,
       LinuxDisk disk,
+      FileSystemView view,
+      LongSupplier nowNanos,
       Path log,
       IntConsumer exited) {
     this.name = name;
@@ -62,7 +68,9 @@ final class LinuxNode implements Owner {
     this.clock = clock;
     this.chance = chance;
     this.disk = disk;
+    this.view = view;
     this.log = log;
+    this.writes = new WriteMonitor(view, nowNanos, this::tell);
     this.exited = exited;
     this.numbers = FIRST_NUMBER + 1000 * (life - 1);
   }
@@ -86,6 +94,14 @@ final class LinuxNode implements Owner {
 
   LinuxDisk disk() {
     return disk;
+  }
+
+  FileSystemView view() {
+    return view;
+  }
+
+  WriteMonitor writes() {
+    return writes;
   }
 
   Path log() {
@@ -184,7 +200,7 @@ final class LinuxNode implements Owner {
   /** Writes into the log what a program wanted and cannot have, once for each thing. */
   void lacks(String what) {
     if (missed.add(what)) {
-      tell("this program has not " + what);
+      tell("the simulator does not provide " + what);
     }
   }
 
@@ -211,14 +227,15 @@ final class LinuxNode implements Owner {
     if (!hasLoops) {
       hasLoops = true;
       tell(
-          "a thread waits for another one in a loop without a call, at the address "
+          "preempted a thread that was busy-waiting at address 0x"
               + address
-              + "; another run with this seed may differ");
+              + "; this run may not be reproducible from its seed");
     }
   }
 
   /** Returns what programs wanted last and could not have; null if they got all. */
   @Nullable String missed() {
-    return missed.isEmpty() ? null : List.copyOf(missed).getLast();
+    String refusal = writes.recentRefusal();
+    return refusal != null || missed.isEmpty() ? refusal : List.copyOf(missed).getLast();
   }
 }

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Runs any Linux program as a node of a simulated cluster. */
@@ -42,6 +45,7 @@ public final class LinuxPrograms implements NodePrograms {
     private final LoopbackNetwork network;
     private @Nullable LinuxWorld world;
     private final List<LinuxMachine> machines = new ArrayList<>();
+    private final Map<String, PrivateDirectories> directories = new LinkedHashMap<>();
     private final List<String> names = new ArrayList<>();
 
     LinuxMachines(Surroundings around, LoopbackNetwork network) {
@@ -54,13 +58,37 @@ public final class LinuxPrograms implements NodePrograms {
       if (!names.contains(setup.node())) { // Else it stands in the place of one that is gone.
         names.add(setup.node());
       }
+      createDirectories(setup);
       return machine(setup, names.indexOf(setup.node()), 0);
     }
 
     @Override
     public NodeMachine beside(NodeMachine.Setup setup, int number)
         throws EnvironmentException, IOException {
+      if (!directories.containsKey(setup.node())) { // Test commands pass state on through /tmp.
+        createDirectories(setup);
+      }
       return machine(setup, SharedPage.LAST, number - 1);
+    }
+
+    private void createDirectories(NodeMachine.Setup setup) throws IOException {
+      Path root = setup.folder().resolveSibling(setup.node() + ".private");
+      directories.put(setup.node(), new PrivateDirectories(root));
+    }
+
+    private FileSystemView view(NodeMachine.Setup setup, ProgramFile program)
+        throws EnvironmentException, IOException {
+      List<Path> inputs = new ArrayList<>(around.inputs());
+      inputs.addAll(program.code());
+      inputs.add(setup.log().resolveSibling(""));
+      PrivateDirectories own = Objects.requireNonNull(directories.get(setup.node()));
+      for (Path input : around.inputs()) {
+        if (own.mounts().containsKey(input.toRealPath())) { // A system file directly in /tmp.
+          inputs.addAll(program.namedFiles());
+        }
+      }
+      return new FileSystemView(
+          MachineCheck.require(), own, List.of(setup.folder(), setup.output()), inputs);
     }
 
     private NodeMachine machine(NodeMachine.Setup setup, int place, int lives)
@@ -68,7 +96,15 @@ public final class LinuxPrograms implements NodePrograms {
       ProgramFile program = ProgramFile.of(setup.launch());
       Path beside = setup.folder().resolveSibling("");
       LinuxMachine made =
-          new LinuxMachine(setup, around, network, place, lives, program, () -> world(beside));
+          new LinuxMachine(
+              setup,
+              around,
+              network,
+              place,
+              lives,
+              program,
+              view(setup, program),
+              () -> world(beside));
       machines.add(made);
       return made;
     }
@@ -92,6 +128,9 @@ public final class LinuxPrograms implements NodePrograms {
     public void close() {
       try {
         for (LinuxMachine each : machines) {
+          each.close();
+        }
+        for (PrivateDirectories each : directories.values()) {
           each.close();
         }
         if (world != null) {

@@ -46,6 +46,7 @@ final class LinuxThread implements Call {
   private Place place = Place.AFTER_CALL;
   private @Nullable SystemCall kind;
   private boolean isCalling;
+  private boolean hasDeferredCall;
   private boolean hasWaited;
   private boolean isReady;
   private boolean isLate;
@@ -217,12 +218,34 @@ final class LinuxThread implements Call {
 
   /** Leaves the call to the kernel; true if the thread has to make it once more for that. */
   boolean leaveToKernel() {
+    hasDeferredCall = needsMonitor();
     boolean isRepeated = place == Place.AFTER_CALL;
     if (isRepeated) {
       repeat();
     }
     end();
     return isRepeated;
+  }
+
+  private boolean needsMonitor() {
+    if (process.home().view().confinement() == Confinement.LANDLOCK) {
+      return !PathArgument.of(kind()).isEmpty();
+    }
+    try {
+      return PathArgument.writes(this);
+    } catch (BadAddressException _) {
+      return false; // The kernel returns EFAULT.
+    }
+  }
+
+  /**
+   * Returns, once, whether the call that was left to the kernel must go through the {@link
+   * WriteMonitor}. Like any call left to the kernel, it takes effect when the thread next runs.
+   */
+  boolean takeDeferredCall() {
+    boolean taken = hasDeferredCall;
+    hasDeferredCall = false;
+    return taken;
   }
 
   /** Has the thread make its call anew when it goes on. */
@@ -425,6 +448,14 @@ final class LinuxThread implements Call {
 
   @Override
   public long ask(SystemCall other, long... arguments) {
+    boolean isEmulated =
+        process.home().view().confinement() == Confinement.LANDLOCK
+            && !PathArgument.of(other).isEmpty();
+    return isEmulated ? MountEmulation.call(this, other, arguments) : askKernel(other, arguments);
+  }
+
+  /** Like {@link #ask}, but without {@link MountEmulation}. */
+  long askKernel(SystemCall other, long... arguments) {
     long result = tracee.ask(place == Place.BEFORE_CALL, other, arguments);
     place = Place.AFTER_CALL;
     return result;

@@ -26,10 +26,12 @@ final class Lives {
   private final ProgramStart start = new ProgramStart(library);
   private final Signals signals;
   private final Preparation preparation;
+  private final SharedPage page;
 
   Lives(LinuxWorld world, SharedPage page) {
     this.world = world;
     this.signals = new Signals(world, library);
+    this.page = page;
     this.preparation = new Preparation(page);
   }
 
@@ -54,7 +56,8 @@ final class Lives {
   /** Starts a program on {@code node}; it takes its first turn as soon as possible. */
   void start(LinuxNode node, List<String> command, List<String> environment, Path folder)
       throws IOException {
-    Tracee tracee = start.start(command, environment, node.log());
+    Tracee tracee =
+        start.start(command, environment, node.log(), node.view(), List.of(page.file()));
     LinuxThread first = add(LinuxProcess.first(node), tracee);
     preparation.prepare(first, folder);
     world.beReady(first);
@@ -77,18 +80,29 @@ final class Lives {
 
   /** Lets a thread run until its next call; false if it has ended, or waits for something else. */
   boolean goOn(LinuxThread thread) {
+    LinuxNode node = thread.process().home();
+    if (thread.takeDeferredCall()) {
+      thread.hasCalled();
+      node.writes().run(thread);
+    }
     int signal = 0;
     while (true) {
       int stop =
           thread.isEndOfOthers() ? goAlone(thread) : thread.tracee.go(Tracee.Until.CALL, signal);
       signal = 0;
+      if (stop == Tracee.FILTER) {
+        thread.hasCalled();
+        if (thread.isKnown() && CallFilter.isUnscheduled(thread.kind(), node)) {
+          node.writes().run(thread);
+          continue;
+        }
+      }
       world.settle(thread);
       if (stop != Tracee.FILTER) {
         world.forgetFiles(thread);
       }
       switch (stop) {
         case Tracee.FILTER -> {
-          thread.hasCalled();
           return true;
         }
         case Tracee.CLONE, Tracee.FORK, Tracee.VFORK -> {

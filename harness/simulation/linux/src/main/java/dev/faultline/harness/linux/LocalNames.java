@@ -41,6 +41,13 @@ final class LocalNames {
     Key key = key(call, socket, given);
     if (isFile(given)) {
       long made = call.ask(MKNOD, path(call, given), SOCKET_FILE, 0);
+      if (made == -Errno.EROFS) {
+        String path = new String(given, StandardCharsets.UTF_8);
+        call.process()
+            .home()
+            .writes()
+            .refused(BIND, PathArgument.resolve(call, PathArgument.AT_FDCWD, path, false));
+      }
       if (made < 0) {
         return made == -Errno.EEXIST ? -Errno.EADDRINUSE : made;
       }

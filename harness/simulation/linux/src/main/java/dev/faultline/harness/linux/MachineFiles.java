@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,9 +77,6 @@ final class MachineFiles implements CallFamily {
     if (CHANCE.contains(path)) {
       return OpenDescriptor.open(call, new ChanceFile(call.process().home()), flags);
     }
-    if (path.startsWith(MemoryCalls.PLACE)) {
-      return MemoryCalls.elsewhere(call, at);
-    }
     Matcher ofProcess = OF_PROCESS.matcher(path);
     if (!ofProcess.matches()) {
       String text = ofMachine(call, path);
@@ -146,6 +144,10 @@ final class MachineFiles implements CallFamily {
   private @Nullable String ofMachine(Call call, String path) {
     long seconds = 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong());
     return switch (path) {
+      case "/etc/passwd" -> {
+        Path home = call.process().home().view().directories().home();
+        yield Objects.requireNonNull(TEXTS.get(path)).replace("{home}", home.toString());
+      }
       case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
       case "/proc/stat" -> {
         String cpu = " " + ticks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";

@@ -20,7 +20,6 @@ final class NameCalls implements CallFamily {
           LINK, LINKAT, SYMLINK, SYMLINKAT);
 
   // fcntl.h.
-  private static final int WORKING_FOLDER = -100;
   private static final int CREATE = 0x40;
   private static final int TRUNCATE_FILE = 0x200;
   private static final int REMOVE_FOLDER = 0x200;
@@ -56,13 +55,13 @@ final class NameCalls implements CallFamily {
     if ((flags & (CREATE | TRUNCATE_FILE)) == 0) {
       return KERNEL;
     }
-    Path path = isAt ? place(call, call.argument(0), call.argument(1)) : place(call, 0);
+    Path path = place(call, 0);
     LinuxDisk disk = disk(call);
     if (!disk.isMine(path)) {
       return KERNEL;
     }
-    if (Files.exists(path)) {
-      if ((flags & TRUNCATE_FILE) != 0 && Files.isRegularFile(path)) {
+    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      if ((flags & TRUNCATE_FILE) != 0 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
         DiskCalls.resizing(disk.file(path), 0);
       }
       return KERNEL;
@@ -70,15 +69,8 @@ final class NameCalls implements CallFamily {
     return (flags & CREATE) == 0 ? KERNEL : made(call, path);
   }
 
-  private static long create(Call call) throws BadAddressException, IOException {
-    Path path =
-        switch (call.kind()) {
-          case MKDIR -> place(call, 0);
-          case LINK, SYMLINK -> place(call, 1);
-          case LINKAT -> place(call, call.argument(2), call.argument(3));
-          case SYMLINKAT -> place(call, call.argument(1), call.argument(2));
-          default -> place(call, call.argument(0), call.argument(1));
-        };
+  private static long create(Call call) throws BadAddressException {
+    Path path = place(call, PathArgument.of(call.kind()).size() - 1);
     return disk(call).isMine(path) ? made(call, path) : KERNEL;
   }
 
@@ -96,7 +88,7 @@ final class NameCalls implements CallFamily {
 
   private static long remove(Call call) throws BadAddressException, IOException {
     boolean isAt = call.kind() == UNLINKAT;
-    Path path = isAt ? place(call, call.argument(0), call.argument(1)) : place(call, 0);
+    Path path = place(call, 0);
     boolean isOfFolder = call.kind() == RMDIR || (isAt && (call.argument(2) & REMOVE_FOLDER) != 0);
     boolean isThere =
         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
@@ -107,9 +99,8 @@ final class NameCalls implements CallFamily {
   }
 
   private static long rename(Call call) throws BadAddressException, IOException {
-    boolean isAt = call.kind() != RENAME;
-    Path from = isAt ? place(call, call.argument(0), call.argument(1)) : place(call, 0);
-    Path to = isAt ? place(call, call.argument(2), call.argument(3)) : place(call, 1);
+    Path from = place(call, 0);
+    Path to = place(call, 1);
     boolean isPlain = call.kind() != RENAMEAT2 || call.argument(4) == 0;
     boolean isThere = Files.exists(from, LinkOption.NOFOLLOW_LINKS);
     return isPlain && isThere && disk(call).isMine(from) && disk(call).isMine(to)
@@ -125,21 +116,16 @@ final class NameCalls implements CallFamily {
     return result;
   }
 
-  /** Returns the file that an argument names, seen from the working folder. */
-  static Path place(Call call, int argument) throws BadAddressException, IOException {
-    return place(call, WORKING_FOLDER, call.argument(argument));
-  }
-
-  private static Path place(Call call, long folder, long address)
-      throws BadAddressException, IOException {
-    Path named = Path.of(call.readText(address));
-    if (named.isAbsolute()) {
-      return LinuxDisk.place(named);
-    }
-    Path from =
-        (int) folder == WORKING_FOLDER
-            ? OpenState.folder(call.process(), "cwd")
-            : DiskCalls.file(call, folder);
-    return LinuxDisk.place(Files.readSymbolicLink(from).resolve(named));
+  /**
+   * Returns the first or the second file that a call names, with symbolic links resolved as the
+   * call resolves them. The undo log must never follow a link out of the data directory. If the
+   * path cannot be resolved, returns the root directory, which belongs to no node.
+   */
+  static Path place(Call call, int index) throws BadAddressException {
+    FileSystemView.Lookup found =
+        PathArgument.of(call.kind())
+            .get(index)
+            .resolve(call, call.kind(), DiskCalls.arguments(call));
+    return found == null ? Path.of("/") : found.path();
   }
 }

@@ -36,7 +36,6 @@ final class Preparation {
   private static final int PRIVATE_FIXED_ANONYMOUS = 0x32;
   private static final int OPEN_READ_WRITE = 2;
   private static final int WORKING_FOLDER = -100;
-  private static final int NO_NEW_PRIVILEGES = 38;
   private static final int SET_FILTER = 1;
   private static final int FOR_ALL_THREADS = 1;
 
@@ -82,9 +81,8 @@ final class Preparation {
       replaceFunctions(tracee, library, functions);
       changeCode(thread, told[1]);
       if (folder != null) {
-        calls.make(SystemCall.PRCTL, NO_NEW_PRIVILEGES, 1, 0, 0, 0);
         long room = calls.room();
-        tracee.write(room, CallFilter.at(room));
+        tracee.write(room, CallFilter.at(room, thread.process().home().view().confinement()));
         calls.make(SystemCall.SECCOMP, SET_FILTER, 0, room);
         if (thread.process().home().disk().isWatched()) {
           tracee.write(room, CallFilter.changes(room));
@@ -211,7 +209,10 @@ final class Preparation {
     Path file = Path.of("/proc", "" + tracee.id(), "exe");
     Map<Long, Integer> lengths = new LinkedHashMap<>();
     try {
-      ProgramCode code = codes.computeIfAbsent(file.toRealPath(), ProgramCode::of);
+      ProgramCode code =
+          codes.computeIfAbsent(
+              thread.process().home().view().onHost(Files.readSymbolicLink(file)),
+              _ -> ProgramCode.of(file));
       for (ProgramCode.Place each : code.places()) {
         long address = each.address() + entry - code.entry();
         tracee.patch(address, each.instead(address));

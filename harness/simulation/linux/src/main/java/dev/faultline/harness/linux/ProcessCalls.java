@@ -23,7 +23,10 @@ final class ProcessCalls implements CallFamily {
   }
 
   void addTo(CallTable table) {
-    table.put(call -> KERNEL, CLONE, CLONE3, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
+    // An untraced child would be neither scheduled nor killed with its node.
+    table.put(
+        call -> Birth.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : KERNEL, CLONE, CLONE3);
+    table.put(call -> KERNEL, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
     table.put(
         this,
         GETPID,

@@ -2,12 +2,14 @@ package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.system.Launch;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A program that can be started, and what it gets from outside: the same for each user of a
@@ -44,6 +46,48 @@ record ProgramFile(List<String> command, List<String> environment) {
             .toList());
   }
 
+  /** Returns the environment with {@code HOME} set, unless the system file sets it. */
+  List<String> environment(Path home) {
+    return environment.stream().anyMatch(variable -> variable.startsWith("HOME="))
+        ? environment
+        : Stream.concat(environment.stream(), Stream.of("HOME=" + home)).toList();
+  }
+
+  /**
+   * Returns the code that the command and the environment refer to: executables, libraries, and the
+   * entries of search paths. Other files that they name may be left over from an earlier run.
+   */
+  List<Path> code() {
+    List<Path> code = new ArrayList<>(List.of(Path.of(command.getFirst())));
+    String previous = "";
+    for (String word : Stream.concat(command.stream(), environment.stream()).toList()) {
+      boolean isSearchPath =
+          word.matches("\\w*PATH=.*") || previous.matches("-cp|-classpath|--class-path");
+      previous = word;
+      for (String part : word.split("[=:,]", -1)) {
+        File file = new File(part.replaceFirst("/\\*$", ""));
+        boolean isCode =
+            isSearchPath
+                || part.matches(".*(\\.jar|\\.so|/\\*)")
+                || (file.isFile() && file.canExecute());
+        if (isCode && file.isAbsolute() && file.exists()) {
+          code.add(file.toPath());
+        }
+      }
+    }
+    return code;
+  }
+
+  /** Returns the existing files that arguments of the command name by an absolute path. */
+  List<Path> namedFiles() {
+    return command.stream()
+        .flatMap(word -> Stream.of(word.split("[=:,]", -1)))
+        .map(File::new)
+        .filter(file -> file.isAbsolute() && file.exists())
+        .map(File::toPath)
+        .toList();
+  }
+
   private static Path find(String name) throws EnvironmentException {
     if (name.contains("/")) {
       Path file = Path.of(name).toAbsolutePath().normalize();
@@ -61,6 +105,6 @@ record ProgramFile(List<String> command, List<String> environment) {
     }
     throw new EnvironmentException(
         "there is no program " + name + " on this machine",
-        "Install it, or name its file with the whole path.");
+        "Install it, or give its absolute path.");
   }
 }

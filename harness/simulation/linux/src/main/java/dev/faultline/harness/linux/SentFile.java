@@ -43,7 +43,9 @@ final class SentFile extends OpenFile {
       library.call(CLOSE, process, 0, 0);
     }
     if (file < 0 && file != -Errno.EBADF) {
-      sender.home().lacks("files of the disk that are sent to other processes: error " + -file);
+      sender
+          .home()
+          .lacks("SCM_RIGHTS for regular files (pidfd_getfd failed with errno " + -file + ")");
     }
     return file < 0 ? null : new SentFile(library, (int) file);
   }

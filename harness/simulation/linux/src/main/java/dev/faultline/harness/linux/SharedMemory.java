@@ -1,20 +1,17 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.FileTree;
 import dev.faultline.harness.unmodified.descriptors.Errno;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
- * Memory that the processes of one machine share by names and numbers. The kernel has it for all
- * programs together, and keeps it after they have ended; a machine of ours must find none of
- * others, and leave none.
+ * The System V shared memory segments of one machine. They survive a restart of its program, but
+ * not a power loss.
+ *
+ * <p>The host's segments are created without a key, so a node finds only its own. This JVM attaches
+ * each one and marks it for removal at once. Linux still lets programs attach it, and destroys it
+ * when the last process detaches, even if Faultline is killed. See shmop(2), NOTES.
  */
 final class SharedMemory implements AutoCloseable {
 
@@ -24,31 +21,23 @@ final class SharedMemory implements AutoCloseable {
   private static final int EXCLUSIVE = 02000;
   private static final int REMOVE = 0;
   private static final int STATE = 2;
+  private static final int SHM_RDONLY = 010000;
+  private static final int SHM_DEST = 01000;
+  private static final int S_IRUSR = 0400;
 
   // Of struct shmid_ds.
   private static final int STATE_BYTES = 112;
+  private static final int MODE = 20;
   private static final int SIZE = 48;
   private static final int TIMES = 56;
   private static final int ATTACHED = 88;
 
-  /** A part of memory by the number that programs know, and the one that the kernel knows. */
-  private record Segment(int key, long kernelNumber, long size) {}
+  /** A segment by its key, its id on the host, and the address at which this JVM attached it. */
+  private record Segment(int key, long kernelNumber, long size, long address) {}
 
-  /** Where the files are that programs look for in {@link MemoryCalls#PLACE}. */
-  private final Path folder;
-
+  private final CLibrary library = new CLibrary();
   private final Map<Integer, Segment> segments = new LinkedHashMap<>();
   private int made;
-
-  /** Makes one that has nothing; its files come to {@code folder}, which need not be there. */
-  SharedMemory(Path folder) {
-    this.folder = folder;
-  }
-
-  /** Returns where files are, which is there then. */
-  Path folder() throws IOException {
-    return Files.createDirectories(folder);
-  }
 
   /** Finds or makes a part of memory, and returns its number or a negative error. */
   long get(Call call, int key, long size, int flags) {
@@ -62,11 +51,16 @@ final class SharedMemory implements AutoCloseable {
     if (key != FOR_ONE && (flags & CREATE) == 0) {
       return -Errno.ENOENT;
     }
-    long number = call.ask(SystemCall.SHMGET, FOR_ONE, size, flags | CREATE);
+    long number = call.ask(SystemCall.SHMGET, FOR_ONE, size, flags | CREATE | S_IRUSR);
     if (number < 0) {
       return number;
     }
-    segments.put(made, new Segment(key, number, size));
+    long address = library.call(SystemCall.SHMAT, number, 0, SHM_RDONLY);
+    library.call(SystemCall.SHMCTL, number, REMOVE, 0);
+    if (address < 0) {
+      return address;
+    }
+    segments.put(made, new Segment(key, number, size, address));
     return made++;
   }
 
@@ -87,12 +81,15 @@ final class SharedMemory implements AutoCloseable {
     long result = call.ask(SystemCall.SHMCTL, segment.kernelNumber, command, at);
     if (result == 0 && command == REMOVE) {
       segments.remove(number);
+      detach(segment);
     } else if (result == 0 && command == STATE) {
       ByteBuffer state = Words.read(call, at, STATE_BYTES);
       for (int user = 1; user <= 4; user++) {
         state.putInt(user * Integer.BYTES, FileStates.USER);
       }
       state.putInt(0, segment.key).putLong(SIZE, segment.size);
+      state.putInt(MODE, state.getInt(MODE) & ~SHM_DEST);
+      state.putLong(ATTACHED, state.getLong(ATTACHED) - 1); // Without this JVM.
       for (int time = TIMES; time < ATTACHED; time += Long.BYTES) {
         state.putLong(time, 0); // And who has used it.
       }
@@ -103,13 +100,12 @@ final class SharedMemory implements AutoCloseable {
 
   /** Forgets all of it, as a machine does that loses its power. */
   @Override
-  public void close() throws IOException {
-    List<Segment> all = new ArrayList<>(segments.values());
+  public void close() {
+    segments.values().forEach(this::detach);
     segments.clear();
-    if (!all.isEmpty()) {
-      CLibrary library = new CLibrary();
-      all.forEach(each -> library.call(SystemCall.SHMCTL, each.kernelNumber, REMOVE, 0));
-    }
-    FileTree.delete(folder);
+  }
+
+  private void detach(Segment segment) {
+    library.call(SystemCall.SHMDT, segment.address, 0, 0);
   }
 }

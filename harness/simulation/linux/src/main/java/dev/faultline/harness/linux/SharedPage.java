@@ -37,6 +37,8 @@ final class SharedPage implements AutoCloseable {
 
   static final int ROOM_BYTES = 7 * 4096;
 
+  static final String FILE_NAME = "faultline.page";
+
   private static final int NODES = 64;
 
   /** The last place, which programs share that are no nodes. */
@@ -107,12 +109,13 @@ final class SharedPage implements AutoCloseable {
     }
   }
 
-  /** Makes one in a file in {@code folder} that programs of any user can open. */
+  /** Makes one in a file in {@code folder}. */
   static SharedPage create(Path folder) throws IOException {
-    Path file = folder.resolve("faultline.page"); // Programs are told it, the same in each run.
+    Path file =
+        folder.toRealPath().resolve(FILE_NAME); // Programs are told it, the same in each run.
     Files.deleteIfExists(file);
     Files.createFile(file);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       return new SharedPage(file, channel);
@@ -131,7 +134,8 @@ final class SharedPage implements AutoCloseable {
   /** Returns where the file has the data of a node. */
   static long place(int node) {
     if (node >= NODES) {
-      throw new IllegalArgumentException("a simulation has " + NODES + " nodes at most");
+      throw new IllegalArgumentException(
+          "the Linux simulator supports at most " + NODES + " nodes");
     }
     return (long) node * DATA_BYTES;
   }

@@ -70,6 +70,9 @@ final class StateCalls implements CallFamily {
       return missing;
     }
     ByteBuffer state = Words.read(call, room, FileStates.BYTES);
+    if (call.process().home().view().confinement() == Confinement.NAMESPACES) {
+      FileStates.translateOwner(state);
+    }
     FileStates states = call.process().home().disk().states();
     long nanos = nowNanos(call);
     if (states.isWritten(state)) {

@@ -135,12 +135,28 @@ final class UnsyncedNames {
     oldest.clear();
   }
 
+  /**
+   * Returns whether a recorded path still leads through directories only. A change that is not
+   * recorded, such as RENAME_EXCHANGE, can put a symbolic link in its way. Undoing through that
+   * link would delete or overwrite a file outside the data directory.
+   */
+  private static boolean hasRealParent(Path path) {
+    Path parent = path.resolveSibling("");
+    try {
+      return parent.toRealPath().equals(parent);
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   /** Takes back the youngest changes, as many as chance wants. */
   void losePower(RandomGenerator random, boolean losesAll) throws IOException {
     if (!changes.isEmpty()) {
       int left = losesAll || random.nextBoolean() ? 0 : random.nextInt(changes.size() + 1);
       for (Change change : changes.subList(left, changes.size()).reversed()) {
-        change.undo.run();
+        if (change.names.stream().allMatch(UnsyncedNames::hasRealParent)) {
+          change.undo.run();
+        }
       }
       synced(durable + left);
       durable += changes.size();

@@ -22,6 +22,13 @@
  *
  * <p>Processes and threads get numbers of our own, which are the same in each run of a seed.
  *
+ * <h2>Confinement</h2>
+ *
+ * Each node has a {@link dev.faultline.harness.linux.FileSystemView}: the host's files are
+ * read-only, and only its data directory and its private directories are writable. The kernel
+ * enforces that through a {@link dev.faultline.harness.linux.Confinement}, and the {@link
+ * dev.faultline.harness.linux.WriteMonitor} logs what was refused.
+ *
  * <h2>What a run costs</h2>
  *
  * Each stop costs some ten microseconds: the kernel changes to the tracer and back, and that reads

@@ -67,10 +67,10 @@ class ConformanceIT {
     assertThat(simulated.status()).isEqualTo(real.exitValue() << 8);
   }
 
-  private Path copy(String name) throws IOException {
+  private static Path copy(Path folder, String name) throws IOException {
     Path copy = folder.resolve(name);
     try (InputStream resource =
-        Objects.requireNonNull(getClass().getResourceAsStream("/programs/" + name))) {
+        Objects.requireNonNull(ConformanceIT.class.getResourceAsStream("/programs/" + name))) {
       Files.copy(resource, copy);
     }
     return copy;
@@ -80,7 +80,7 @@ class ConformanceIT {
   void aThreadThatWaitsWithoutACallIsInterrupted() throws IOException, InterruptedException {
     OneProgram simulated = OneProgram.run(folder, 1, compile("loop").toString());
     assertThat(simulated.output())
-        .contains("a thread waits for another one in a loop without a call", "the other one ran");
+        .contains("preempted a thread that was busy-waiting", "the other one ran");
     assertThat(simulated.status()).isZero();
   }
 
@@ -94,8 +94,13 @@ class ConformanceIT {
   }
 
   private Path compile(String name) throws IOException, InterruptedException {
-    Path source = copy(name + ".c");
-    copy("show.h");
+    return compile(folder, name);
+  }
+
+  /** Compiles a program from the test resources into {@code folder}. */
+  static Path compile(Path folder, String name) throws IOException, InterruptedException {
+    Path source = copy(folder, name + ".c");
+    copy(folder, "show.h");
     Path program = folder.resolve(name);
     try {
       Process compiler =

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux;
 
+import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -8,6 +9,7 @@ import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
+import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,6 +34,25 @@ record OneProgram(String output, int status, Duration time) {
   /** The same, while {@code watch} is told of each call. */
   static OneProgram run(Path folder, long seed, NodeWatch watch, String... command)
       throws IOException {
+    Confinement confinement;
+    try {
+      confinement = MachineCheck.require();
+    } catch (EnvironmentException e) {
+      throw new IOException(e);
+    }
+    return run(folder, seed, watch, new Options(confinement, List.of(), false), command);
+  }
+
+  /**
+   * How a program is run.
+   *
+   * @param inputs what it can read even below {@code /tmp}
+   * @param losesPower whether all unsynced changes are undone after it has exited
+   */
+  record Options(Confinement confinement, List<Path> inputs, boolean losesPower) {}
+
+  static OneProgram run(Path folder, long seed, NodeWatch watch, Options options, String... command)
+      throws IOException {
     VirtualScheduler scheduler = new VirtualScheduler();
     Seed chance = new Seed(seed);
     int[] status = {-1};
@@ -48,8 +69,9 @@ record OneProgram(String output, int status, Duration time) {
     files.addTo(calls);
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
-    try (LinuxWorld world =
-        new LinuxWorld(scheduler, chance.fork("turns").random(), watch, calls, ours)) {
+    try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
+        LinuxWorld world =
+            new LinuxWorld(scheduler, chance.fork("turns").random(), watch, calls, ours)) {
       LinuxNode node =
           new LinuxNode(
               "n1",
@@ -58,17 +80,30 @@ record OneProgram(String output, int status, Duration time) {
               new LinuxClock(new SimulatedClock(WorldSettings.CALM, chance.fork("clock").random())),
               chance.fork("chance").random(),
               disk,
+              new FileSystemView(options.confinement, directories, List.of(folder), options.inputs),
+              scheduler::nowNanos,
               log,
               code -> status[0] = code);
       world.trace(() -> {
         try {
-          world.lives().start(node, List.of(command), List.of("PATH=/usr/bin:/bin"), folder);
+          world
+              .lives()
+              .start(
+                  node,
+                  List.of(command),
+                  List.of("PATH=/usr/bin:/bin", "HOME=" + directories.home()),
+                  folder);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
       });
       while (status[0] < 0 && scheduler.runNext()) {
         // Each call is a task.
+      }
+      if (options.losesPower) {
+        disk.names().losePower(chance.fork("power").random(), /* losesAll= */ true);
+        disk.become(new DiskState(Duration.ZERO, false, false, true));
+        disk.losePower();
       }
       disk.close();
       FileTree.delete(folder.resolveSibling(folder.getFileName() + ".attic")); // What it removed.

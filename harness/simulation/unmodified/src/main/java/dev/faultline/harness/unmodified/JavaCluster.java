@@ -248,6 +248,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
             name,
             system.process(node, options).with(output(name)),
             Path.of(node.dataDirectory()),
+            folder.resolve(name + OUTPUT),
             log(name),
             clock,
             code -> exited(name, code),
@@ -433,7 +434,9 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     } else {
       around
           .events()
-          .lost("%s ended, exit code %d, after it had missed: %s".formatted(name, code, missed));
+          .lost(
+              "%s exited with code %d, possibly because the simulator does not provide %s"
+                  .formatted(name, code, missed));
     }
   }
 

@@ -21,7 +21,8 @@ public interface NodeMachine {
    *
    * @param node the name of the node, which its links have too
    * @param launch how its program is started
-   * @param folder where the program begins and may write, and nowhere else; it is there
+   * @param folder the program's data directory and initial working directory; it exists
+   * @param output an existing directory for assertions and histories, where it may write too
    * @param log the file that takes what the program prints, after what is in it already; its folder
    *     is there
    * @param clock what the program sees of the time
@@ -34,6 +35,7 @@ public interface NodeMachine {
       String node,
       Launch launch,
       Path folder,
+      Path output,
       Path log,
       SimulatedClock clock,
       IntConsumer exited,

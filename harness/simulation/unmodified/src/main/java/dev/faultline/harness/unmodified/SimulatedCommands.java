@@ -102,6 +102,7 @@ final class SimulatedCommands implements CommandPlace {
                   CommandFiles.NAME,
                   new Launch(words, variables),
                   own,
+                  output,
                   log,
                   clock,
                   this::ended,
@@ -126,7 +127,9 @@ final class SimulatedCommands implements CommandPlace {
         end.complete(how);
       } else {
         end.completeExceptionally(
-            new IOException("it ended with exit code " + code + " after it had missed: " + missed));
+            new IOException(
+                "it exited with code %d, possibly because the simulator does not provide %s"
+                    .formatted(code, missed)));
       }
     }
 

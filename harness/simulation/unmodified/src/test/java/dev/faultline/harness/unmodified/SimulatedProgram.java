@@ -154,6 +154,7 @@ final class SimulatedProgram {
             },
             NodeWatch.NONE,
             Path.of(told[2]),
+            List.of(),
             false);
     JavaServers servers = new JavaServers();
     AtomicReference<UnmodifiedServers.Cluster> made = new AtomicReference<>();

@@ -1,0 +1,74 @@
+package dev.faultline.harness.linux;
+
+import static dev.faultline.harness.linux.PathArgument.AT_FDCWD;
+import static dev.faultline.harness.linux.PathArgument.O_CLOEXEC;
+import static dev.faultline.harness.linux.PathArgument.O_PATH;
+import static dev.faultline.harness.linux.SystemCall.*;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Limits where a process and its descendants may write. Reads stay allowed. See landlock(7). */
+final class Landlock {
+
+  private static final int LANDLOCK_CREATE_RULESET_VERSION = 1;
+  private static final int LANDLOCK_RULE_PATH_BENEATH = 1;
+  private static final long LANDLOCK_ACCESS_FS_WRITE_FILE = 1 << 1;
+  private static final long LANDLOCK_ACCESS_FS_REMOVE_DIR = 1 << 4;
+  private static final long LANDLOCK_ACCESS_FS_TRUNCATE = 1 << 14;
+  private static final long LANDLOCK_ACCESS_FS_IOCTL_DEV = 1 << 15;
+
+  /** The consecutive bits REMOVE_DIR, REMOVE_FILE, MAKE_CHAR to MAKE_SYM, and REFER. */
+  private static final long DIRECTORY_ACCESS =
+      LANDLOCK_ACCESS_FS_TRUNCATE - LANDLOCK_ACCESS_FS_REMOVE_DIR;
+
+  /** The first ABI version that restricts truncate(2), from Linux 6.2. */
+  private static final int MIN_ABI = 3;
+
+  private static final int IOCTL_DEV_ABI = 5;
+
+  private static final long ABI =
+      new CLibrary().call(LANDLOCK_CREATE_RULESET, 0, 0, LANDLOCK_CREATE_RULESET_VERSION);
+
+  private Landlock() {}
+
+  static boolean isAvailable() {
+    return ABI >= MIN_ABI;
+  }
+
+  /**
+   * Restricts a process that has set PR_SET_NO_NEW_PRIVS.
+   *
+   * @param files single files that stay writable
+   */
+  static void restrict(InjectedCalls calls, FileSystemView view, List<Path> files)
+      throws IOException {
+    if (!isAvailable()) {
+      throw new IOException("Landlock is disabled, or the kernel is older than Linux 6.2");
+    }
+    long fileAccess =
+        LANDLOCK_ACCESS_FS_WRITE_FILE
+            | LANDLOCK_ACCESS_FS_TRUNCATE
+            | (ABI >= IOCTL_DEV_ABI ? LANDLOCK_ACCESS_FS_IOCTL_DEV : 0);
+    long allAccess = fileAccess | DIRECTORY_ACCESS;
+    long attributes = calls.struct(Words.room(Long.BYTES).putLong(allAccess));
+    long ruleset = calls.require("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
+    allow(calls, ruleset, view.writable(), allAccess);
+    allow(calls, ruleset, view.directories().mounts().values(), allAccess);
+    allow(calls, ruleset, files, fileAccess);
+    allow(calls, ruleset, FileSystemView.DEVICES, fileAccess);
+    calls.require("", LANDLOCK_RESTRICT_SELF, ruleset, 0);
+  }
+
+  private static void allow(InjectedCalls calls, long ruleset, Iterable<Path> paths, long access)
+      throws IOException {
+    for (Path path : paths) {
+      long fd = calls.require(path, OPENAT, AT_FDCWD, calls.string(path), O_PATH | O_CLOEXEC, 0);
+      ByteBuffer rule = Words.room(Long.BYTES + Integer.BYTES).putLong(access).putInt((int) fd);
+      calls.require(
+          path, LANDLOCK_ADD_RULE, ruleset, LANDLOCK_RULE_PATH_BENEATH, calls.struct(rule), 0);
+    }
+  }
+}
