@@ -3,6 +3,8 @@ package dev.faultline.harness.linux;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.system.Launch;
 import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,8 @@ import java.util.stream.Stream;
  * @param environment each as {@code NAME=value}
  */
 record ProgramFile(List<String> command, List<String> environment) {
+
+  private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
   private static final String PLACES =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -46,11 +50,23 @@ record ProgramFile(List<String> command, List<String> environment) {
             .toList());
   }
 
-  /** Returns the environment with {@code HOME} set, unless the system file sets it. */
-  List<String> environment(Path home) {
-    return environment.stream().anyMatch(variable -> variable.startsWith("HOME="))
-        ? environment
-        : Stream.concat(environment.stream(), Stream.of("HOME=" + home)).toList();
+  /**
+   * Returns the environment, with {@code HOME} added if the start script or an argument refers to
+   * it. Other programs find their home directory in {@code /etc/passwd}.
+   *
+   * <p>Adding it for all programs would change the history of every recorded seed: one more
+   * variable moves the stack, whose address seeds mkstemp(3), and changes the heap of a Go program.
+   */
+  List<String> environment(Path home) throws IOException {
+    if (environment.stream().anyMatch(variable -> variable.startsWith("HOME="))) {
+      return environment;
+    }
+    Path file = Path.of(command.getFirst());
+    boolean isSmall = Files.isReadable(file) && Files.size(file) <= MAX_SCRIPT_BYTES;
+    String text = command + (isSmall ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+    return text.contains("HOME") || text.contains("~/")
+        ? Stream.concat(environment.stream(), Stream.of("HOME=" + home)).toList()
+        : environment;
   }
 
   /**
