@@ -12,8 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class DocumentedFaultsIT {
 
-  private static final int MOST_TRIES = 4;
-
   @TempDir Path project;
 
   @Test
@@ -32,12 +30,8 @@ class DocumentedFaultsIT {
     assertThat(crowded.said()).contains("VALID").containsPattern("\\d Crowds?\\b");
   }
 
-  /** On a busy machine a fault may be over before it was seen; such a run is made again. */
   private static Ran followed(DocumentedProject page, int script, int status) throws Exception {
-    Ran ran = page.follow(page.scripts().get(script));
-    for (int i = 1; i < MOST_TRIES && ran.status() == 2; i++) {
-      ran = page.follow(page.scripts().get(script));
-    }
+    Ran ran = page.followUntilDecided(page.scripts().get(script));
     assertThat(ran.status()).as(ran.said()).isEqualTo(status);
     return ran;
   }
