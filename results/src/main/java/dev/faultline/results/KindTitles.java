@@ -6,7 +6,7 @@ import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.coordination.CoordinationAnomaly;
 import dev.faultline.checkers.eventual.EventualAnomaly;
 import dev.faultline.checkers.kafka.LogAnomaly;
-import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
+import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
@@ -23,7 +23,7 @@ final class KindTitles {
   /** Every built-in kind. Checkers that share a word give it the same title. */
   static final List<Finding.Kind> ALL =
       Stream.<Finding.Kind[]>of(
-              ObjectAnomaly.values(),
+              LinearizabilityChecker.kinds(),
               Anomaly.values(),
               CoordinationAnomaly.values(),
               RevisionAnomaly.values(),

@@ -18,7 +18,7 @@
  * {"antithesis_assert":{"assert_type":"always","condition":false,"message":"no debts","details":{"x":-1}}}
  * }</pre>
  *
- * <p>makes a run INVALID: {@code n2 broke its assertion 'no debts' at 4.211 s}.
+ * <p>makes a run INVALID: {@code Assertion failed: 'no debts' on n2 at 4.211 s}.
  *
  * <p>The tests that hold it: {@code AssertionReaderTest}, {@code AssertionsCheckerTest}.
  */

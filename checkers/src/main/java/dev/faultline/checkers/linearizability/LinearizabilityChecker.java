@@ -3,11 +3,13 @@ package dev.faultline.checkers.linearizability;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -111,6 +113,11 @@ public final class LinearizabilityChecker implements Checker {
 
   LinearizabilityChecker withClock(LongSupplier other) {
     return new LinearizabilityChecker(model, keys, progress, order, threads, other);
+  }
+
+  /** Returns the kinds of finding that this checker reports. */
+  public static Finding.Kind[] kinds() {
+    return ObjectAnomaly.values();
   }
 
   @Override

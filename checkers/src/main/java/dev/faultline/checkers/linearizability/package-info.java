@@ -93,7 +93,7 @@
  * left. At the completion of p3's read that one must go to 17, and nothing in flight leads there:
  * the frontier dies, without ever having been thinned, so the history is INVALID and p3's read is
  * the operation that cannot be placed. Shrinking drops p2's read. What is left is a stale read of
- * three operations: {@code process 3 read 17 at 12.402 s, 14 ms after write 18 had been
+ * three operations: {@code Stale read: client 3 read k=17 at 12.402 s, 14 ms after k=18 was
  * acknowledged}.
  *
  * <p><b>Tests.</b> {@code OracleTest} and {@code ModelOracleTest} hold verdicts against all

@@ -295,7 +295,7 @@ public final class RecordedHistory {
     if (!(result.verdict() instanceof Verdict.Invalid) && OutcomeCounts.of(history).ok() == 0) {
       // A store that answers nothing breaks no promise, and passes no test.
       throw failure(
-          "UNKNOWN  no operation is known to have taken effect, so that nothing was tested"
+          "UNKNOWN  no operation is known to have taken effect, so nothing was tested"
               + lastError(history));
     }
     if (!(result.verdict() instanceof Verdict.Valid)) {

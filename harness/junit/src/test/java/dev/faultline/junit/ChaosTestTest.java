@@ -81,7 +81,7 @@ class ChaosTestTest {
                     instanceOf(AssertionError.class),
                     message(text ->
                         text.startsWith("INVALID")
-                            && text.contains("(linearizable)")
+                            && text.contains("was acknowledged")
                             && text.contains("-Dfaultline.seed=0x0000000000000007")))));
   }
 

@@ -53,7 +53,7 @@ class ClusterIT {
     assertThatThrownBy(() -> history.assertLinearizable("register"))
         .isInstanceOf(AssertionError.class)
         .hasMessageStartingWith("INVALID")
-        .hasMessageMatching("(?s).* process \\d+ +n1 +read .*")
+        .hasMessageMatching("(?s).* client \\d+ +n1 +read .*")
         .hasMessageContaining("-Dfaultline.seed=" + cluster.seed());
   }
 

@@ -76,7 +76,7 @@ final class AssertionWatch {
       if (assertion.outcome() == Assertion.Outcome.BROKEN) {
         listener.event(
             Duration.ofNanos(scheduler.nowNanos()),
-            assertion.node() + " broke its assertion '" + assertion.message() + "'");
+            "assertion '" + assertion.message() + "' failed on " + assertion.node());
       }
     }
   }

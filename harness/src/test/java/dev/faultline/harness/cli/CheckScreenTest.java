@@ -34,7 +34,7 @@ class CheckScreenTest {
     assertThat(out.toString().lines())
         .containsExactly(
             "  order of a: [4]",
-            "  order of b: there is one, but none was found within the budget");
+            "  order of b: one exists, but it was not found within the time and memory limits");
   }
 
   @Test
@@ -57,8 +57,8 @@ class CheckScreenTest {
     assertThat(out.toString().lines())
         .containsExactly(
             "VALID  my  own.ndjson: linearizable as cas-register: 3,644",
-            "       operations on 1 key; the file is cut off after event",
-            "       7287, what followed was not judged",
+            "       operations on 1 key; the file is truncated after",
+            "       event 7287, so later events were not checked",
             "  a hint");
   }
 }

@@ -24,10 +24,10 @@ class DocumentedSystemIT {
     assertThat(sound.status()).as(sound.said()).isZero();
     Ran forgetful = page.follow(page.scripts().get(1));
     assertThat(forgetful.status()).as(forgetful.said()).isEqualTo(1);
-    assertThat(forgetful.said()).contains("INVALID", "read null");
+    assertThat(forgetful.said()).contains("INVALID", " as empty at ");
     Ran overdrawn = page.follow(page.scripts().get(2));
     assertThat(overdrawn.status()).as(overdrawn.said()).isEqualTo(1);
-    assertThat(overdrawn.said()).contains("INVALID", "no-debts: the answer to process ");
+    assertThat(overdrawn.said()).contains("INVALID", "Rule violated: ", "(rule no-debts, client ");
   }
 
   @Test
@@ -42,10 +42,10 @@ class DocumentedSystemIT {
     Ran forgetful = page.follow(page.scripts().get(1));
     assertThat(forgetful.status()).as(forgetful.said()).isEqualTo(1);
     assertThat(forgetful.said())
-        .contains("INVALID", "eventually_is_there ended with exit code 1", "x is ''");
+        .contains("INVALID", "eventually_is_there exited with code 1", "x is ''");
     Ran simulated = page.follow(page.scripts().get(2));
     assertThat(simulated.status()).as(simulated.said()).isEqualTo(1);
-    assertThat(simulated.said()).contains("eventually_is_there ended with exit code 1", "x is ''");
+    assertThat(simulated.said()).contains("eventually_is_there exited with code 1", "x is ''");
   }
 
   @Test
@@ -55,7 +55,8 @@ class DocumentedSystemIT {
     Ran broken = page.follow(page.scripts().get(0));
     assertThat(broken.status()).as(broken.said()).isEqualTo(1);
     assertThat(broken.said())
-        .contains("INVALID", "n1 broke its assertion 'two writers at most' at ", "{\"writers\":3}");
+        .contains(
+            "INVALID", "Assertion failed: 'two writers at most' on n1 at ", "{\"writers\":3}");
   }
 
   @Test

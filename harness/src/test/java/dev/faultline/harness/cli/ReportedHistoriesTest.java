@@ -37,7 +37,7 @@ class ReportedHistoriesTest {
       clock-order.edn             | --ordered-by time | VALID | cas-register
       txn-under-read-write.edn    | | VALID   | strict-serializable
       begins-with-0.edn           | | VALID   | cas-register=0
-      nemesis-start-stop.edn      | | INVALID | read 7 at 9.000 s, which nobody wrote
+      nemesis-start-stop.edn      | | INVALID | 7 at 9.000 s, but no client wrote that value
       jepsen-0.3.log              | | VALID   | 1 operation
       jepsen-console.log          | | INVALID | read 4
       no-value.ndjson             | | VALID   | 2 operations
@@ -46,12 +46,12 @@ class ReportedHistoriesTest {
       no-f.edn                    | --workload append | INVALID | T1 read the initial state of 1
       no-f.edn                    | --workload append --consistency-model serializable | VALID | serializable
       micro-read-without-nil.edn  | --workload append | INVALID | [r x [1]] [append y 1]
-      bank.edn                    | | INVALID | found 101 in all accounts
+      bank.edn                    | | INVALID | balances that sum to 101
       unordered-queue.edn         | --model unordered-queue | VALID | unordered-queue
       unordered-queue.edn         | | UNKNOWN | --model unordered-queue
       lock-owner.edn              | --model owned-mutex | INVALID | released the lock
       lock-owner.edn              | | UNKNOWN | --model owned-mutex
-      elle-27.edn                 | --workload append --linearizable-keys | INVALID | versions of 1 stand in a circle
+      elle-27.edn                 | --workload append --linearizable-keys | INVALID | versions of 1 form a cycle
       etcd-robustness-operations.json | | VALID | etcd-kv
       etcdreg.edn                 | | VALID   | versioned-register
       etcdreg.edn                 | --model versioned-register | VALID | versioned-register
@@ -59,27 +59,27 @@ class ReportedHistoriesTest {
       ratio.edn                   | | VALID   | 1 operation
       both.edn                    | | VALID   | 1 operation
       int-and-float.ndjson        | | VALID   | 2 operations
-      trailing-blank-line.ndjson  | | INVALID | read 1
+      trailing-blank-line.ndjson  | | INVALID | read k1=1
       counter-starts-null.edn     | | VALID   | counter
       keyed-json-small.ndjson     | | VALID   | 3 operations on 2 keys
       jepsen-print.log            | | VALID   | 2 operations
       console-lein-test.log       | | VALID   | 2 operations
-      fence-in-map.edn            | --model fenced-lock | INVALID | got the lock with token 4 at #
+      fence-in-map.edn            | --model fenced-lock | INVALID | acquired the lock with token 4 at #
       fence-in-map.edn            | | UNKNOWN | INVALID as fenced-lock
-      etcd-report-watch           | | INVALID | was not told of key2 = "2" at revision 3
+      etcd-report-watch           | | INVALID | skipped key2="2" at revision 3
       used-database.ndjson        | | UNKNOWN | --model cas-register=found
       used-database.ndjson        | --model cas-register=found | VALID | 4 operations
       ok-without-value.ndjson     | | VALID   | 1 operation
       upper-case.ndjson           | | VALID   | 2 operations
       redelivered.edn             | | UNKNOWN | --model at-least-once-queue
-      redelivered.edn             | --model at-least-once-queue | VALID | came out again
+      redelivered.edn             | --model at-least-once-queue | VALID | redelivered
       etcd-put-with-lease.json    | --model etcd-kv | VALID | 1 operation
       cas-answered-false.ndjson   | | VALID   | 3 operations
       colon-micro-operations.ndjson | | VALID | 2 transactions
       filtered-index.ndjson       | | VALID   | 2 operations
-      epoch-ms.ndjson             | | INVALID | 5.0 s after write 2
+      epoch-ms.ndjson             | | INVALID | 5.0 s after the write of 2
       nemesis-map.edn             | | INVALID | n3 killed from 1.0 s
-      server-reply.ndjson         | | INVALID | process 0  write  1  ok
+      server-reply.ndjson         | | INVALID | client 0  write  1  ok
       """;
 
   @BeforeEach

@@ -131,7 +131,8 @@ class ChaosHistoryTest {
     Recording on = new Recording(with("2026-11-23T15:45:07Z loss n1 begin\n"), directory);
     assertThat(new RecoveryChecker().check(on, Budget.standard()).verdict())
         .isEqualTo(
-            Verdict.unknown("the cluster did not recover, while loss n1 of another tool went on"));
+            Verdict.unknown(
+                "the cluster did not recover while another tool's fault (loss n1) was still active"));
   }
 
   @ParameterizedTest
