@@ -50,7 +50,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
   }
 
   private String client(int invocation) {
-    return "process " + history.process(invocation);
+    return history.clientName(history.process(invocation));
   }
 
   private String act(int invocation) {

@@ -21,7 +21,7 @@ function whereAndWhen(violation) {
   const what = [...new Set((active.length ? active : near).map(fault => fault.words))];
   return [
     $("b", {}, `${seconds(from)} to ${seconds(to)}`), zeroMicros === null ? "" : ` (${clock(from)} to ${clock(to)} UTC)`,
-    what.length ? [". Faults in that period: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : " (no effect was observed)"] : ". No fault was active",
+    what.length ? [". Faults in that period: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : " (no effect was observed)"] : ". No planned fault was active",
     `. The evidence is ${count(rows.length + violation.proofLeftOut)} of ${plural(ops.count, "operation")}.`];
 }
 
