@@ -8,7 +8,7 @@ import java.time.Duration;
 
 class LeaderLossTest {
 
-  /** A cluster of the bundled Raft server, simulated: a minute of it takes seconds. */
+  /** Simulates the bundled Raft server. A minute of virtual time takes a few seconds. */
   @ChaosTest(
       system = "raft",
       cluster = "simulated",

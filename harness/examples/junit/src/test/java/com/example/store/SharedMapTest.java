@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedMapTest {
 
-  /** No cluster is needed to see whether an object keeps its promises among threads. */
+  /** Checks concurrent operations on an object in this JVM, without a cluster. */
   @Test
   void aMapIsLinearizable() {
     var map = new ConcurrentHashMap<String, Integer>();

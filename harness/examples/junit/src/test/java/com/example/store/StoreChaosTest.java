@@ -15,13 +15,13 @@ class StoreChaosTest {
         var client = new StoreClient(cluster.endpoints().get(node).getPort());
         threads.submit(() -> work(client, node, history));
       }
-      cluster.strike("kill"); // returns when a node is gone; clients go on
-      cluster.heal(); // returns when all nodes serve again
-    } // waits for the clients
+      cluster.strike("kill"); // returns once a node is down; the clients keep running
+      cluster.heal(); // returns once all nodes serve requests again
+    } // waits for the clients to finish
     history.assertLinearizable("register");
   }
 
-  /** Writes values that tell their writer, and reads whatever is there, for some seconds. */
+  /** Alternates writes and reads for a few seconds. Each value identifies its writer. */
   private static void work(StoreClient client, String node, RecordedHistory history) {
     int writer = Integer.parseInt(node.substring(1));
     for (int i = 1; i <= 500; i++) {

@@ -4,7 +4,7 @@ import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import java.util.List;
 
-/** How Faultline starts a node of the store: as a JVM of its own, from this project's classes. */
+/** Starts each node of the store in a separate JVM, using this project's classes. */
 public final class StoreSystem extends JavaSystem {
 
   public StoreSystem() {
