@@ -79,9 +79,10 @@ class ReadmeTest {
     return commands;
   }
 
-  private static List<Path> pages() throws IOException {
+  static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
     pages.add(ROOT.resolve("CONTRIBUTING.md"));
+    pages.add(ROOT.resolve("ARCHITECTURE.md"));
     for (String directory : List.of("docs", "docker", "harness/systems")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
         files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
