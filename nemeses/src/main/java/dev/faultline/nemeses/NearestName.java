@@ -51,14 +51,15 @@ public final class NearestName {
 
   /**
    * Returns what there is, after the nearest candidate if one is near: {@code "; did you mean X?
-   * There is: X, Y"}. Nothing if there is nothing.
+   * Available: X, Y"}. Nothing if there is nothing.
    */
   public static String choice(String written, Collection<String> candidates) {
     if (candidates.isEmpty()) {
       return "";
     }
     String hint = hint(written, candidates);
-    return (hint.isEmpty() ? "; there is: " : hint + " There is: ") + String.join(", ", candidates);
+    return (hint.isEmpty() ? "; available: " : hint + " Available: ")
+        + String.join(", ", candidates);
   }
 
   /** Optimal string alignment distance, with three rows of the dynamic programme kept. */

@@ -168,10 +168,15 @@ public final class JsonFiles {
 
   private JsonFiles() {}
 
+  /** Returns {@code value} as the content of a JSON file. */
+  public static String text(Object value) {
+    return STRICT.writeValueAsString(value) + "\n";
+  }
+
   /** Writes {@code value} to {@code file}, in one step: a reader sees the old file or the new. */
   public static void write(Path file, Object value) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + ".tmp");
-    Files.writeString(fresh, STRICT.writeValueAsString(value) + "\n", StandardCharsets.UTF_8);
+    Files.writeString(fresh, text(value), StandardCharsets.UTF_8);
     Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
   }
 

@@ -12,28 +12,38 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "analyze",
-    description = "Check a stored run again, without a cluster; also one whose harness was killed.")
+    description = {
+      "Check a stored run again, without starting a cluster.",
+      "Runs the checkers on the stored history and rewrites the run's results and report. This also works for a run during which Faultline was killed. The exit codes are those of 'run'."
+    },
+    footer = {
+      "Examples:",
+      "  faultline analyze results/runs/latest",
+      "  faultline analyze results/runs/latest --chaos-file faults.log"
+    })
 final class AnalyzeCommand extends FaultlineCommand {
 
-  @Parameters(paramLabel = "DIR", description = "the run's directory, such as results/runs/latest")
+  @Parameters(
+      paramLabel = "DIR",
+      description = "Directory of the run, such as results/runs/latest.")
   Path directory = Path.of("results", "runs", "latest");
 
   @Option(
       names = "--plugin",
       paramLabel = "JARS",
       split = ",",
-      description = "jars with the run's workload, if they are not where they were")
+      description =
+          "Comma-separated jars with the run's workload, if they have moved since the run.")
   List<Path> plugins = List.of();
 
   @Option(
       names = "--chaos-file",
       paramLabel = "FILE",
       description =
-          "when another tool's faults began and ended: puts them into the run's history, in place"
-              + " of those that were there")
+          "Log of an external chaos tool's faults. They replace any that were added to the history before.")
   @Nullable Path chaos;
 
-  @Option(names = "--json", description = "print run.json instead of the last screen")
+  @Option(names = "--json", description = "Print run.json instead of the summary.")
   boolean json;
 
   @Override
@@ -46,7 +56,7 @@ final class AnalyzeCommand extends FaultlineCommand {
     try {
       report.store();
     } catch (IOException e) {
-      err().println("faultline: the results cannot be stored: " + ErrorReport.text(e));
+      err().println("faultline: could not store the results: " + ErrorReport.text(e));
     }
     print(json ? RunOutput.json(report) : report.screen(new RunOutput(err()).style()));
     return report.exitCode().status();

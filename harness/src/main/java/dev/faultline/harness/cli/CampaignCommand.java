@@ -20,7 +20,6 @@ import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
 import dev.faultline.results.campaign.CampaignReports;
-import dev.faultline.results.campaign.CampaignWords;
 import dev.faultline.results.campaign.Cell;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.text.ShellCommand;
@@ -42,47 +41,57 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "campaign",
     description = {
-      "Make the runs of a matrix, and tell what is new, known and fixed.",
-      "The matrix is of systems, workloads, faults and seeds; findings are compared with those of"
-          + " earlier campaigns."
+      "Run a test matrix and report new, known and fixed findings.",
+      "A campaign runs every combination of the systems, workloads, faults and seeds in a campaign file. It compares the findings with those of earlier campaigns, which suits nightly CI jobs."
     },
     footer = {
+      "Examples:",
+      "  faultline campaign nightly --time-limit 30m",
+      "  faultline campaign my-campaign.yaml --label 3f2c1a9 --keep 10",
+      "  faultline campaign my-campaign.yaml --seed 42 --shard 3/8",
       "",
-      "An option of 'run' holds for all runs, whatever the campaign says.",
-      "Exit codes: 0 all runs passed or showed accepted findings alone, 1 a promise was broken,"
-          + " 2 some could not be judged or a part is missing, 4 some could not be started,"
-          + " 130 interrupted, 254 bad input, 255 internal error."
+      "The scenario options apply to every run, and override the campaign file."
+    },
+    exitCodeList = {
+      "0:Every run passed, or had only accepted findings.",
+      "1:A run found a violation that is not accepted.",
+      "2:A run was inconclusive, or a shard is missing.",
+      "4:A run could not be started.",
+      "130:Interrupted.",
+      "254:Invalid option or input.",
+      "255:Internal error in Faultline."
     },
     subcommands = {CampaignMergeCommand.class, CampaignTableCommand.class})
 final class CampaignCommand extends FaultlineCommand {
 
   static final Path STANDARD = Path.of("results", "campaigns");
 
-  private static final int MOST_TO_ACCEPT = 10;
-
   @Parameters(
       arity = "0..1",
       paramLabel = "CAMPAIGN",
-      description = "a campaign file, or one of nightly, release, gallery, compare-with-etcd")
+      description =
+          "A campaign file, or a built-in campaign: nightly, release, gallery (the built-in systems) or compare-with-etcd.")
   @Nullable String named;
 
   @Option(
       names = "--time-limit",
       paramLabel = "TIME",
       description =
-          "how long it may take, instead of what the campaign says; runs are made shorter to fit")
+          "Time budget for the campaign. Runs are shortened to fit. Default: from the campaign file.")
   @Nullable String time;
 
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "how many runs of each place, instead of what the campaign says")
+      description =
+          "Number of runs for each configuration in the matrix. Default: from the campaign file.")
   @Nullable String seeds;
 
   @Option(
       names = "--at-once",
       paramLabel = "N",
-      description = "runs side by side; each wants two idle cores, a simulated one wants one (1)")
+      description =
+          "Number of runs in parallel. Each needs two idle cores, or one if simulated. Default: 1.")
   int atOnce = 1;
 
   @Mixin ShardOptions shard = new ShardOptions();
@@ -90,13 +99,13 @@ final class CampaignCommand extends FaultlineCommand {
   @Option(
       names = "--resume",
       description =
-          "go on with the last such campaign in --out if it was interrupted or killed; else begin")
+          "Continue the last campaign of this name in --out if it did not finish; otherwise start a new one.")
   boolean resume;
 
   @Option(
       names = "--label",
       paramLabel = "TEXT",
-      description = "what is tested, such as a commit; told beside findings")
+      description = "Version under test, such as a commit hash. It is shown with the findings.")
   @Nullable String label;
 
   @Mixin CampaignOutput output = new CampaignOutput();
@@ -104,13 +113,15 @@ final class CampaignCommand extends FaultlineCommand {
   @Option(
       names = "--progress",
       paramLabel = "MODE",
-      description = "auto, live, plain or none (auto)")
+      description =
+          "Progress display: live (redrawn in place), plain (line by line), none, or auto (live on a terminal). Default: auto.")
   ProgressMode progress = ProgressMode.auto;
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
     if (named == null) {
-      throw mistake("a campaign is missing, such as nightly; or 'merge', or 'table'");
+      throw mistake(
+          "specify a campaign file, a built-in campaign such as nightly, or the subcommand merge or table");
     }
     RunOutput screen = new RunOutput(err(), progress);
     output.check(this);
@@ -124,7 +135,7 @@ final class CampaignCommand extends FaultlineCommand {
     Campaign planned = plan(named, screen).accepting(accepted.reasons());
     Optional<Kept> unfinished = resume ? unfinished(planned) : Optional.empty();
     if (resume && unfinished.isEmpty()) {
-      screen.line("nothing to go on with in " + output.out + "; beginning anew");
+      screen.line("no unfinished campaign in " + output.out + "; starting a new one");
     }
     CampaignDirectory directory =
         unfinished.isPresent() ? unfinished.get().directory() : create(planned);
@@ -139,8 +150,8 @@ final class CampaignCommand extends FaultlineCommand {
             .hold()
             .orElseThrow(() ->
                 new EnvironmentException(
-                    "the campaign in " + directory.path() + " is still going on",
-                    "Wait for it, or begin another one without --resume."))) {
+                    "the campaign in " + directory.path() + " is still running",
+                    "Wait for it to finish, or omit --resume to start another one."))) {
       CampaignProgress shown = new CampaignProgress(screen, directory, earlier, atOnce > 1);
       shown.begins(campaign);
       CampaignRunner runner = new CampaignRunner(campaign, directory, shown, atOnce);
@@ -148,28 +159,16 @@ final class CampaignCommand extends FaultlineCommand {
         Campaign ended = runner.execute();
         CampaignComparison comparison = new CampaignComparison(new Kept(directory, ended), earlier);
         CampaignReports.write(comparison);
-        print(output.screen(screen, comparison));
-        tellHowToAccept(comparison, accepted.file());
+        print(output.screen(screen, comparison, accepted.file()));
         boolean interrupted = ended.ended() == null;
         if (interrupted) {
-          err().println("to go on: " + ShellCommand.of(toGoOn()));
+          err().println("to continue: " + ShellCommand.of(toGoOn()));
         } else {
           output.deleteOldRuns(screen, comparison);
         }
         return ExitCode.worst(
                 List.of(ended.exitCode(), interrupted ? ExitCode.INTERRUPTED : ExitCode.VALID))
             .status();
-      }
-    }
-  }
-
-  private void tellHowToAccept(CampaignComparison comparison, Path file) {
-    List<String> lines = CampaignWords.toAccept(comparison);
-    if (!lines.isEmpty()) {
-      err().println("to accept a finding, add its line with a reason to " + file + ":");
-      lines.stream().limit(MOST_TO_ACCEPT).forEach(err()::println);
-      if (lines.size() > MOST_TO_ACCEPT) {
-        err().println("# and " + (lines.size() - MOST_TO_ACCEPT) + " more, in campaign.html");
       }
     }
   }
@@ -199,7 +198,7 @@ final class CampaignCommand extends FaultlineCommand {
     CampaignPlan.Planned plan = CampaignPlan.of(file, stronger, seed);
     if (!plan.leftOut().isEmpty()) {
       screen.note(
-          "left out, because their systems do not know this deviation: "
+          "skipped, because their systems do not have this deviation: "
               + String.join(", ", plan.leftOut()));
     }
     List<Cell> cells = plan.cells();

@@ -17,15 +17,17 @@ import picocli.CommandLine.Parameters;
     name = "merge",
     mixinStandardHelpOptions = true,
     description = {
-      "Put the parts of a campaign together that several machines have made with --shard.",
-      "It needs nothing but their files. The exit code is that of the whole campaign."
-    })
+      "Merge the shards of a campaign that was split with --shard.",
+      "Only the shards' files are needed. The exit code is that of the whole campaign."
+    },
+    footer = {"Examples:", "  faultline campaign merge shards/*"})
 final class CampaignMergeCommand extends FaultlineCommand {
 
   @Parameters(
       arity = "1..*",
       paramLabel = "DIR",
-      description = "the directory of each part, or one in which nothing but that part lies")
+      description =
+          "The campaign directory of each shard, or a directory that contains only that one.")
   List<Path> directories = List.of();
 
   @Mixin CampaignOutput output = new CampaignOutput();

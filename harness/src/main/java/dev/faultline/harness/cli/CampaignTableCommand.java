@@ -16,19 +16,27 @@ import picocli.CommandLine.Parameters;
     name = "table",
     mixinStandardHelpOptions = true,
     description = {
-      "Print a table of what a campaign found: a line for each system, a column for each"
-          + " workload.",
-      "With --into it goes into a page, in the place of the page's last such table."
+      "Print a campaign's verdicts as a Markdown table.",
+      "The table has a row for each system and a column for each workload."
+    },
+    footer = {
+      "Examples:",
+      "  faultline campaign table",
+      "  faultline campaign table results/campaigns/latest --into README.md"
     })
 final class CampaignTableCommand extends FaultlineCommand {
 
   @Parameters(
       arity = "0..1",
       paramLabel = "DIR",
-      description = "the directory of the campaign (results/campaigns/latest)")
+      description = "Directory of the campaign. Default: results/campaigns/latest.")
   Path directory = CampaignCommand.STANDARD.resolve(RunDirectory.LATEST);
 
-  @Option(names = "--into", paramLabel = "FILE", description = "the page, in Markdown")
+  @Option(
+      names = "--into",
+      paramLabel = "FILE",
+      description =
+          "Replace the previously generated table in this Markdown file, instead of printing.")
   @Nullable Path page;
 
   @Override

@@ -32,19 +32,24 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description = {
-      "Check histories, whoever recorded them.",
-      "These are our own history.ndjson, the EDN, the logs and the store of Jepsen,",
-      "the data of Knossos and Porcupine, and the reports of etcd's robustness tests,",
-      "plain or gzip. The format is told by the content."
+      "Check recorded histories for consistency violations.",
+      "Checks linearizability or transactional isolation. Reads Faultline's history.ndjson, Jepsen's EDN histories, logs and store directories, Knossos and Porcupine data, and reports of etcd's robustness tests. Files may be gzipped. The format and the model are detected from the content."
     },
-    exitCodeListHeading = "%nExit codes; of several files, the worst one counts:%n",
+    footer = {
+      "Examples:",
+      "  faultline check history.edn",
+      "  faultline check --model cas-register --json a.ndjson b.ndjson",
+      "  faultline check --workload append --consistency-model serializable txns.edn",
+      "",
+      "With several files, the exit code is that of the worst result."
+    },
     exitCodeList = {
-      "0:VALID: every promise was kept",
-      "1:INVALID: a promise was broken",
-      "2:UNKNOWN: neither could be proved",
-      "130:interrupted, without a verdict",
-      "254:an option or a history could not be understood",
-      "255:Faultline itself failed"
+      "0:VALID: no violation was found.",
+      "1:INVALID: a violation was found.",
+      "2:UNKNOWN: the check was inconclusive.",
+      "130:Interrupted.",
+      "254:Invalid option, or a history could not be read.",
+      "255:Internal error in Faultline."
     })
 final class CheckCommand extends FaultlineCommand {
 
@@ -53,14 +58,14 @@ final class CheckCommand extends FaultlineCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "the histories: files, pipes, - for standard input, or directories of runs")
+      description = "Histories to check: files, pipes, run directories, or - for standard input.")
   List<Path> files = List.of();
 
   @Option(
       names = "--checker",
       paramLabel = "NAME",
       description =
-          "which checker; see 'list checkers' (linearizable; with --workload, transactions)")
+          "Checker to use. See 'list checkers'. Default: linearizable; transactions with --workload.")
   @Nullable String checker;
 
   @Option(
@@ -68,64 +73,61 @@ final class CheckCommand extends FaultlineCommand {
       paramLabel = "NAME",
       completionCandidates = ModelNames.class,
       description =
-          "what each key must be linearizable as: ${COMPLETION-CANDIDATES}, or a class of your own"
-              + " that implements Model; 'list models' describes them (what its functions and"
-              + " values look like; where several fit and it matters which, the verdict is UNKNOWN"
-              + " and names them)")
+          "Sequential specification for each key: a name from 'list models', or a class that implements Model. Default: detected. If several models fit and their verdicts differ, the result is UNKNOWN and lists them.")
   String model = AUTOMATIC;
 
   @Option(
       names = "--plugin",
-      paramLabel = "JAR",
+      paramLabel = "JARS",
       split = ",",
-      description = "jars with models of your own, or with the workload of a run")
+      description = "Comma-separated jars with custom models, or with the workload of a run.")
   List<Path> plugins = List.of();
 
   @Mixin HistoryReadingOptions reading = new HistoryReadingOptions();
 
   @Option(
       names = "--keys",
-      paramLabel = "KEY",
+      paramLabel = "KEYS",
       split = ",",
-      description = "only these keys, separated by commas (all)")
+      description = "Check only these comma-separated keys. Default: all.")
   List<String> keys = List.of();
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "how long to think about each file (60s)")
+      description = "Time limit for checking each file. Default: 60s.")
   String timeout = "60s";
 
   @Option(
       names = "--memory",
       paramLabel = "SIZE",
-      description = "how much memory to think in, such as 512m (half of the heap)")
+      description = "Memory limit for the check, such as 512m. Default: half of the heap.")
   @Nullable String memory;
 
   @Option(
       names = "--export",
       paramLabel = "FILE",
-      description = "also write the history to FILE, as EDN if it ends with .edn, else as NDJSON")
+      description =
+          "Also write the history to FILE: as EDN if its name ends in .edn, otherwise as NDJSON.")
   @Nullable Path export;
 
-  @Option(
-      names = "--order",
-      description = "also show an order of the operations of every key that has one")
+  @Option(names = "--order", description = "Also print a linearization of each key that has one.")
   boolean order;
 
-  @Option(
-      names = "--within-key",
-      description = "has no effect any more; a key is checked by one thread")
+  @Option(names = "--within-key", hidden = true, description = "Ignored.")
   boolean withinKey;
 
-  @Option(names = "--json", description = "print one JSON object for each file")
+  @Option(names = "--json", description = "Print one JSON object per file.")
   boolean json;
 
-  @ArgGroup(exclusive = false, heading = "Histories of transactions:%n")
+  @ArgGroup(exclusive = false, heading = "Transactions")
   @Nullable TransactionCheckOptions transactions;
 
   @Override
   public Integer call() {
+    if (withinKey) {
+      new RunOutput(err()).note("--within-key is ignored: each key is checked by one thread");
+    }
     if (export != null) {
       HistoryCheck.refuseExport(export, files);
     }
@@ -145,7 +147,8 @@ final class CheckCommand extends FaultlineCommand {
     }
     String name = checker == null ? Checkers.LINEARIZABLE : checker;
     if (name.equals(Checkers.TRANSACTIONS)) {
-      throw new UserError("--checker", "say what the transactions are: --workload append or wr");
+      throw new UserError(
+          "--checker", "the transactions checker requires --workload append or --workload wr");
     }
     if (!name.equals(Checkers.LINEARIZABLE)) {
       return new Checkers().named(name);
@@ -161,7 +164,7 @@ final class CheckCommand extends FaultlineCommand {
 
   private HistoryCheck check(@Nullable Checker asked) {
     if (order && asked != null && !(asked instanceof LinearizabilityChecker)) {
-      throw new UserError("--order", "it is for the checker linearizable, not for " + asked.name());
+      throw new UserError("--order", "requires the linearizable checker, not " + asked.name());
     }
     return new HistoryCheck(
         reading.format(),
@@ -189,10 +192,8 @@ final class CheckCommand extends FaultlineCommand {
     if (useless != null) {
       throw new UserError(
           useless,
-          "it is not for transactions"
-              + (useless.equals("--model")
-                  ? "; their promise is named by --consistency-model"
-                  : ""));
+          "cannot be used when checking transactions"
+              + (useless.equals("--model") ? "; use --consistency-model instead" : ""));
     }
   }
 
@@ -223,8 +224,7 @@ final class CheckCommand extends FaultlineCommand {
           file,
           e,
           ErrorReport.text(e)
-              + "; name the jar that has the run's workload with --plugin, or say what its"
-              + " operations are about with --model");
+              + "; pass the jar with the run's workload to --plugin, or choose a model with --model");
     }
   }
 

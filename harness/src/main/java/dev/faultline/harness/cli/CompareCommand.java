@@ -32,24 +32,34 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "compare",
-    description =
-        "Run systems side by side, with the same seeds and fault plans, and put them in one table.",
+    description = {
+      "Compare systems or versions under the same seeds and faults.",
+      "Runs each system in turn with identical fault plans, and reports their verdicts, latency, throughput and recovery times in one table."
+    },
     footer = {
+      "Examples:",
+      "  faultline compare --systems raft,etcd --cluster docker",
+      "  faultline compare --systems zookeeper:3.9.3,zookeeper:3.9.4",
+      "  faultline compare --systems old=etcd@v1/etcd,new=etcd --fail-if-slower 1.5",
       "",
-      "A system is written [NAME=]SYSTEM[:DEVIATION][@PROGRAM][ ARGUMENTS]:",
-      "  raft,etcd                                by name",
-      "  zookeeper:3.9.3,zookeeper:3.9.4          two versions",
-      "  old=etcd@3.5/etcd,new=etcd@3.6/etcd      two releases (containers: images)",
-      "  old=raft@faultline-0.1/lib,new=raft      bundled server: a release's jars",
-      "  old=my.yaml@1/server,new=my.yaml@2/server  a system that a file describes",
-      "  'raft,slow-disk=raft --fsync-delay 100'  one release, told something else",
-      "  raft,raft:apply-twice                    a known bug; see 'list deviations'",
-      "",
-      "Every option of 'run' but --system and --deviation is one here too, and holds",
-      "for all systems.",
-      "",
-      "Exit code: that of the worst run. Where every run was VALID, 3 if a system was",
-      "slower than --fail-if-slower allows, and 2 if it seems so but chance may be why."
+      "Each entry of --systems is [NAME=]SYSTEM[:DEVIATION][@PROGRAM][ ARGUMENTS]:",
+      "  raft,etcd                                  two systems",
+      "  zookeeper:3.9.3,zookeeper:3.9.4            two versions",
+      "  old=etcd@3.5/etcd,new=etcd@3.6/etcd        two executables, or two images",
+      "  old=raft@faultline-0.1/lib,new=raft        two builds of the bundled server",
+      "  old=my.yaml@1/server,new=my.yaml@2/server  two builds of your system",
+      "  'raft,slow-disk=raft --fsync-delay 100'    different server arguments",
+      "  raft,raft:apply-twice                      with an injected bug",
+      "The scenario options apply to all systems."
+    },
+    exitCodeList = {
+      "0:Every run was VALID, and no limit was exceeded.",
+      "1:A run was INVALID.",
+      "2:A run was UNKNOWN, or a system exceeded --fail-if-slower by an amount that is not statistically significant.",
+      "3:Every run was VALID, but a system exceeded --fail-if-slower.",
+      "4:The environment is not ready; see 'faultline doctor'.",
+      "130:Interrupted.",
+      "254:Invalid option or input."
     })
 final class CompareCommand extends FaultlineCommand {
 
@@ -67,26 +77,23 @@ final class CompareCommand extends FaultlineCommand {
   @Option(
       names = "--systems",
       split = ",",
-      paramLabel = "SYSTEM",
+      paramLabel = "SYSTEMS",
       description =
-          "two to four systems, the first of which the others are measured by (raft,etcd). See"
-              + " below")
+          "Two to four comma-separated systems, in the syntax below. The first is the baseline. Default: raft,etcd.")
   List<String> systems = List.of("raft", "etcd");
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       description =
-          "how many runs each system gets (3; released servers simulated 12); auto: as many as it"
-              + " takes to decide --fail-if-slower, from 3 to 24")
+          "Number of runs per system, or auto: 3 to 24, until --fail-if-slower is decided. Default: 3; 12 for simulated unmodified servers.")
   @Nullable String runs;
 
   @Option(
       names = "--fail-if-slower",
       paramLabel = "FACTOR",
       description =
-          "exit with 3 if a system is more than FACTOR times slower than the first, in a function's"
-              + " median latency or in throughput: 1.5, or write=1.5,read=3")
+          "Exit with 3 if a system's median latency or throughput is more than FACTOR times worse than the baseline's. Write 1.5, or per operation: write=1.5,read=3.")
   @Nullable String failIfSlower;
 
   @Mixin RunOptions options = new RunOptions();
@@ -94,10 +101,10 @@ final class CompareCommand extends FaultlineCommand {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "where comparisons are kept (results/compare)")
+      description = "Directory in which comparisons are stored. Default: results/compare.")
   Path out = Path.of("results", "compare");
 
-  @Option(names = "--json", description = "print compare.json instead of the table")
+  @Option(names = "--json", description = "Print compare.json instead of the table.")
   boolean json;
 
   @Override
@@ -135,8 +142,7 @@ final class CompareCommand extends FaultlineCommand {
     if (Scenario.resolve(given).cluster().kind() == ClusterKind.SIMULATED) {
       throw new UserError(
           "--fail-if-slower",
-          "simulated nodes take no time to compute or to write, so a slow release would pass;"
-              + " leave out --cluster simulated");
+          "the simulator does not model CPU or write time, so a slower version would pass; use another --cluster");
     }
     List<String> functions = Preparation.askWorkload(Scenario.resolve(given), Workload::functions);
     return read("--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
@@ -144,16 +150,15 @@ final class CompareCommand extends FaultlineCommand {
 
   private void check() {
     if (systems.size() < 2 || systems.size() > MOST_SYSTEMS) {
-      throw mistake("--systems takes two to four systems, such as raft,etcd");
+      throw mistake("--systems requires two to four systems, such as raft,etcd");
     }
     int rounds = rounds();
     if (AUTO.equals(runs) && failIfSlower == null) {
-      throw mistake("--runs auto goes on until a limit is decided: say --fail-if-slower");
+      throw mistake("--runs auto requires --fail-if-slower, which determines when to stop");
     }
     if (failIfSlower != null && rounds == 1) {
       throw mistake(
-          "--fail-if-slower needs --runs 2 or more: one run of each cannot tell a difference from"
-              + " chance");
+          "--fail-if-slower needs --runs 2 or more, because one run cannot distinguish a slowdown from noise");
     }
   }
 
@@ -163,7 +168,7 @@ final class CompareCommand extends FaultlineCommand {
     }
     int rounds = runs.matches("\\d{1,4}") ? Integer.parseInt(runs) : 0;
     if (rounds < 1 || rounds > MOST_RUNS) {
-      throw mistake("--runs takes a number between 1 and " + MOST_RUNS + ", or auto");
+      throw mistake("--runs must be a number between 1 and " + MOST_RUNS + ", or auto");
     }
     return rounds;
   }

@@ -27,8 +27,12 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "doctor",
-    description =
-        "Look whether this machine has what Faultline needs, and say how to get what is missing.")
+    description = {
+      "Check this machine for Faultline's requirements.",
+      "Reports each requirement as ok, optional (only some features need it) or missing, with instructions for fixing it."
+    },
+    footer = {"Examples:", "  faultline doctor"},
+    exitCodeList = {"0:Everything that is required is present.", "4:A requirement is missing."})
 final class DoctorCommand extends FaultlineCommand {
 
   private static final int LEAST_JAVA = 21;
@@ -40,7 +44,11 @@ final class DoctorCommand extends FaultlineCommand {
       "install a JDK from https://adoptium.net/temurin/releases/?version=25";
   private static final long LEAST_FREE_BYTES = 1L << 30;
 
-  @Option(names = "--out", paramLabel = "DIR", description = "where runs are kept (results/runs)")
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description =
+          "Results directory to check for write access and free space. Default: results/runs.")
   Path out = Path.of("results", "runs");
 
   record Finding(Level level, String what, String remedy) {}
@@ -56,14 +64,14 @@ final class DoctorCommand extends FaultlineCommand {
     List<Finding> findings = new ArrayList<>();
     findings.add(java(Runtime.version()));
     findings.add(signals());
-    findings.add(writable("runs", out));
-    findings.add(writable("ledgers of what a run has to clean up", RunLedger.directory()));
+    findings.add(writable("results", out));
+    findings.add(writable("cleanup records", RunLedger.directory()));
     findings.add(space());
-    findings.add(program(EtcdSystem.PROGRAM, "--system etcd without containers"));
+    findings.add(program(EtcdSystem.PROGRAM, "needed for --system etcd without Docker"));
     findings.add(
         program(
             new Program("etcdctl", "Debian: apt-get install etcd-client"),
-            "to talk to a node by hand"));
+            "useful for querying a node manually"));
     findings.add(engine());
     findings.add(disks());
     findings.add(linuxPrograms());
@@ -76,7 +84,11 @@ final class DoctorCommand extends FaultlineCommand {
       }
     }
     boolean ready = findings.stream().noneMatch(finding -> finding.level() == Level.MISSING);
-    out().println(ready ? "Ready: " + ShellCommand.of(List.of("run")) : "Not ready; see above.");
+    out()
+        .println(
+            ready
+                ? "Ready. Try: " + ShellCommand.of(List.of("run"))
+                : "Not ready: fix the items marked 'missing'.");
     return ready ? ExitCode.VALID.status() : ExitCode.NOT_READY.status();
   }
 
@@ -88,13 +100,15 @@ final class DoctorCommand extends FaultlineCommand {
     if (version.feature() != BEST_JAVA.feature()) {
       return new Finding(
           Level.OPTIONAL,
-          "Java " + version + " does all but simulate unmodified servers, such as ZooKeeper",
+          "Java "
+              + version
+              + " works, but simulating unmodified servers such as ZooKeeper requires Java 25",
           OTHER_JAVA);
     }
     return version.compareToIgnoreOptional(BEST_JAVA) < 0
         ? new Finding(
             Level.MISSING,
-            "Java " + version + " can corrupt memory (JDK-8377811), and 25.0.3 does not",
+            "Java " + version + " can corrupt memory (JDK-8377811); this is fixed in 25.0.3",
             OTHER_JAVA)
         : new Finding(Level.OK, "Java " + version, "");
   }
@@ -102,11 +116,11 @@ final class DoctorCommand extends FaultlineCommand {
   private static Finding signals() {
     try {
       ProcessTree.selfTest();
-      return new Finding(Level.OK, "child processes can be stopped, continued and killed", "");
+      return new Finding(Level.OK, "child processes can be paused, resumed and killed", "");
     } catch (IOException | RuntimeException e) {
       return new Finding(
           Level.MISSING,
-          "child processes cannot be stopped and continued: " + e.getMessage(),
+          "child processes cannot be paused and resumed: " + e.getMessage(),
           "run on Linux or macOS, outside of sandboxes that filter kill(2)");
     }
   }
@@ -116,22 +130,23 @@ final class DoctorCommand extends FaultlineCommand {
       Files.createDirectories(directory);
       Path probe = Files.createTempFile(directory, "doctor", ".tmp");
       Files.delete(probe);
-      return new Finding(Level.OK, directory + " can be written (" + what + ")", "");
+      return new Finding(Level.OK, directory + " is writable (" + what + ")", "");
     } catch (IOException e) {
       return new Finding(
           Level.MISSING,
-          directory + " cannot be written (" + what + "): " + e.getMessage(),
-          "make it writable, or name another: --out DIR for runs, FAULTLINE_STATE for ledgers");
+          directory + " is not writable (" + what + "): " + e.getMessage(),
+          "make it writable, or choose another directory: --out for results, FAULTLINE_STATE for cleanup records");
     }
   }
 
   private Finding space() {
     File place = out.toAbsolutePath().toFile();
     long free = place.getUsableSpace();
-    String what = String.format(Locale.ROOT, "%,d MB free for runs", free >> 20);
+    String what = String.format(Locale.ROOT, "%,d MB of disk space free for results", free >> 20);
     return free >= LEAST_FREE_BYTES
         ? new Finding(Level.OK, what, "")
-        : new Finding(Level.MISSING, what, "free at least 1 GB, or name another place with --out");
+        : new Finding(
+            Level.MISSING, what, "free at least 1 GB, or choose another directory with --out");
   }
 
   private static Finding engine() {
@@ -139,7 +154,7 @@ final class DoctorCommand extends FaultlineCommand {
       Engine engine = Engine.connect();
       return new Finding(
           Level.OK,
-          "a container engine answers at " + engine.host() + ", version " + engine.version(),
+          "container engine found at " + engine.host() + ", version " + engine.version(),
           "");
     } catch (EnvironmentException e) {
       return new Finding(Level.OPTIONAL, e.what() + " (--cluster docker)", e.remedy());
@@ -151,9 +166,9 @@ final class DoctorCommand extends FaultlineCommand {
         .map(missing ->
             new Finding(
                 Level.OPTIONAL,
-                "disks of nodes cannot be made to fail (--faults disk)",
-                "that takes " + missing))
-        .orElseGet(() -> new Finding(Level.OK, "disks of nodes can be made to fail", ""));
+                "disk faults are not available (--faults disk)",
+                "they require " + missing))
+        .orElseGet(() -> new Finding(Level.OK, "disk faults are available (--faults disk)", ""));
   }
 
   private static Finding linuxPrograms() {
@@ -172,11 +187,11 @@ final class DoctorCommand extends FaultlineCommand {
   private static Finding program(Program program, String use) {
     return program
         .onPath()
-        .map(found -> new Finding(Level.OK, program.name() + " is " + found, ""))
+        .map(found -> new Finding(Level.OK, program.name() + " found at " + found, ""))
         .orElseGet(() ->
             new Finding(
                 Level.OPTIONAL,
-                program.name() + " is not on the path (" + use + ")",
+                program.name() + " is not on PATH (" + use + ")",
                 program.remedy()));
   }
 }

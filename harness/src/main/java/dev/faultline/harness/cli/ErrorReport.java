@@ -75,7 +75,7 @@ final class ErrorReport {
       names.addAll(command.subcommands().keySet());
       String word = unmatched.getUnmatched().getFirst().split("=", 2)[0];
       if (command.parent() == null && MAINTAINERS.contains(word)) {
-        return "'%s' measures Faultline itself and comes with its sources: git clone https://faultline.dev/faultline.git"
+        return "'%s' measures Faultline itself and is available only in a source checkout: git clone https://faultline.dev/faultline.git"
             .formatted(word);
       }
       return sentence + NearestName.hint(word, names);
@@ -93,11 +93,11 @@ final class ErrorReport {
   private static String cause(Exception failure) {
     return switch (failure) {
       case NoSuchFileException e -> TextFile.missing(Path.of(e.getFile()));
-      case AccessDeniedException e -> "no permission to use " + e.getFile();
+      case AccessDeniedException e -> "permission denied: " + e.getFile();
       case FileSystemException e when e.getReason() != null -> e.getFile() + ": " + e.getReason();
       // Only the launcher knows how its JVM is given memory.
       case HistoryTooLargeException e ->
-          e.getMessage() + "; the launcher takes its memory from FAULTLINE_HEAP, such as 8g";
+          e.getMessage() + "; to give Faultline more memory, set FAULTLINE_HEAP, for example to 8g";
       case RuntimeException e when exitCode(e) == ExitCode.INTERNAL_ERROR -> e.toString();
       default -> String.valueOf(failure.getMessage());
     };

@@ -40,10 +40,10 @@ public final class EventLog implements NodeWatch, Closeable {
                       sent.message().getClass().getSimpleName(), sent.sizeBytes(), sent.peer()));
       case NodeEvent.Ran ran -> line(event, "runs " + ran.thread());
       case NodeEvent.LostTurn lost ->
-          line(event, lost.thread() + " loses its turn in " + lost.place());
+          line(event, lost.thread() + " is preempted in " + lost.place());
       case NodeEvent.Called called -> line(event, called.thread() + " calls " + called.call());
       case NodeEvent.Failed(var unused, var unused2, Throwable cause) -> {
-        line(event, "ends by itself");
+        line(event, "crashes");
         cause.printStackTrace(lines);
       }
       default -> {}

@@ -177,7 +177,11 @@ record HistoryCheck(
       String hint = NearestName.hint(key, known);
       throw new UserError(
           "--keys",
-          file + " has no key '" + key + "'" + (known.isEmpty() ? "; it has none" : hint));
+          file
+              + " has no key '"
+              + key
+              + "'"
+              + (known.isEmpty() ? "; the history has no keys" : hint));
     }
   }
 
@@ -209,7 +213,7 @@ record HistoryCheck(
           "--order",
           String.format(
               Locale.ROOT,
-              "the orders of %,d events do not fit into memory; choose some keys with --keys",
+              "a linearization of %,d events does not fit in memory; select some keys with --keys",
               parts.events()));
     }
     long readNanos = System.nanoTime() - startNanos;
@@ -245,15 +249,15 @@ record HistoryCheck(
    */
   static void refuseExport(Path target, List<Path> histories) {
     if (histories.size() > 1) {
-      throw new UserError("--export", "it takes one history, not " + histories.size());
+      throw new UserError("--export", "requires exactly one history, but got " + histories.size());
     }
     Path directory = target.getParent();
     if (directory != null && !Files.isDirectory(directory)) {
-      throw new UserError("--export", "there is no directory " + directory);
+      throw new UserError("--export", "the directory " + directory + " does not exist");
     }
     for (Path history : histories) {
       if (isSame(target, history)) {
-        throw new UserError("--export", target + " is the history itself; name another file");
+        throw new UserError("--export", target + " is the input history; export to another file");
       }
     }
   }

@@ -30,15 +30,14 @@ final class HistoryReadingOptions {
   @Option(
       names = "--format",
       paramLabel = "NAME",
-      description = "what the files are: ndjson, json, edn, jepsen-log (what they look like)")
+      description = "Format of the files: ndjson, json, edn or jepsen-log. Default: detected.")
   @Nullable String format;
 
   @Option(
       names = "--ordered-by",
-      paramLabel = "WHAT",
+      paramLabel = "file|time",
       description =
-          "what tells which event came first where times go back: file or time (both; where they"
-              + " disagree, UNKNOWN says so)")
+          "Order of events when timestamps go backwards: file (line order) or time. By default the verdict is UNKNOWN if the two disagree.")
   @Nullable String orderedBy;
 
   @Option(
@@ -46,8 +45,7 @@ final class HistoryReadingOptions {
       paramLabel = "NAME=MEANING",
       split = ",",
       description =
-          "what a member of the events means, such as got=answer or zone=key, or nothing if it only"
-              + " describes (what its name says; UNKNOWN asks where that is not known and matters)")
+          "Meaning of a field in the events, such as got=answer or zone=key. NAME=nothing ignores the field. Default: inferred from its name; the verdict is UNKNOWN if an unrecognized field could matter.")
   List<String> members = List.of();
 
   Optional<HistoryFormat> format() {
@@ -70,7 +68,8 @@ final class HistoryReadingOptions {
       int equals = member.lastIndexOf('=');
       if (equals <= 0) {
         throw new UserError(
-            "--member", "'" + member + "' does not say what it means, as in " + member + "=answer");
+            "--member",
+            "'" + member + "' is not NAME=MEANING; write, for example, " + member + "=answer");
       }
       meanings.put(
           member.substring(0, equals).strip(),
@@ -86,7 +85,7 @@ final class HistoryReadingOptions {
         .apply(name)
         .orElseThrow(() ->
             new UserError(
-                option, "nothing is called '" + name + "'" + NearestName.choice(name, known)));
+                option, "unknown value '" + name + "'" + NearestName.choice(name, known)));
   }
 
   /** The names of all models, for help texts and completion. */
@@ -108,13 +107,13 @@ final class HistoryReadingOptions {
     Matcher matcher = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
       throw new UserError(
-          option, "'" + text + "' is not an amount of bytes. Write one such as 512m or 2g");
+          option, "'" + text + "' is not a valid size; write, for example, 512m or 2g");
     }
     int steps = " kmg".indexOf(matcher.group(2).isEmpty() ? " " : matcher.group(2));
     long bytes = Long.parseLong(matcher.group(1)) << (STEP_BITS * steps);
     if (steps == 0 && bytes < LEAST_BARE_BYTES) {
       throw new UserError(
-          option, "'" + text + "' is " + bytes + " bytes; if megabytes are meant, add an m");
+          option, "'" + text + "' is " + bytes + " bytes; for megabytes, add the suffix m");
     }
     return bytes;
   }

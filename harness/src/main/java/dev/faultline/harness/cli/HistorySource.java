@@ -69,8 +69,7 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
               + System.getProperty("java.io.tmpdir")
               + ": "
               + (e.getMessage() == null ? e.toString() : e.getMessage())
-              + "; make room there, have the copy elsewhere"
-              + " (JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIRECTORY), or check a file",
+              + "; free space there, choose another directory with JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIRECTORY, or check a regular file",
           e);
     }
   }

@@ -4,6 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.hunt.CodeFile;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntFile;
@@ -47,13 +48,21 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "hunt",
     description = {
-      "Look for bugs by thousands of simulated runs, each one different.",
-      "What you do not say is drawn for each run: its faults, their times, the number of nodes."
+      "Search for bugs with many randomized, simulated runs.",
+      "A hunt fuzzes the system in deterministic simulation. Each run gets its own seed, workload, faults and cluster size; an option that you set applies to all runs. For each kind of finding, the hunt stores the shortest run and prints the command that reproduces it."
     },
     footer = {
-      "",
-      "Exit codes: 0 no finding, 1 a promise was broken, 2 runs that could not be decided, 254 bad"
-          + " input."
+      "Examples:",
+      "  faultline hunt --deviation leader-local-read --until-found",
+      "  faultline hunt --system my-service.yaml --time-limit 10m",
+      "  faultline hunt --resume --time-limit 1h"
+    },
+    exitCodeList = {
+      "0:No violation was found.",
+      "1:At least one run found a violation.",
+      "2:No violation was found, but a run was inconclusive or none finished.",
+      "4:The environment is not ready; see 'faultline doctor'.",
+      "254:Invalid option or input."
     },
     subcommands = HuntCommand.HuntMergeCommand.class)
 final class HuntCommand extends FaultlineCommand {
@@ -61,72 +70,80 @@ final class HuntCommand extends FaultlineCommand {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration LONG = Duration.ofMinutes(10);
 
+  private static final String JSON_HELP = "Print the summary and the findings as one JSON object.";
+
   static final Path STANDARD_RUNS = Path.of("results", "runs");
 
   @Option(
       names = {"-f", "--file"},
-      paramLabel = "SCENARIO",
-      description = "a scenario file with what all runs have in common")
+      paramLabel = "FILE",
+      description = "Read options for all runs from a scenario file (YAML).")
   @Nullable Path file;
 
   @Option(
       names = "--time-limit",
       paramLabel = "TIME",
-      description =
-          "how long to hunt (1m; with --until-found 10m; with --runs as long as it takes)")
+      description = "How long to hunt. Default: 1m; 10m with --until-found; unlimited with --runs.")
   @Nullable String time;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
-      description = "how many runs to make at most, all parts together")
+      description = "Maximum number of runs, across all shards.")
   long runs = Long.MAX_VALUE;
 
-  @Option(names = "--until-found", description = "stop at the first finding")
+  @Option(names = "--until-found", description = "Stop at the first violation.")
   boolean untilFound;
 
-  @Option(names = "--threads", paramLabel = "N", description = "runs side by side (all cores)")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description =
+          "Number of runs in parallel. Unmodified servers always run one at a time. Default: the number of cores.")
   int threads = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "where the runs with findings are kept, and the hunt itself (results/runs)")
+      description = "Directory for hunt.json and the runs with findings. Default: results/runs.")
   Path out = STANDARD_RUNS;
 
   @Mixin ShardOptions shard = new ShardOptions();
 
-  @Option(names = "--resume", description = "go on with the hunt that --out keeps")
+  @Option(names = "--resume", description = "Continue the hunt that is stored in --out.")
   boolean resume;
 
   @Option(
       names = "--baseline",
-      paramLabel = "RELEASE",
+      paramLabel = "SYSTEM",
       description =
-          "what a released server is compared with, such as zookeeper:3.9.3: the seed of each"
-              + " finding is run with it too, which tells old bugs from new ones")
+          "Another version of an unmodified server, such as zookeeper:3.9.3. The seed of each finding is also run on it, to tell regressions from old bugs.")
   @Nullable String beside;
 
   @Option(
       names = "--regressions",
       paramLabel = "FILE",
       description =
-          "runs that broke a promise once: they come first, and new ones are added"
-              + " (hunt-regressions.txt). With --deviation it is left alone")
+          "File of runs that failed in earlier hunts. They run first, and new failures are appended. Not used with --deviation. Default: hunt-regressions.txt.")
   Path regressions = Path.of("hunt-regressions.txt");
 
   @Option(
       names = "--progress",
       paramLabel = "MODE",
-      description = "auto, live, plain or none (auto)")
+      description =
+          "Progress display: live (redrawn in place), plain (line by line), none, or auto (live on a terminal). Default: auto.")
   ProgressMode progress = ProgressMode.auto;
+
+  @Option(names = "--json", description = JSON_HELP)
+  boolean json;
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
     if (threads < 1 || runs < 1) {
-      throw mistake("a hunt takes a thread and a run at least");
+      throw mistake("--threads and --runs must be at least 1");
     }
     Duration time = duration();
+    List<String> ignored = ignoredOptions();
     HuntFile begun = resume ? resumed() : fresh();
     GivenOptions given = ScenarioOptions.given(begun.options(), begun.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
@@ -136,7 +153,8 @@ final class HuntCommand extends FaultlineCommand {
       Scenario other = Scenario.resolve(given.with(ClusterSettings.SYSTEM, beside));
       refuseWhatCannotBeSimulated(other);
       if (!unmodified || !Preparation.ask(other, OtherJvm::isUnmodified)) {
-        throw mistake("--baseline compares servers as they are released, such as zookeeper:3.9.3");
+        throw mistake(
+            "--baseline requires that both it and --system are unmodified servers, such as zookeeper:3.9.3");
       }
     }
     long inThisJvm = unmodified ? Math.min(runs, lastInThisJvm(begun)) : runs;
@@ -145,10 +163,12 @@ final class HuntCommand extends FaultlineCommand {
         new Hunt(given, begun.seed(), new Hunt.Limits(time, inThisJvm, untilFound), screen::ended);
     if (unmodified && !OtherJvm.isHere()) {
       if (hunt.lacksFaults()) {
-        screen.line("no run has faults, as the system's file says; --faults names some");
+        screen.line(
+            "note: the system file disables faults, so none are injected; use --faults to enable some");
       }
       return huntElsewhere(time, OtherJvm.compilers(common, runs, time));
     }
+    ignored.forEach(new RunOutput(err())::note);
     keep(begun, out);
     if (!resume) {
       new CodeFile(out).begin();
@@ -163,8 +183,7 @@ final class HuntCommand extends FaultlineCommand {
           hunt.stop();
         })) {
       Shard part = begun.part();
-      screen.line(
-          "hunting with seed " + begun.seed() + (part.whole() ? "" : ", part " + part + " of it"));
+      screen.line("hunting with seed " + begun.seed() + (part.whole() ? "" : ", shard " + part));
       if (!resume && part.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
         for (var options : new RegressionFile(regressions).read()) {
           if (isRepeated(options, common.cluster().system(), unmodified)) {
@@ -180,16 +199,16 @@ final class HuntCommand extends FaultlineCommand {
       HuntRecord.Totals totals = begun.record().totals();
       if (totals.runs() == 0 && !part.whole()) {
         screen.line(
-            "none of these runs is this part's: hunts are dealt out in blocks of "
+            "note: this shard got no runs, because runs are assigned in blocks of "
                 + Leads.BLOCK
-                + ". With --time-limit each part has runs of its own.");
+                + ". Raise --runs, or use --time-limit instead.");
       }
       if (totals.last() == inThisJvm && inThisJvm < runs && !(untilFound && totals.broken() > 0)) {
         return OtherJvm.GO_ON;
       }
       List<String> limits = interrupted.get() ? limits() : List.of();
       boolean isInHurry = interrupted.get() || (unmodified && hunt.isOutOfTime());
-      return new HuntReport(this, begun, given, out, limits, isInHurry)
+      return new HuntReport(this, begun, given, out, limits, isInHurry, json)
           .show(new RegressionFile(regressions))
           .status();
     }
@@ -273,6 +292,9 @@ final class HuntCommand extends FaultlineCommand {
       if (untilFound) {
         words.add("--until-found");
       }
+      if (json) {
+        words.add("--json");
+      }
       if (beside != null) {
         words.add("--baseline=" + beside);
       }
@@ -290,15 +312,37 @@ final class HuntCommand extends FaultlineCommand {
     }
   }
 
-  private HuntFile fresh() throws IOException {
+  /** Returns the scenario options on the command line that a hunt uses. */
+  private SequencedMap<ScenarioKey<?>, String> scenarioOptions() {
     var options = ScenarioOptions.commandLine(spec);
+    options.keySet().removeAll(ScenarioOptions.IGNORED_BY_HUNT);
+    return options;
+  }
+
+  /** Returns a warning for each option that is ignored. Their values must still be valid. */
+  private List<String> ignoredOptions() {
+    var options = ScenarioOptions.commandLine(spec);
+    options.keySet().retainAll(ScenarioOptions.IGNORED_BY_HUNT);
+    ClusterKind cluster = Scenario.resolve(GivenOptions.ofOptions(options)).cluster().kind();
+    if (options.remove(ClusterSettings.CLUSTER) != null && cluster != ClusterKind.SIMULATED) {
+      throw mistake(
+          "hunts always run in simulation; for many runs on --cluster %s, use 'campaign'"
+              .formatted(cluster.word()));
+    }
+    return options.keySet().stream()
+        .map(key -> "--" + key.word() + " is ignored: hunts always run in simulation")
+        .toList();
+  }
+
+  private HuntFile fresh() throws IOException {
+    var options = scenarioOptions();
     options.replaceAll(ScenarioKey::storedText);
     GivenOptions given = ScenarioOptions.given(options, file);
     boolean seeded = given.text(Scenario.SEED).isPresent();
     Shard part = shard.read(this);
     if (!part.whole() && !seeded) {
       throw mistake(
-          "the parts of a hunt need the same --seed, such as the number of the CI server's job");
+          "--shard requires --seed, with the same value for all shards, such as the CI build number");
     }
     HuntFile hunt =
         new HuntFile(
@@ -313,9 +357,9 @@ final class HuntCommand extends FaultlineCommand {
   }
 
   private HuntFile resumed() throws IOException {
-    if (file != null || !ScenarioOptions.commandLine(spec).isEmpty() || shard.isGiven()) {
+    if (file != null || !scenarioOptions().isEmpty() || shard.isGiven()) {
       throw mistake(
-          "--resume goes on with the options that the hunt began with; leave out those of runs");
+          "--resume reuses the options that the hunt started with; remove -f, --shard and the scenario options");
     }
     return HuntFile.read(out);
   }
@@ -330,26 +374,32 @@ final class HuntCommand extends FaultlineCommand {
       name = "merge",
       mixinStandardHelpOptions = true,
       description = {
-        "Put the parts of a hunt together that several machines have made with --shard.",
-        "It needs nothing but their hunt.json. The shortest run of each kind is made once more"
-            + " here."
-      })
+        "Merge the shards of a hunt that was split with --shard.",
+        "Only the hunt.json of each shard is needed. The shortest run of each kind of finding is reproduced on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing."
+      },
+      footer = {"Examples:", "  faultline hunt merge shard-1 shard-2 --out results/merged"})
   static final class HuntMergeCommand extends FaultlineCommand {
 
-    @Parameters(arity = "1..*", paramLabel = "DIR", description = "the --out of each part")
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "DIR",
+        description = "The --out directory of each shard.")
     List<Path> directories = List.of();
 
     @Option(
         names = "--out",
         paramLabel = "DIR",
-        description = "where the runs with findings are kept, and the hunt itself (results/runs)")
+        description = "Directory for hunt.json and the runs with findings. Default: results/runs.")
     Path out = STANDARD_RUNS;
 
     @Option(
         names = "--regressions",
         paramLabel = "FILE",
-        description = "where runs that broke a promise are added (hunt-regressions.txt)")
+        description = "File to which failing runs are appended. Default: hunt-regressions.txt.")
     Path regressions = Path.of("hunt-regressions.txt");
+
+    @Option(names = "--json", description = JSON_HELP)
+    boolean json;
 
     @Override
     public Integer call() throws IOException, EnvironmentException {
@@ -357,7 +407,10 @@ final class HuntCommand extends FaultlineCommand {
       for (Path directory : directories) {
         parts.put(directory, HuntFile.read(directory));
         if (Files.exists(out) && Files.isSameFile(directory, out)) {
-          throw mistake("--out " + out + " has a part, which the whole would replace");
+          throw mistake(
+              "--out "
+                  + out
+                  + " contains one of the shards, which would be overwritten; use another directory");
         }
       }
       HuntFile whole = HuntFile.merge(parts);
@@ -368,7 +421,7 @@ final class HuntCommand extends FaultlineCommand {
       }
       keep(whole, out);
       ExitCode code =
-          new HuntReport(this, whole, given, out, List.of(), false)
+          new HuntReport(this, whole, given, out, List.of(), false, json)
               .show(new RegressionFile(regressions));
       List<Shard> missing = Shard.missing(parts.values().stream().map(HuntFile::part).toList());
       ShardOptions.tellMissing(missing, new RunOutput(err()));

@@ -1,17 +1,14 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.hunt.CodeFile;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
-import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.run.Preparation;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
-import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -21,14 +18,18 @@ import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FinishedRun;
+import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
+import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +37,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The last screen of a hunt: what it found, each with the shortest run that shows it.
+ * Ends a hunt: stores and shows the shortest run of each kind of finding, then the summary.
  *
- * @param limits options that a hunt which was interrupted goes on with
- * @param isInHurry whether there is no time to make a run once more that was not kept
+ * @param runs the directory in which the hunt and its runs are stored
+ * @param limits the options to add to the command that continues the hunt
+ * @param isInHurry whether there is no time to repeat a run that was not stored
+ * @param json whether to print only the summary, as JSON
  */
 record HuntReport(
     FaultlineCommand command,
@@ -47,63 +50,81 @@ record HuntReport(
     GivenOptions given,
     Path runs,
     List<String> limits,
-    boolean isInHurry) {
+    boolean isInHurry,
+    boolean json) {
 
   /**
-   * Shows the shortest run of each kind. One that was not kept is made once more, which keeps it.
+   * Prints the report. A run that was not stored is repeated, which stores it.
    *
-   * @param regressions where to note those that broke a promise, unless a known bug was hunted
+   * @param regressions where to add the runs with violations, unless the bug was injected
    */
   ExitCode show(RegressionFile regressions) throws IOException {
-    PrintWriter to = command.out();
-    HuntRecord record = hunt.record();
-    boolean known = given.text(ClusterSettings.DEVIATION).isPresent();
+    boolean isInjected = given.text(ClusterSettings.DEVIATION).isPresent();
     listOthers();
-    for (HuntFinding finding : record.findings()) {
-      show(finding);
-      if (finding.broken() && finding.number() > 0 && !known) {
+    List<HuntSummary.Finding> findings = new ArrayList<>();
+    // Violations come last, and the first one found very last, so that it becomes 'latest'.
+    List<HuntFinding> inOrder = new ArrayList<>(hunt.record().findings()).reversed();
+    for (HuntFinding finding :
+        inOrder.stream().sorted(Comparator.comparing(HuntFinding::broken)).toList()) {
+      findings.addFirst(show(finding));
+      if (finding.broken() && finding.number() > 0 && !isInjected) {
         note(finding, regressions);
       }
     }
-    to.println();
     Scenario common = Scenario.resolve(given);
-    List<String> moments =
+    List<String> points =
         Preparation.ask(
             common,
             system ->
                 system instanceof SimulatedSystem simulated
                     ? SimulatedCluster.momentsOf(simulated)
                     : List.of());
-    HuntScreen.close(record, moments, to);
-    if (record.totals().broken() == 0) { // Else there is more to look at.
-      new CodeFile(runs).summary().ifPresent(to::println);
+    HuntSummary summary = new HuntSummary(hunt, points, findings);
+    if (json) {
+      command.print(JsonFiles.text(summary.document()));
+      return summary.exitCode();
     }
-    if (record.totals().broken() == 0
-        && !known
-        && Preparation.ask(common, RaftSystem.class::isInstance)) {
-      DetectionRates rates = DetectionRates.measured();
-      to.printf(
-          "hunts as long as this find %d of %d known bugs of the server%n",
-          rates.expected(record.totals().runs()), rates.byBug().size());
+    List<String> lines = new ArrayList<>(summary.statistics());
+    if (hunt.record().totals().broken() == 0) {
+      new CodeFile(runs).summary().ifPresent(text -> lines.add("code coverage: " + text));
+      if (!isInjected && Preparation.ask(common, RaftSystem.class::isInstance)) {
+        DetectionRates rates = DetectionRates.measured();
+        lines.add(
+            "a hunt of this length typically finds %s of the server's %s injectable bugs"
+                .formatted(rates.expected(hunt.record().totals().runs()), rates.byBug().size()));
+      }
     }
+    print("\n");
+    lines.forEach(this::printWrapped);
+    print("\n" + summary.verdict(style(), resumeCommand()));
+    return summary.exitCode();
+  }
+
+  private String resumeCommand() {
     List<String> resume = new ArrayList<>(List.of("hunt", "--resume"));
     if (!runs.equals(HuntCommand.STANDARD_RUNS)) {
       resume.addAll(List.of("--out", ShellCommand.portable(runs)));
     }
     resume.addAll(limits);
-    if (hasNoRun()) {
-      to.println("no run has ended in this time; give the hunt more, such as --time-limit 10m");
-    }
-    to.println("it goes on with " + ShellCommand.of(resume));
-    HuntRecord.Totals totals = record.totals();
-    return totals.broken() > 0
-        ? ExitCode.INVALID
-        : ExitCode.of(totals.undecided() > 0 || hasNoRun() ? Verdict.unknown("") : Verdict.valid());
+    return ShellCommand.of(resume);
   }
 
-  /** Tells whether the time was over before any run had ended. A part may have none to make. */
-  private boolean hasNoRun() {
-    return hunt.record().totals().runs() == 0 && hunt.part().whole();
+  private ScreenStyle style() {
+    return new RunOutput(command.err()).style();
+  }
+
+  /** Prints text for people, which {@code --json} suppresses. */
+  private void print(String text) {
+    if (!json) {
+      command.print(text);
+    }
+  }
+
+  /** Prints a line, with its continuation lines indented by two more blanks. */
+  private void printWrapped(String line) {
+    String indent = line.startsWith(" ") ? "  " : "";
+    List<String> rows = ScreenText.wrap(indent, line.strip(), RunOutput.columns() - 2);
+    print(String.join("\n  ", rows) + "\n");
   }
 
   /** Returns the commands that repeat a run; number 0 is one of an earlier hunt, and whole. */
@@ -114,30 +135,47 @@ record HuntReport(
         : ScenarioOptions.again(hunt.options(), hunt.scenario().orElse(null), options);
   }
 
-  private void show(HuntFinding finding) throws IOException {
+  private HuntSummary.Finding show(HuntFinding finding) throws IOException {
     List<String> again = again(hunt, finding.number(), finding.options());
-    Optional<RunDirectory> kept =
+    Optional<RunDirectory> stored =
         Optional.ofNullable(finding.kept())
             .map(directory -> new RunDirectory(Path.of(directory)))
             .filter(directory -> Files.exists(directory.path()));
-    Optional<FinishedRun> judged =
-        kept.isPresent() ? FinishedRun.read(kept.get()) : Optional.empty();
-    if (judged.isPresent()) {
-      kept.get().makeLatest();
-      command.out().println();
-      command.print(judged.get().screen(new RunOutput(command.err()).style()));
-    } else if (isInHurry || kept.isPresent()) {
-      tell(finding, again);
-      kept.ifPresent(directory ->
-          command.out().println("  run      " + ShellCommand.portable(directory.path())));
+    if (stored.isEmpty() && !isInHurry) {
+      stored = repeat(finding, again);
+    }
+    Optional<FinishedRun> checked =
+        stored.isPresent() ? FinishedRun.read(stored.get()) : Optional.empty();
+    String verdict = (finding.broken() ? ExitCode.INVALID : ExitCode.UNKNOWN).word();
+    Optional<String> directory = stored.map(run -> ShellCommand.portable(run.path()));
+    if (checked.isPresent()) {
+      stored.get().makeLatest();
+      print("\n" + checked.get().screen(style()));
     } else {
-      GivenOptions options = GivenOptions.ofOptions(finding.options());
-      makeAgain(finding, again, finding.number() == 0 ? options : given.overlaidWith(options));
+      print("\n" + verdict + "  " + finding.summary() + "\n");
+      again.forEach(line -> printLabelled("reproduce", line));
+      directory.ifPresent(path -> printLabelled("directory", path));
     }
     if (finding.runs() > 1) {
-      String more = "  and " + NumberText.count(finding.runs() - 1, "more run") + " like this";
-      command.out().println(finding.others().isEmpty() ? more : more + "; see " + others());
+      String more = NumberText.count(finding.runs() - 1, "more run");
+      printLabelled("similar", finding.others().isEmpty() ? more : more + "; see " + others());
     }
+    return new HuntSummary.Finding(
+        verdict,
+        finding.kind(),
+        checked.map(FinishedRun::sentence).orElse(finding.summary()),
+        finding.runs(),
+        again,
+        directory.orElse(null),
+        stored
+            .map(RunDirectory::reportHtml)
+            .filter(Files::exists)
+            .map(ShellCommand::portable)
+            .orElse(null));
+  }
+
+  private void printLabelled(String label, String text) {
+    print(ResultScreen.label(label) + text + "\n");
   }
 
   private Path others() {
@@ -165,26 +203,22 @@ record HuntReport(
     }
   }
 
-  /** Tells of a run by what the hunt remembers of it. */
-  private void tell(HuntFinding finding, List<String> again) {
-    command.out().println((finding.broken() ? "\nINVALID  " : "\nUNKNOWN  ") + finding.summary());
-    again.forEach(line -> command.out().println("  again    " + line));
-  }
-
-  private void makeAgain(HuntFinding finding, List<String> again, GivenOptions options)
+  /**
+   * Repeats the shortest run of {@code finding} to store it. Returns empty if its cluster does not
+   * start.
+   */
+  private Optional<RunDirectory> repeat(HuntFinding finding, List<String> again)
       throws IOException {
-    Scenario scenario = Scenario.resolve(options);
+    GivenOptions own = GivenOptions.ofOptions(finding.options());
+    Scenario scenario = Scenario.resolve(finding.number() == 0 ? own : given.overlaidWith(own));
     try (Preparation preparation = Preparation.of(scenario, runs, again)) {
-      RunReport report = new Run(preparation.request(), RunListener.SILENT).execute();
-      command.out().println();
-      command.print(report.screen(new RunOutput(command.err()).style()));
-    } catch (
-        EnvironmentException unused) { // It did not come up in the hunt either, and left nothing.
-      tell(finding, again);
+      return Optional.of(new Run(preparation.request(), RunListener.SILENT).execute().directory());
+    } catch (EnvironmentException unused) {
+      return Optional.empty(); // It did not start during the hunt either.
     }
   }
 
-  /** What needs another file could not be repeated wherever the regressions are taken. */
+  /** Adds the run to the regression file, unless reproducing it requires another file. */
   private void note(HuntFinding finding, RegressionFile regressions) throws IOException {
     if (hunt.scenario().isEmpty()
         && !ScenarioOptions.again(hunt.options(), null, finding.options()).isEmpty()) {
@@ -192,7 +226,7 @@ record HuntReport(
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
       regressions.add(options, finding.summary());
-      command.out().println("  noted in " + regressions.path());
+      printLabelled("added to", regressions.path().toString());
     }
   }
 }

@@ -1,23 +1,18 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
-import dev.faultline.harness.hunt.HuntFigures;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.HuntedRun;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 
 /**
- * Shows how a hunt goes on, what is new to it and how far it is, and keeps it on disk meanwhile. On
- * a terminal that is one line, drawn again and again; elsewhere a line now and then.
+ * Shows the progress of a hunt and each new kind of finding, and saves the hunt periodically. On a
+ * terminal the progress is one line that is redrawn; elsewhere a line is printed every 10 s.
  */
 final class HuntScreen {
 
@@ -69,7 +64,7 @@ final class HuntScreen {
 
   /** Says what the run of a number has found. */
   static String found(long number, String summary) {
-    return (number == 0 ? "a run of before: " : "run " + number + ": ") + summary;
+    return (number == 0 ? "regression run: " : "run " + number + ": ") + summary;
   }
 
   /** The hunt is over; what is printed next stands in the place of its progress. */
@@ -84,8 +79,9 @@ final class HuntScreen {
     hunt.write(directory);
   }
 
-  private static String words(HuntRecord.Totals totals) {
-    return "%s in %s: %s broke a promise, %s undecided"
+  /** Returns the line that counts the runs so far and their verdicts. */
+  static String words(HuntRecord.Totals totals) {
+    return "%s in %s: %s failed, %s inconclusive"
         .formatted(
             NumberText.count(totals.runs(), "run"),
             time(totals.huntedMillis()),
@@ -93,43 +89,11 @@ final class HuntScreen {
             NumberText.count(totals.undecided()));
   }
 
-  private static String time(long millis) {
+  /** Formats a duration, in hours and minutes if it is an hour or more. */
+  static String time(long millis) {
     Duration time = Duration.ofMillis(millis);
-    return time.toHours() < 2
+    return time.toHours() < 1
         ? NumberText.duration(time.toNanos())
-        : NumberText.count(time.toHours()) + " h";
-  }
-
-  static void close(HuntRecord record, List<String> moments, PrintWriter to) {
-    HuntRecord.Totals totals = record.totals();
-    to.println(words(totals));
-    to.println(
-        "%s operations in %s of virtual time, %s times as fast as real clusters"
-            .formatted(
-                NumberText.count(totals.operations()),
-                time(totals.simulatedMillis()),
-                NumberText.rounded(
-                    (double) totals.simulatedMillis() / Math.max(1, totals.huntedMillis()))));
-    if (totals.broken() == 0) {
-      record.figures().summary().ifPresent(to::println);
-    }
-    HuntFigures earlier = record.earlierFigures();
-    if (earlier != null) {
-      record.figures().moreThan(earlier).forEach(more -> to.println("more than before: " + more));
-    }
-    Set<String> all = new LinkedHashSet<>(moments);
-    all.addAll(record.moments().keySet()); // What a system asserts is known once it has run.
-    List<String> missed =
-        all.stream().filter(moment -> record.moments().getOrDefault(moment, 0L) == 0).toList();
-    if (!all.isEmpty() && totals.broken() == 0) { // Else there is more to look at.
-      to.printf(
-          Locale.ROOT,
-          "%d of %d moments that bugs need were reached%s%n",
-          all.size() - missed.size(),
-          all.size(),
-          missed.isEmpty() ? "" : "; never:");
-      missed.forEach(moment -> to.println("  " + moment));
-    }
-    record.nearest().forEach((what, own) -> to.println("'" + what + "' came to " + own));
+        : NumberText.count(time.toHours()) + " h " + time.toMinutesPart() + " min";
   }
 }

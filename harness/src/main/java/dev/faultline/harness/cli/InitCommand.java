@@ -73,14 +73,14 @@ final class InitCommand extends FaultlineCommand {
       arity = "0..1",
       description =
           "How clients reach the system: by HTTP, by SQL over JDBC, or through a driver that you"
-              + " write in Java. Default: http")
+              + " write in Java. Default: http.")
   Api api = Api.HTTP;
 
   @Option(
       names = "--ci",
       paramLabel = "SERVICE",
       description =
-          "CI service to write a job for: github, gitlab, jenkins or none. Default: github")
+          "CI service to write a job for: github, gitlab, jenkins or none. Default: github.")
   Ci ci = Ci.GITHUB;
 
   @Option(

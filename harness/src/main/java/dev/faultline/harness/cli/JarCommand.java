@@ -23,15 +23,18 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "jar",
     description = {
-      "Compile a folder of Java files against Faultline, and pack it for --plugin.",
-      "Its META-INF is packed too, with the names of services."
-    })
+      "Compile a directory of Java sources into a plugin jar.",
+      "Compiles against Faultline's classes, so no build tool is needed. A META-INF directory with service declarations is included. Pass the jar to --plugin."
+    },
+    footer = {"Examples:", "  faultline jar my-driver", "  faultline jar src --out driver.jar"})
 final class JarCommand extends FaultlineCommand {
 
-  @Parameters(paramLabel = "DIR", description = "the folder, with all below it")
+  @Parameters(
+      paramLabel = "DIR",
+      description = "Directory with the sources. Subdirectories are included.")
   Path folder = Path.of("");
 
-  @Option(names = "--out", paramLabel = "FILE", description = "the jar; DIR/DIR.jar unless given")
+  @Option(names = "--out", paramLabel = "FILE", description = "Jar to write. Default: DIR/DIR.jar.")
   @Nullable Path out;
 
   @Override
@@ -79,8 +82,11 @@ final class JarCommand extends FaultlineCommand {
         ToolProvider.findFirst(tool)
             .orElseThrow(() ->
                 new EnvironmentException(
-                    "the Java in " + System.getProperty("java.home") + " has no " + tool,
-                    "Set JAVA_HOME to a whole JDK."));
+                    "the Java installation in "
+                        + System.getProperty("java.home")
+                        + " has no "
+                        + tool,
+                    "Set JAVA_HOME to a full JDK."));
     return found.run(err(), err(), words.toArray(String[]::new)) == 0;
   }
 }

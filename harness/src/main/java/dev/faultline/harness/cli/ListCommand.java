@@ -15,8 +15,8 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.Gallery;
 import dev.faultline.harness.system.file.Systems;
+import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
-import dev.faultline.results.text.ScreenText;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -33,8 +33,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "list", description = "List what there is to choose from.")
+@Command(
+    name = "list",
+    description = {"List the available systems, workloads, faults and more."},
+    footer = {
+      "Examples:",
+      "  faultline list faults",
+      "  faultline list workloads --plugin my-workloads.jar"
+    })
 final class ListCommand extends FaultlineCommand {
+
+  /** On a terminal, a longer name gets a line of its own. */
+  private static final int MAX_NAME_WIDTH = 26;
 
   enum What {
     WORKLOADS("Operations that clients run (--workload)"),
@@ -68,13 +78,13 @@ final class ListCommand extends FaultlineCommand {
       names = "--plugin",
       paramLabel = "JARS",
       split = ",",
-      description = "jars with workloads and systems of your own")
+      description = "Also list the contents of these comma-separated jars.")
   List<Path> plugins = List.of();
 
   @Option(
       names = "--system",
       paramLabel = "NAME",
-      description = "a system whose own faults 'list faults' shows too")
+      description = "With 'list faults', also list the custom faults of this system.")
   @Nullable String system;
 
   @Override
@@ -88,10 +98,11 @@ final class ListCommand extends FaultlineCommand {
       }
     }
     int names = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
-    rows.forEach((name, description) -> {
-      String lead = name + " ".repeat(names - name.length() + 2);
-      ScreenText.wrap(lead, description, RunOutput.columns()).forEach(out()::println);
-    });
+    int column = Math.min(names, MAX_NAME_WIDTH) + 2;
+    rows.forEach((name, description) ->
+        CommandHelp.row(
+                name, description, RunOutput.isTerminal() ? column : names + 2, RunOutput.columns())
+            .forEach(out()::println));
     return 0;
   }
 
@@ -132,7 +143,9 @@ final class ListCommand extends FaultlineCommand {
         }
         for (StandardFault kind : StandardFault.values()) {
           rows.put(kind.word(), kind.description());
-          kind.variantNames().forEach(name -> rows.put(name, ""));
+          kind.variants()
+              .forEach(variant ->
+                  rows.put("  " + new FaultSpec(kind, variant), kind.description(variant)));
         }
       }
       case SIMULATOR_FAULTS -> {

@@ -32,10 +32,18 @@ public final class Main {
   @Command(
       name = "faultline",
       mixinStandardHelpOptions = true,
-      description =
-          "Breaks replicated systems on purpose and proves from the record whether they kept their"
-              + " promises.",
-      footer = {"", "'faultline COMMAND --help' tells what a command takes."},
+      description = {
+        "Fault-injection and deterministic simulation testing for distributed systems.",
+        "Faultline runs concurrent clients against a cluster while it injects network partitions, crashes and other faults, and then checks the recorded history for consistency violations."
+      },
+      footer = {
+        "Examples:",
+        "  faultline run",
+        "  faultline hunt --deviation leader-local-read --until-found",
+        "  faultline init http",
+        "",
+        "Run 'faultline COMMAND --help' for the options of a command."
+      },
       subcommands = { // In the order in which a new user comes to need them.
         RunCommand.class,
         InitCommand.class,
@@ -93,8 +101,8 @@ public final class Main {
       return execute(out, err, args);
     } catch (Throwable e) {
       if (ErrorReport.isShortage(e)) {
-        say("this machine gives Faultline too little: " + ErrorReport.rootOf(e), err);
-        say("Look at FAULTLINE_HEAP, ulimit -n and ulimit -u.", err);
+        say("out of memory, threads or file descriptors: " + ErrorReport.rootOf(e), err);
+        say("Raise FAULTLINE_HEAP, ulimit -n or ulimit -u.", err);
         return NOT_READY;
       }
       err.println("faultline: internal error: " + ControlCharacters.escape(e.toString()));
@@ -136,16 +144,14 @@ public final class Main {
     root.version("faultline " + Run.VERSION + " on Java " + Runtime.version());
     ServiceLoader.load(MaintainersCommand.class).forEach(commandLine::addSubcommand);
     root.subcommands()
-        .forEach((name, sub) -> {
-          List<ScenarioKey<?>> leftOut = ScenarioOptions.LEFT_OUT.get(name);
-          if (leftOut != null) {
-            ScenarioOptions.addTo(sub.getCommandSpec(), ofPlugins, leftOut);
-          }
+        .values()
+        .forEach(sub -> {
+          ScenarioOptions.addTo(sub.getCommandSpec(), ofPlugins);
           OptionAliases.addTo(sub.getCommandSpec());
-          sub.getCommandSpec().mixinStandardHelpOptions(true);
+          sub.getCommandSpec().mixinStandardHelpOptions(true).version(root.version());
         });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-    ScenarioOptions.layOutHelp(commandLine);
+    CommandHelp.install(commandLine);
     commandLine.setParameterExceptionHandler((mistake, unused) -> complain(mistake));
     commandLine.setExecutionExceptionHandler(
         (failure, command, unused) -> complain(failure, command.getErr()));
@@ -171,7 +177,7 @@ public final class Main {
   private static int complain(Exception failure, PrintWriter err) {
     ExitCode code = ErrorReport.exitCode(failure);
     if (code == ExitCode.INTERNAL_ERROR) {
-      err.println("faultline: internal error; please report it with what follows");
+      err.println("faultline: internal error; please report it with this stack trace");
       failure.printStackTrace(err);
     } else {
       say(ErrorReport.text(failure), err);

@@ -105,8 +105,8 @@ final class OtherJvm {
       int status = jvm.onExit().join().exitValue();
       if (status == ExitCode.INVALID.status() || status == KILLED) {
         throw new EnvironmentException(
-            "the JVM in which the servers were simulated ended with exit code " + status,
-            "It may have had too little memory; FAULTLINE_HEAP says how much it takes.");
+            "the simulator's JVM exited unexpectedly with code " + status,
+            "It may have run out of memory. FAULTLINE_HEAP sets its heap size, such as 4g.");
       }
       return status == BROKEN_PROMISE ? ExitCode.INVALID.status() : status;
     }

@@ -42,18 +42,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = {
-      "Write the pages of stored runs, comparisons and histories.",
-      "These are report.html of a run, also of an earlier release, from what it left;",
-      "compare.html of a comparison; and the page of whatever 'check' can read,",
-      "beside it."
+      "Generate the HTML report of a run, comparison or history.",
+      "For a run, rewrites report.html from the stored results, including those of an earlier release. For a comparison, rewrites compare.html. Any history that 'check' reads is checked, and its report is written next to it. Prints the path of each report."
+    },
+    footer = {
+      "Examples:",
+      "  faultline report",
+      "  faultline report history.edn --model cas-register"
     })
 final class ReportCommand extends FaultlineCommand {
 
   @Parameters(
       paramLabel = "DIR|FILE",
       description =
-          "directories of runs, histories, or - for standard input; results/runs/latest unless"
-              + " given")
+          "Run or comparison directories, history files, or - for standard input. Default: results/runs/latest.")
   List<Path> given = List.of(Path.of("results", "runs", "latest"));
 
   @Mixin HistoryReadingOptions reading = new HistoryReadingOptions();
@@ -62,17 +64,17 @@ final class ReportCommand extends FaultlineCommand {
       names = "--model",
       paramLabel = "NAME",
       completionCandidates = ModelNames.class,
-      description = "what a history is judged as; see 'check' (what it looks like)")
+      description = "Sequential specification for a history, as in 'check'. Default: detected.")
   @Nullable String model;
 
   @Option(
       names = "--plugin",
-      paramLabel = "JAR",
+      paramLabel = "JARS",
       split = ",",
-      description = "jars with models of your own")
+      description = "Comma-separated jars with custom models.")
   List<Path> plugins = List.of();
 
-  @ArgGroup(exclusive = false, heading = "Histories of transactions:%n")
+  @ArgGroup(exclusive = false, heading = "Transactions")
   @Nullable TransactionCheckOptions transactions;
 
   @Override
@@ -92,7 +94,9 @@ final class ReportCommand extends FaultlineCommand {
   private Checker checker() {
     if (transactions != null) {
       if (model != null) {
-        throw new UserError("--model", "it is not for transactions");
+        throw new UserError(
+            "--model",
+            "cannot be used when checking transactions; use --consistency-model instead");
       }
       return transactions.checker();
     }

@@ -21,33 +21,51 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "run",
-    description = "Start a cluster, break it while clients use it, and prove what they saw.",
+    description = {
+      "Run one fault-injection test and check its history.",
+      "Starts a cluster, runs concurrent clients against it while injecting faults, heals the faults, and checks the recorded history. The history, logs and report.html are stored in a new directory under --out."
+    },
     footer = {
+      "Examples:",
+      "  faultline run --system etcd --faults partition,kill --duration 1m",
+      "  faultline run --cluster simulated --deviation leader-local-read --seed 1",
+      "  faultline run --system my-service.yaml --cluster docker",
       "",
-      "Every option but -f, --out, --progress, --json, --keep-data and --events is also a key of a"
-          + " scenario file.",
-      "Exit codes: 0 valid, 1 invalid, 2 unknown, 4 environment not ready, 130 interrupted, 254 bad"
-          + " input, 255 internal error."
+      "Every option except -f, --out, --progress, --json, --keep-data and --events is also a key of scenario files. A system file can override the defaults shown here."
+    },
+    exitCodeList = {
+      "0:VALID: no violation was found.",
+      "1:INVALID: a violation was found.",
+      "2:UNKNOWN: the run was inconclusive.",
+      "4:The environment is not ready; see 'faultline doctor'.",
+      "130:Interrupted.",
+      "254:Invalid option or input.",
+      "255:Internal error in Faultline."
     })
 final class RunCommand extends FaultlineCommand {
 
   @Mixin RunOptions options = new RunOptions();
 
-  @Option(names = "--out", paramLabel = "DIR", description = "where runs are kept (results/runs)")
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Directory in which runs are stored. Default: results/runs.")
   Path out = Path.of("results", "runs");
 
-  @Option(names = "--json", description = "print run.json instead of the last screen")
+  @Option(names = "--json", description = "Print run.json instead of the summary.")
   boolean json;
 
   @Option(
       names = "--keep-data",
-      description = "keep all of the nodes' data; else a valid run keeps none, others the latest")
+      description =
+          "Keep all of the nodes' data files. By default a VALID run keeps none, and other runs keep the most recent ones.")
   boolean keepData;
 
   @Option(
       names = "--events",
       paramLabel = "FILE",
-      description = "also write what simulated nodes do, event by event, to compare two runs")
+      description =
+          "Write every event of the simulated nodes to FILE, for debugging or for comparing two runs.")
   @Nullable Path events;
 
   @Override
@@ -95,7 +113,8 @@ final class RunCommand extends FaultlineCommand {
     try {
       return run.execute();
     } catch (FileSystemException e) {
-      throw new IOException("what the run had written is lost: " + ErrorReport.text(e), e);
+      throw new IOException(
+          "a file of this run disappeared or became inaccessible: " + ErrorReport.text(e), e);
     }
   }
 
@@ -104,14 +123,15 @@ final class RunCommand extends FaultlineCommand {
 
     @Option(
         names = {"-f", "--file"},
-        paramLabel = "SCENARIO",
-        description = "a scenario file; options win over what it says")
+        paramLabel = "FILE",
+        description = "Read options from a scenario file (YAML). The command line overrides it.")
     @Nullable Path file;
 
     @Option(
         names = "--progress",
         paramLabel = "MODE",
-        description = "auto, live, plain or none (auto)")
+        description =
+            "Progress display: live (redrawn in place), plain (line by line), none, or auto (live on a terminal). Default: auto.")
     ProgressMode progress = ProgressMode.auto;
   }
 }

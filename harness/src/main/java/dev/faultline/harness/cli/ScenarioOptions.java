@@ -1,11 +1,13 @@
 package dev.faultline.harness.cli;
 
-import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.hunt.ScenarioDrawer;
+import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.WorkloadCatalog;
@@ -18,64 +20,91 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The options of a command that are the keys of a scenario file too. */
+/** The options of a command that are also keys of a scenario file. */
 final class ScenarioOptions {
 
-  /** The commands that make runs, each with the keys of a scenario that it has no options for. */
-  static final Map<String, List<ScenarioKey<?>>> LEFT_OUT =
-      ImmutableMap.of(
-          "run",
-          List.of(),
-          "hunt",
-          List.of(ClusterSettings.CLUSTER, ClusterSettings.LINKS, ClusterSettings.TLS),
-          "compare",
-          List.of(ClusterSettings.SYSTEM, ClusterSettings.DEVIATION),
-          "campaign",
-          List.of(Scenario.NAME));
+  /** The commands that start runs, each with the scenario keys that it does not accept. */
+  private static final Map<String, List<ScenarioKey<?>>> LEFT_OUT =
+      Map.of(
+          "run", List.of(),
+          "hunt", List.of(ClusterSettings.LINKS, ClusterSettings.TLS),
+          "compare", List.of(ClusterSettings.SYSTEM, ClusterSettings.DEVIATION),
+          "campaign", List.of(Scenario.NAME));
 
-  /** The library refuses to write narrower lines. */
-  private static final int LEAST_WIDTH = 55;
+  /**
+   * Keys that mean nothing in a simulation. {@code hunt} accepts them, but hides and ignores them.
+   */
+  static final List<ScenarioKey<?>> IGNORED_BY_HUNT =
+      Stream.of(
+              HostSettings.KEYS,
+              ChaosSettings.KEYS,
+              List.<ScenarioKey<?>>of(
+                  ClusterSettings.CLUSTER, ClusterSettings.IMAGE, ClusterSettings.SERVICES))
+          .flatMap(List::stream)
+          .toList();
 
   private ScenarioOptions() {}
 
   /**
-   * Adds an option for each key of a scenario but {@code leftOut} to {@code command}.
+   * Adds an option for each scenario key that {@code command} accepts, if it starts runs.
    *
-   * @param ofPlugins the keys that workloads in plugins have
+   * @param ofPlugins the keys that workloads in plugins define
    */
-  static void addTo(
-      CommandSpec command, List<ScenarioKey<?>> ofPlugins, List<ScenarioKey<?>> leftOut) {
+  static void addTo(CommandSpec command, List<ScenarioKey<?>> ofPlugins) {
+    List<ScenarioKey<?>> leftOut = LEFT_OUT.get(command.name());
+    if (leftOut == null) {
+      return;
+    }
+    List<ScenarioKey<?>> hidden = command.name().equals("hunt") ? IGNORED_BY_HUNT : List.of();
     SequencedMap<String, List<ScenarioKey<?>>> bySubject = Scenario.keysBySubject();
-    bySubject.put("Of plugins", ofPlugins);
+    bySubject.put("Options of workloads in plugins", ofPlugins);
     bySubject.forEach((subject, keys) -> {
-      ArgGroupSpec.Builder group =
-          ArgGroupSpec.builder().heading("%n" + subject + ":%n").validate(false);
-      keys.stream().filter(key -> !leftOut.contains(key)).forEach(key -> group.addArg(option(key)));
+      ArgGroupSpec.Builder group = ArgGroupSpec.builder().heading(subject).validate(false);
+      for (ScenarioKey<?> key : keys) {
+        if (!leftOut.contains(key)) {
+          group.addArg(option(command, key).hidden(hidden.contains(key)).build());
+        }
+      }
       if (!group.args().isEmpty()) {
         command.addArgGroup(group.build());
       }
     });
   }
 
-  private static OptionSpec option(ScenarioKey<?> key) {
-    String standard = key.defaultText().isEmpty() ? "" : " (" + key.defaultText() + ")";
+  private static OptionSpec.Builder option(CommandSpec command, ScenarioKey<?> key) {
     return OptionSpec.builder("--" + key.word())
         .paramLabel(key.argument())
         .type(String.class)
         .arity(key.isOnOff() ? "0..1" : "1")
         .fallbackValue(key.isOnOff() ? "true" : "")
-        .description(key.description() + standard)
-        .userObject(key)
-        .build();
+        .description(help(command.name(), key).replace("%", "%%"))
+        .completionCandidates(OptionValues.of(key))
+        .userObject(key);
+  }
+
+  /** Returns the help of {@code key}, with the default that applies in {@code command}. */
+  private static String help(String command, ScenarioKey<?> key) {
+    if (key.equals(Scenario.SEED) && !command.equals("run")) {
+      return "Seed from which the seeds of all runs are derived. Default: random.";
+    }
+    if (command.equals("hunt") && key.equals(ClusterSettings.SYSTEM)) {
+      return key.help().replace("system or Docker Compose file", "system file");
+    }
+    if (command.equals("hunt") && key.word().equals("stalled-holders")) {
+      return key.description() + " Default: 0.";
+    }
+    return command.equals("hunt") && ScenarioDrawer.varies(key)
+        ? key.description() + " Default: varied."
+        : key.help();
   }
 
   /** Returns the options of {@code file}, if there is one, with {@code stronger} ones over them. */
@@ -174,15 +203,5 @@ final class ScenarioOptions {
     } catch (IOException | UserError unused) {
       return GivenOptions.NONE;
     }
-  }
-
-  /** Lays out the help of {@code command} and of all below it, as wide as the terminal. */
-  static void layOutHelp(CommandLine command) {
-    UsageMessageSpec usage = command.getCommandSpec().usageMessage();
-    usage.sortOptions(false).abbreviateSynopsis(true);
-    if (RunOutput.isTerminal()) {
-      usage.width(Math.max(LEAST_WIDTH, RunOutput.columns()));
-    }
-    command.getSubcommands().values().forEach(ScenarioOptions::layOutHelp);
   }
 }

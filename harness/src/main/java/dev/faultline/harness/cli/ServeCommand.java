@@ -14,34 +14,44 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "serve",
     description = {
-      "Show the runs and campaigns of a directory in a browser: find, compare, open, download.",
-      "Only this machine can reach it. Ctrl-C ends it."
-    })
+      "Browse stored results in a web browser.",
+      "Starts a web server for searching, comparing and downloading the results in a directory. It accepts connections only from this machine. Press Ctrl-C to stop it."
+    },
+    footer = {"Examples:", "  faultline serve", "  faultline serve ci-results --port 0"})
 final class ServeCommand extends FaultlineCommand {
 
   private static final int HIGHEST_PORT = 65_535;
 
-  @Parameters(arity = "0..1", paramLabel = "DIR", description = "the directory (results)")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "Directory with results. Default: results.")
   Path directory = Path.of("results");
 
-  @Option(names = "--port", paramLabel = "PORT", description = "0 for any that is free (8321)")
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "Port to listen on, or 0 for any free port. Default: 8321.")
   int port = 8321;
 
   @Override
   public Integer call() throws IOException, EnvironmentException, InterruptedException {
     if (port < 0 || port > HIGHEST_PORT) {
-      throw mistake("--port takes a number up to 65535");
+      throw mistake("--port must be between 0 and 65535");
     }
     if (!Files.isDirectory(directory)) {
-      throw mistake("there is no directory " + directory + "; runs lie in results");
+      throw mistake(
+          "the directory " + directory + " does not exist; pass a directory that contains results");
     }
     try (RunServer server = new RunServer(directory, port)) {
-      out().println(directory + " is shown at " + server.address());
+      out().println("serving " + directory + " at " + server.address());
       new CountDownLatch(1).await(); // Until the JVM is told to end.
       return 0;
     } catch (BindException e) {
       throw new EnvironmentException(
-          "port " + port + " is taken", "Name another one with --port, or 0 for any.", e);
+          "port " + port + " is already in use",
+          "Choose another with --port, or use --port 0 for any free port.",
+          e);
     }
   }
 }

@@ -10,14 +10,15 @@ final class ShardOptions {
 
   @Option(
       names = "--shard",
-      paramLabel = "N/OF",
-      description = "make one part only, such as 3/8, the third of eight; see 'merge'")
+      paramLabel = "N/TOTAL",
+      description =
+          "Run only one shard, such as 3/8 for the third of eight. 'merge' combines the results.")
   @Nullable String shard;
 
   @Option(
       names = "--shard-index",
-      paramLabel = "I/OF",
-      description = "the same counted from 0, as schedulers do: 2/8 is the third of eight")
+      paramLabel = "I/TOTAL",
+      description = "Like --shard, but counted from 0: 2/8 is the third of eight.")
   @Nullable String shardIndex;
 
   boolean isGiven() {
@@ -27,13 +28,13 @@ final class ShardOptions {
   /** Names the parts without which the whole was put together. */
   static void tellMissing(List<Shard> missing, RunOutput screen) {
     if (!missing.isEmpty()) {
-      screen.line("note: these parts are missing: " + missing);
+      screen.line("note: missing shards: " + missing);
     }
   }
 
   Shard read(FaultlineCommand command) {
     if (shard != null && shardIndex != null) {
-      throw command.mistake("--shard and --shard-index say the same; leave out one of them");
+      throw command.mistake("--shard and --shard-index cannot be combined; use one of them");
     }
     if (shard != null) {
       return command.read("--shard", shard, Shard::parse);

@@ -8,9 +8,12 @@ import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.shrink.TimeLimit;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
+import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,13 +27,19 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "shrink",
     description = {
-      "Make a finding small, and tell its story on a page.",
-      "What is left is the same kind of finding with the fewest faults, nodes, clients and"
-          + " operations."
+      "Minimize a failing run and explain it step by step.",
+      "Repeats the run with fewer faults, nodes, clients and operations for as long as the same kind of violation occurs. The smallest run is stored with story.txt, an annotated trace of the events that led to the violation."
     },
     footer = {
-      "",
-      "Exit codes: 1 a smaller run shows the finding, 2 it did not show again, 254 bad input."
+      "Examples:",
+      "  faultline shrink latest",
+      "  faultline shrink results/campaigns/latest --time-limit 10m"
+    },
+    exitCodeList = {
+      "1:The violation was reproduced, and the smallest run was stored.",
+      "2:The violation could not be reproduced.",
+      "4:The environment is not ready; see 'faultline doctor'.",
+      "254:Invalid option or input."
     })
 final class ShrinkCommand extends FaultlineCommand {
 
@@ -38,29 +47,42 @@ final class ShrinkCommand extends FaultlineCommand {
 
   @Parameters(
       paramLabel = "RUN",
-      description =
-          "the directory of a run that was INVALID, or of a campaign that had one; or 'latest'")
+      description = "Directory of an INVALID run or of a campaign that contains one, or 'latest'.")
   Path run = Path.of(LATEST);
 
   @Option(
       names = "--time-limit",
       paramLabel = "TIME",
-      description = "how long to search (1m; unmodified servers 5m; with real nodes 15m)")
+      description =
+          "How long to search. Default: 1m in simulation, 5m for a simulated unmodified server, 15m on a real cluster.")
   @Nullable String time;
 
   @Option(
       names = "--tries",
       paramLabel = "N",
-      description = "how often a run with real nodes is repeated until it shows the finding (3)")
+      description =
+          "Attempts to reproduce the violation after each reduction. Only for real clusters, whose runs are not deterministic. Default: 3.")
   int tries = 3;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "where the smallest run is kept (results/runs)")
+      description =
+          "Directory in which the smallest run is stored, and 'latest' is looked up. Default: results/runs.")
   Path out = Path.of("results", "runs");
 
-  /** Every run's directory is named by the time at which it began, in campaigns too. */
+  @Option(
+      names = "--json",
+      description = "Print the smallest run's run.json instead of the story and the summary.")
+  boolean json;
+
+  /** The JSON output when there is no smallest run. Its members are a subset of run.json's. */
+  record NotReproduced(int version, String verdict, String reason) {}
+
+  /**
+   * Returns the run to minimize. Run directories are named by start time, so names give their
+   * order.
+   */
   private Path directory() throws IOException {
     if (!run.toString().equals(LATEST)) {
       return CampaignDirectory.lastFinding(run).orElse(run);
@@ -80,7 +102,7 @@ final class ShrinkCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     if (tries < 1) {
-      throw mistake("a run is tried once at least");
+      throw mistake("--tries must be at least 1");
     }
     StoredFinding finding = StoredFinding.read(directory());
     boolean simulated = finding.isSimulated();
@@ -92,15 +114,15 @@ final class ShrinkCommand extends FaultlineCommand {
     String usual = !simulated ? "15m" : OtherJvm.isHere() ? "5m" : "1m";
     Duration most = read("--time-limit", time == null ? usual : time, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
-    output.line("making small: " + finding.report().summary().reason());
+    output.line("minimizing: " + finding.report().summary().reason());
     output.line("  " + finding.size());
     if (!simulated) {
       output.line(
-          "  each try is a real run of up to %s, each change gets %s%s: this may take %s"
+          "  each attempt is a real run of up to %s, and each reduction gets %s%s; time limit %s"
               .formatted(
                   NumberText.duration(finding.report().about().took().toNanos()),
                   tries,
-                  tries == 1 ? " try" : " tries",
+                  tries == 1 ? " attempt" : " attempts",
                   NumberText.duration(most.toNanos())));
     }
     TimeLimit limit = new TimeLimit(most);
@@ -109,14 +131,26 @@ final class ShrinkCommand extends FaultlineCommand {
     try (GracefulExit unused = new GracefulExit(limit::stop)) {
       Optional<SmallFinding> smallest = shrinker.shrink();
       if (smallest.isEmpty()) {
-        output.line(
-            "faultline: it did not show again in %s tries; %s"
+        String reason =
+            "the violation did not recur in %s; %s"
                 .formatted(
-                    shrinker.runs(),
+                    NumberText.count(shrinker.runs(), "attempt"),
                     simulated
-                        ? "only the release that made a simulated run repeats it exactly"
-                        : "give it more with --tries and --time-limit"));
+                        ? "a simulated run reproduces only with the same versions of Faultline and the system"
+                        : "raise --tries and --time-limit");
+        String verdict = ExitCode.UNKNOWN.word();
+        print(
+            json
+                ? JsonFiles.text(new NotReproduced(1, verdict, reason))
+                : new ResultScreen(output.style(), verdict, reason)
+                    .endWith(
+                        "original",
+                        ShellCommand.portable(finding.report().directory().reportHtml())));
         return ExitCode.UNKNOWN.status();
+      }
+      if (json) {
+        print(RunOutput.json(smallest.get().report()));
+        return smallest.get().report().exitCode().status();
       }
       out().println();
       smallest.get().story(output.style().width()).forEach(out()::println);

@@ -9,6 +9,7 @@ import dev.faultline.harness.UserError;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -22,45 +23,46 @@ final class TransactionCheckOptions {
       required = true,
       paramLabel = "NAME",
       description =
-          "what the transactions are made of: append (lists), wr (registers); told by the history"
-              + " if no other of these options is given")
+          "Type of the transactions: append (list append) or wr (read/write registers). Required by the other options in this group; detected if none is given.")
   String workload = "";
 
   @Option(
       names = "--consistency-model",
       split = ",",
-      paramLabel = "MODEL",
+      paramLabel = "MODELS",
+      completionCandidates = ConsistencyModelNames.class,
       description =
-          "what they promise, such as serializable, snapshot-isolation, PL-2"
-              + " (strict-serializable)")
+          "Comma-separated models to check, by Adya's level (such as PL-2) or by name: ${COMPLETION-CANDIDATES}. Default: strict-serializable.")
   List<String> models = List.of();
 
   @Option(
       names = "--anomalies",
       split = ",",
-      paramLabel = "ANOMALY",
-      description = "what must not be either, such as G1a, G-single; alone: instead of a model")
+      paramLabel = "NAMES",
+      description =
+          "Additional anomalies to forbid, such as G1a,G-single. Without --consistency-model, only these are checked.")
   List<String> anomalies = List.of();
 
   @Option(
       names = "--linearizable-keys",
-      description = "each register or list is known to be linearizable by itself")
+      description = "Assume that each key is linearizable on its own.")
   boolean linearizableKeys;
 
   @Option(
       names = "--sequential-keys",
-      description = "wr: each register is known to be sequentially consistent by itself")
+      description = "Assume that each key is sequentially consistent. Only for wr.")
   boolean sequentialKeys;
 
   @Option(
       names = "--wfr-keys",
-      description = "wr: what a transaction writes is known to follow what it read of the key")
+      description =
+          "Assume that within a transaction, writes to a key follow reads of it. Only for wr.")
   boolean wfrKeys;
 
   @Option(
       names = "--svg",
       paramLabel = "DIR",
-      description = "also draw every cycle that is told of, as files in DIR")
+      description = "Draw each reported dependency cycle as an SVG file in DIR.")
   @Nullable Path svg;
 
   /**
@@ -105,10 +107,19 @@ final class TransactionCheckOptions {
             TransactionOptions.EXAMPLES));
   }
 
+  /** The names of all consistency models, for help and completion. */
+  static final class ConsistencyModelNames implements Iterable<String> {
+
+    @Override
+    public Iterator<String> iterator() {
+      return names(ConsistencyModel.values(), ConsistencyModel::word).iterator();
+    }
+  }
+
   private static void refuseForLists(String option, boolean given) {
     if (given) {
       throw new UserError(
-          option, "lists show the order of their versions by themselves; it is for --workload wr");
+          option, "requires --workload wr; list appends already reveal the version order");
     }
   }
 

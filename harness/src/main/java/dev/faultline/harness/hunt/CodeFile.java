@@ -86,7 +86,7 @@ public final class CodeFile {
     return methods.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s of %s methods that the server has loaded never ran; %s names them"
+            "%s of %s methods in the server's loaded classes never ran; see %s"
                 .formatted(NumberText.count(never), NumberText.count(methods.size()), file));
   }
 }

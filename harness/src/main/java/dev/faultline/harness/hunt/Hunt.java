@@ -207,7 +207,8 @@ public final class Hunt {
             : Preparation.of(scenario, how.runs(), how.again().apply(number, options))) {
       RunRequest request = preparation.request();
       if (request.system() instanceof SimulatedSystem) {
-        return make(number, options, () -> SimulatedRun.of(request, end), false);
+        return make(number, options, () -> SimulatedRun.of(request, end), false)
+            .map(run -> run.of(request));
       }
       KeptRun kept = how == null ? null : new KeptRun(request);
       Optional<HuntedRun> made =
@@ -219,7 +220,7 @@ public final class Hunt {
       if (made.isEmpty()) {
         return made;
       }
-      HuntedRun run = made.get();
+      HuntedRun run = made.get().of(request);
       if (number % REPEATED_ONE_IN == REPEATED_FIRST) {
         Optional<HuntedRun> again = makeAfresh(number, options, common);
         run = again.isPresent() ? run.comparedWith(again.get().run()) : run;

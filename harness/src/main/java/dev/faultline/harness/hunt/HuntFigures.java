@@ -99,7 +99,7 @@ public final class HuntFigures {
         double factor = mean(now) / mean(before);
         if (factor >= WORTH_TELLING) {
           sentences.add(
-              "%s took %s, and %s in the hunt before"
+              "%s took %s, up from %s in the previous hunt"
                   .formatted(
                       figure.subject(), figure.words(mean(now)), figure.words(mean(before))));
         }

@@ -70,10 +70,9 @@ public record HuntFile(
           hunt.record,
           hunt.leads);
     } catch (NoSuchFileException unused) {
-      throw new UserError("hunt", "no hunt was kept in " + directory);
+      throw new UserError("hunt", "there is no hunt.json in " + directory);
     } catch (StoredResultsException | IllegalArgumentException e) {
-      throw new UserError(
-          file.toString(), "this is no hunt that could go on (" + e.getMessage() + ")");
+      throw new UserError(file.toString(), "this hunt cannot be read (" + e.getMessage() + ")");
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.faultline.harness.hunt;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.OptBoolean;
@@ -78,6 +79,11 @@ public final class HuntRecord {
   /** Those of an earlier hunt of the same kind; null if there was none. */
   private @Nullable HuntFigures earlier;
 
+  /** Null if no run has been counted, as in hunts that older releases stored. */
+  @JsonProperty(value = "exercised", isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable Exercised counted;
+
   /** Makes the record of a hunt that has not begun. */
   public HuntRecord() {
     this(new Totals(0, 0, 0, 0, 0, 0, 0), Map.of(), null, List.of(), null, null);
@@ -108,6 +114,7 @@ public final class HuntRecord {
    */
   public boolean add(HuntedRun run) throws IOException {
     totals = totals.and(Totals.of(run));
+    counted = exercised().and(run.exercised());
     run.run()
         .moments()
         .forEach((moment, times) -> moments.merge(moment, times > 0 ? 1L : 0L, Long::sum));
@@ -139,6 +146,7 @@ public final class HuntRecord {
   /** Adds what other runs of the same hunt have come to. */
   void add(HuntRecord other) {
     totals = totals.and(other.totals);
+    counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);
     other.moments.forEach((moment, runs) -> moments.merge(moment, runs, Long::sum));
     other.nearest.forEach((what, own) -> nearest.merge(what, own, Nearness::nearer));
@@ -169,6 +177,11 @@ public final class HuntRecord {
   @JsonProperty
   public SortedMap<String, Nearness> nearest() {
     return Collections.unmodifiableSortedMap(nearest);
+  }
+
+  /** Returns the workloads and faults that were tried. Runs of older releases are not counted. */
+  public Exercised exercised() {
+    return counted == null ? Exercised.NOTHING : counted;
   }
 
   /** Returns how long things took, and how many. */

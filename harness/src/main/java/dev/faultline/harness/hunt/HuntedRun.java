@@ -6,6 +6,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.WorldOptions;
@@ -26,21 +27,27 @@ import java.util.TreeMap;
  * @param run how it went
  * @param kept the directory that it has left; empty if it has to be made again to be seen
  * @param beside how another release did with the same seed, in a sentence; empty if none was asked
+ * @param exercised its workload and faults
  */
 public record HuntedRun(
     long number,
     SequencedMap<ScenarioKey<?>, String> drawn,
     SimulatedRun run,
     Optional<Path> kept,
-    Optional<String> beside) {
+    Optional<String> beside,
+    Exercised exercised) {
 
   /** Makes one that has left nothing. */
   public HuntedRun(long number, SequencedMap<ScenarioKey<?>, String> drawn, SimulatedRun run) {
-    this(number, drawn, run, Optional.empty(), Optional.empty());
+    this(number, drawn, run, Optional.empty(), Optional.empty(), Exercised.NOTHING);
   }
 
   HuntedRun keptIn(Optional<Path> directory, Optional<String> otherRelease) {
-    return new HuntedRun(number, drawn, run, directory, otherRelease);
+    return new HuntedRun(number, drawn, run, directory, otherRelease, exercised);
+  }
+
+  HuntedRun of(RunRequest request) {
+    return new HuntedRun(number, drawn, run, kept, beside, Exercised.by(request));
   }
 
   /**
@@ -48,11 +55,11 @@ public record HuntedRun(
    */
   String beside(String release, HuntedRun other) {
     if (other.run.verdict() instanceof Verdict.Valid) {
-      return release + " keeps its promises with this seed: the bug may be new";
+      return release + " passes with the same seed, so the bug may be new";
     }
     return other.run.verdict() instanceof Verdict.Invalid && other.kind().equals(kind())
-        ? "the bug is old: " + release + " has it too, with the same seed"
-        : "with this seed " + release + " ends in another way: " + other.summary();
+        ? "not a regression: " + release + " has the same violation with this seed"
+        : release + " has a different result with this seed: " + other.summary();
   }
 
   /**
@@ -132,7 +139,8 @@ public record HuntedRun(
             run.nearest(),
             run.figures()),
         kept,
-        beside);
+        beside,
+        exercised);
   }
 
   /** Tells whether it was drawn like any other: it repeats none, and begins like none. */

@@ -28,7 +28,7 @@ public record RegressionFile(Path path) {
 
   private static final String HEAD =
       """
-      # Runs that broke a promise once. 'faultline hunt' makes them before all others.
+      # Runs that failed in earlier hunts. 'faultline hunt' repeats them first.
       """;
 
   private static final String COMMAND = "./faultline run ";
@@ -63,7 +63,7 @@ public record RegressionFile(Path path) {
 
   private static SequencedMap<ScenarioKey<?>, String> options(String line, String where) {
     if (!line.startsWith(COMMAND)) {
-      throw new UserError(where, "a line begins with '" + COMMAND + "'");
+      throw new UserError(where, "each line must start with '" + COMMAND + "'");
     }
     List<String> words = words(line.substring(COMMAND.length()), where);
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public record RegressionFile(Path path) {
       ScenarioKey<?> key = Scenario.named(word.replaceFirst("^--", ""));
       boolean isOfPlugin = Scenario.key(key.word()).isEmpty();
       if (!word.startsWith("--") || (isOfPlugin && !words.contains(PLUGIN))) {
-        throw new UserError(where, "no option is called " + word);
+        throw new UserError(where, "unknown option " + word);
       }
       if (i + 1 == words.size()) {
         throw new UserError(where, word + " has no value");
@@ -80,7 +80,7 @@ public record RegressionFile(Path path) {
       options.put(key, key.storedText(words.get(i + 1)));
     }
     if (!options.containsKey(Scenario.SEED)) {
-      throw new UserError(where, "without --seed it is another run each time");
+      throw new UserError(where, "--seed is missing, so the run cannot be reproduced");
     }
     return options;
   }
@@ -94,7 +94,7 @@ public record RegressionFile(Path path) {
       next.region(next.end(), line.length());
     }
     if (next.usePattern(QUOTE).lookingAt()) {
-      throw new UserError(where, "a quotation mark is missing");
+      throw new UserError(where, "a closing quote is missing");
     }
     return words;
   }

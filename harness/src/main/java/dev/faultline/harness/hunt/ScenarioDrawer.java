@@ -106,6 +106,30 @@ public record ScenarioDrawer(
   /** Clients that sleep for longer than their lease lasts break promises of locks by themselves. */
   private static final ScenarioKey<?> SLEEPERS = Scenario.key("sleepers").orElseThrow();
 
+  /** Returns whether a hunt chooses the value of {@code key} for each run, unless it is given. */
+  public static boolean varies(ScenarioKey<?> key) {
+    return List.of(
+            ClusterSettings.NODES,
+            ClusterSettings.ELECTION,
+            ClusterSettings.HEARTBEAT,
+            LoadSettings.CONCURRENCY,
+            LoadSettings.CLIENTS,
+            LoadSettings.RATE,
+            LoadSettings.DURATION,
+            LoadSettings.TIMEOUT,
+            FaultSettings.FAULTS,
+            FaultSettings.EVERY,
+            FaultSettings.FOR,
+            Workloads.WORKLOAD,
+            WorldOptions.WITH,
+            BOOKMARKS,
+            KEYS_AT_ONCE,
+            KEY_LENGTH,
+            READER_SHARE,
+            LOCKING)
+        .contains(key);
+  }
+
   /** Makes one for runs that have {@code asked} in common. */
   public static ScenarioDrawer of(GivenOptions asked) {
     Scenario scenario = Scenario.resolve(asked);

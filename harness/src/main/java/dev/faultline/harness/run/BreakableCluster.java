@@ -78,7 +78,7 @@ record BreakableCluster(
     if (!possible.contains(asked)) {
       throw new UserError(
           "links",
-          "%s in a %s cluster cannot have '%s', only %s"
+          "%s with --cluster %s does not support '%s', only %s"
               .formatted(
                   system.name(),
                   cluster.kind().word(),
@@ -93,15 +93,18 @@ record BreakableCluster(
     ClusterSettings cluster = scenario.cluster();
     if (cluster.kind() == ClusterKind.DOCKER && system.image(cluster.options()).isEmpty()) {
       throw new UserError(
-          "cluster", "there is no image of " + system.name() + "; name one with --image");
+          "cluster",
+          "no container image is defined for " + system.name() + "; specify one with --image");
     }
     if (cluster.kind() == ClusterKind.SSH && cluster.hosts().hosts().isEmpty()) {
       throw new UserError(
-          "cluster", "no hosts are named; say --hosts n1,n2,n3, or --hosts ./nodes for a file");
+          "cluster",
+          "--cluster ssh requires --hosts, for example --hosts n1,n2,n3, or --hosts ./nodes for a file");
     }
     if (cluster.kind() == ClusterKind.EXISTING && cluster.endpoints().isEmpty()) {
       throw new UserError(
-          "cluster", "where its nodes serve clients is not said; say --endpoints 10.0.0.1:2379,…");
+          "cluster",
+          "--cluster existing requires --endpoints, for example --endpoints 10.0.0.1:2379");
     }
     if (cluster.kind() == ClusterKind.SIMULATED) {
       Optional<String> refusal = Preparation.whyNotSimulated(system, cluster.options());
@@ -112,7 +115,8 @@ record BreakableCluster(
     if (cluster.kind() != ClusterKind.SIMULATED
         && system instanceof SimulatedSystem simulated
         && simulated.isOnlySimulated()) {
-      throw new UserError("cluster", system.name() + " is only simulated; say --cluster simulated");
+      throw new UserError(
+          "cluster", system.name() + " runs only in simulation; use --cluster simulated");
     }
     return cluster.kind().backends().stream()
         .filter(links ->
@@ -163,17 +167,16 @@ record BreakableCluster(
       sentences.add(
           "The nodes of "
               + system.name()
-              + " dial one another directly, so nothing can come between them as processes; with"
-              + " --cluster docker a packet filter can"
+              + " connect to each other directly, so no proxy can be put between processes. Use --cluster docker, which has a packet filter"
               + (system.image(scenario.cluster().options()).isPresent()
                   ? "."
-                  : ", if --image names an image of it."));
+                  : ", and specify an image with --image."));
     }
     if (Preparation.isAskedFor(StandardFault.MEMBER, scenario)
         && !system.changesMembers()
         && !(system instanceof SimulatedSystem)) {
       sentences.add(
-          "How members of %s change is not known: a YAML file says it by 'members', a driver by membership()."
+          "%s does not define how to change its membership: add 'members' to its system file, or membership() to its driver."
               .formatted(system.name()));
     }
     if (Preparation.isAskedFor(StandardFault.CLOCK, scenario)
@@ -184,14 +187,14 @@ record BreakableCluster(
               && !scenario.cluster().hosts().clocksMayBeSet();
       sentences.add(
           wantsConsent
-              ? "The clocks of the hosts are set only if that is asked for: --set-clocks."
-              : "Not every clock of %s can be put wrong: %s."
+              ? "Changing the clocks of SSH hosts requires --set-clocks."
+              : "Some clock faults are not possible for %s: %s."
                   .formatted(system.name(), system.timekeeping().reason()));
     }
     if (Preparation.isAskedFor(StandardFault.DISK, scenario)
         && !capabilities.contains(Capability.DISK)) {
       FailingDisks.missing(scenario.cluster().kind())
-          .ifPresent(what -> sentences.add("Disks that fail take " + what + "."));
+          .ifPresent(what -> sentences.add("Disk faults require " + what + "."));
     }
     return sentences;
   }
@@ -216,8 +219,7 @@ record BreakableCluster(
                 scenario.load().duration(),
                 UnmodifiedServers.areIn(scenario.cluster().kind(), system)));
     if (!drawn.leftOut().isEmpty()) {
-      remarks.add(
-          "the main phase is too short for these faults, which are left out: " + drawn.leftOut());
+      remarks.add("these faults do not fit into --duration and are skipped: " + drawn.leftOut());
     }
     return drawn.plan();
   }

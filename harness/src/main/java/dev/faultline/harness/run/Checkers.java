@@ -42,26 +42,29 @@ public final class Checkers {
   public Map<String, String> descriptions() {
     Map<String, String> descriptions = new LinkedHashMap<>();
     descriptions.put(
-        LINEARIZABLE, "every key behaves as one register, in real time (Herlihy, Wing 1990)");
+        LINEARIZABLE, "The history of each key is linearizable (Herlihy and Wing 1990).");
     descriptions.put(
-        TRANSACTIONS, "transactions are strictly serializable (Adya 1999; Elle, VLDB 2020)");
+        TRANSACTIONS, "Transactions satisfy their consistency model (Adya 1999; Elle, VLDB 2020).");
     descriptions.put(
         RevisionChecker.NAME,
-        "watches and reads of several keys tell one history of revisions, as etcd promises");
+        "Watches and multi-key reads agree on one sequence of revisions, as etcd guarantees.");
     descriptions.put(
-        LockChecker.NAME, "no two processes have one lock at once, for all that leases last");
+        LockChecker.NAME, "No two clients hold the same lock while their leases are valid.");
     descriptions.put(
         FencingChecker.NAME,
-        "tokens of locks grow, and no write comes after one with a greater token");
+        "Fencing tokens increase, and no write follows one with a higher token.");
     descriptions.put(
         ElectionChecker.NAME,
-        "one process leads at a time, all hear its last word, the dead are followed");
-    descriptions.put(RulesChecker.NAME, "every answer to 'expect' is as its rule says");
+        "There is one leader at a time, observers see its latest value, and dead leaders are replaced.");
+    descriptions.put(RulesChecker.NAME, "The invariants under the system file's 'rules' hold.");
+    descriptions.put(AssertionsChecker.NAME, "No assertion in the system's code failed.");
     descriptions.put(
-        AssertionsChecker.NAME, "no program broke an assertion that stands in its own code");
-    descriptions.put("stats", "enough was done, and broken, for a verdict to mean something");
-    descriptions.put("recovery", "the cluster recovered once everything was healed");
-    descriptions.put("logs", "no node ended unasked; panics and stack traces in logs are shown");
+        "stats",
+        "Enough operations succeeded, and the faults took effect, for the verdict to be meaningful.");
+    descriptions.put(
+        "recovery", "The cluster served requests again after all faults were healed (liveness).");
+    descriptions.put(
+        "logs", "No node crashed unexpectedly. Panics and stack traces in the logs are reported.");
     return descriptions;
   }
 

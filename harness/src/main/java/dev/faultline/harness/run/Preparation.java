@@ -146,7 +146,9 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
         .rules()
         .orElseThrow(() ->
             new UserError(
-                "workload", system.name() + " names no 'rules' of its own in a YAML file"));
+                "workload",
+                system.name()
+                    + " has no system file that defines 'rules'; choose another workload"));
   }
 
   private static Optional<RunCertificates> certificates(Scenario scenario) {
@@ -155,9 +157,7 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     }
     if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
       throw new UserError(
-          "tls",
-          "the nodes of a simulated cluster have no connections that could be secured; use"
-              + " --cluster process or docker");
+          "tls", "TLS is not available in simulation; use --cluster process or docker");
     }
     return Optional.of(RunCertificates.create(Instant.now(), scenario.load().duration()));
   }
@@ -222,23 +222,22 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     if (!scenario.workload().equals(CommandsWorkload.NAME)) {
       throw new UserError(
           "workload",
-          "test commands run in the place of clients; leave out --workload "
+          "test commands replace the workload; remove either --workload "
               + scenario.workload()
-              + ", or --commands");
+              + " or --commands");
     }
     if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
       checkSimulatedCommands(system);
     }
     if (!Files.isDirectory(folder)) {
-      throw new UserError("commands", folder + " is no folder");
+      throw new UserError("commands", folder + " is not a directory");
     }
     if (CommandFiles.in(folder).stream()
         .noneMatch(one -> one.kind().isDriver() || one.kind() == CommandKind.ANYTIME)) {
       throw new UserError(
           "commands",
           folder
-              + " has no file that can be executed and is called parallel_driver_NAME,"
-              + " serial_driver_NAME, singleton_driver_NAME or anytime_NAME");
+              + " contains no executable named parallel_driver_NAME, serial_driver_NAME, singleton_driver_NAME or anytime_NAME");
     }
   }
 
@@ -248,14 +247,15 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
           "commands",
           "the simulated nodes of "
               + system.name()
-              + " have no ports that a program could reach; use --cluster process"
+              + " have no sockets that test commands could connect to; use --cluster process"
               + (system instanceof RaftSystem ? ", or --system raft-server" : ""));
     }
     try {
       UnmodifiedServers.find().orElseThrow().checkForLinuxPrograms();
     } catch (EnvironmentException e) {
       throw new UserError(
-          "commands", "they are simulated as Linux programs: " + e.what() + ". " + e.remedy());
+          "commands",
+          "simulated test commands require the Linux simulator: " + e.what() + ". " + e.remedy());
     }
   }
 
@@ -264,10 +264,9 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     if (workload.trustsClocks() && needed.contains(Capability.CLOCK_RATE)) {
       throw new UserError(
           "faults",
-          "what the workload '"
+          "the workload '"
               + workload.name()
-              + "' promises rests on clocks that go as fast as they should, and clock:rate changes"
-              + " that. Leave it out; wall clocks may jump (clock:offset, clock:jump)");
+              + "' relies on leases, which assume accurate clock rates, so clock:rate would make a correct system fail. Use clock:offset or clock:jump instead");
     }
   }
 

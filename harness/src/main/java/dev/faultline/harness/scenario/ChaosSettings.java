@@ -21,22 +21,24 @@ public record ChaosSettings(Optional<Path> file, Optional<String> command) {
               "chaos-file",
               "FILE",
               "",
-              "when another tool's faults begin and end: '2026-11-23T15:45:21Z loss n1,n2 begin'",
+              "File in which an external chaos tool logs its faults, in lines such as '2026-11-23T15:45:21Z loss n1,n2 begin'. They are added to the history.",
               (given, unused) -> given.optional().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
           .unusedWhere(ChaosSettings::unused);
 
   public static final ScenarioKey<Optional<String>> CHAOS_COMMAND =
       ScenarioKey.text(
-              "chaos-command", "COMMAND", "what prints the same while the run goes on, for a shell")
+              "chaos-command",
+              "COMMAND",
+              "Shell command that runs during the test and prints lines in the format of --chaos-file.")
           .unusedWhere(ChaosSettings::unused);
 
-  static final List<ScenarioKey<?>> KEYS = List.of(CHAOS_FILE, CHAOS_COMMAND);
+  public static final List<ScenarioKey<?>> KEYS = List.of(CHAOS_FILE, CHAOS_COMMAND);
 
   private static Optional<String> unused(Scenario scenario) {
     return Scenario.reason(
         scenario.cluster().kind() == ClusterKind.SIMULATED,
-        "a simulated cluster lives in a time of its own");
+        "external tools cannot inject faults into a simulated cluster");
   }
 
   /**

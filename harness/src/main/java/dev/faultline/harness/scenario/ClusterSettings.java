@@ -9,7 +9,6 @@ import dev.faultline.workloads.Option;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -45,8 +44,7 @@ public record ClusterSettings(
           "system",
           "NAME",
           "raft",
-          "the system under test; see 'list systems'. Or a class, or a file about it, ending with"
-              + " .yaml",
+          "System under test: a name from 'list systems', a system or Docker Compose file (*.yaml), or a class name.",
           (given, unused) ->
               SystemFile.isNamedBy(given.text())
                   ? given.file(given.text()).toString()
@@ -58,7 +56,7 @@ public record ClusterSettings(
           "plugin",
           "JARS",
           "",
-          "jars with systems, workloads and client classes of your own",
+          "Comma-separated jars with custom systems, drivers, workloads or faults.",
           (given, unused) -> given.elements().map(given::file).toList(),
           jars ->
               jars.isEmpty()
@@ -73,7 +71,7 @@ public record ClusterSettings(
           "deviation",
           "NAME",
           "",
-          "a known bug to switch on in the system; see 'list deviations'",
+          "Inject a known bug into the system. See 'list deviations'.",
           (given, all) -> {
             String system = SYSTEM.read(all);
             return given.optional().map(name -> Systems.spelledBug(name, system));
@@ -85,9 +83,7 @@ public record ClusterSettings(
           "cluster",
           "KIND",
           ClusterKind.PROCESS,
-          "process: local processes; docker: containers; ssh: machines of yours (--hosts);"
-              + " existing: one that runs already (--endpoints); simulated: in this JVM, in no"
-              + " time",
+          "Where the nodes run: process (local processes), docker, simulated (deterministic simulation), ssh (on --hosts) or existing (already running at --endpoints).",
           ClusterKind.values(),
           ClusterKind::word);
 
@@ -96,7 +92,7 @@ public record ClusterSettings(
           "links",
           "KIND",
           "",
-          "proxies, packets or direct: what cuts the links; chosen by the faults unless said",
+          "How network faults are injected: proxies (a TCP proxy on each link), packets (a packet filter) or direct (no network faults). Default: the first that supports the faults.",
           (given, unused) ->
               given
                   .optional()
@@ -107,34 +103,29 @@ public record ClusterSettings(
       ScenarioKey.text(
               "program",
               "FILE",
-              "the system's program, for processes; the one on the path. Of the bundled server,"
-                  + " another release's directory of jars")
+              "Server executable. For the bundled server, the jar directory of another release. Default: the system's program, found on PATH.")
           .unusedWhere(scenario ->
               Scenario.reason(
                   scenario.cluster().kind() == ClusterKind.DOCKER,
-                  "in containers it is --image that counts"));
+                  "--cluster docker uses --image instead"));
 
   public static final ScenarioKey<Optional<String>> IMAGE =
       ScenarioKey.text(
-              "image", "NAME", "the system's image, for containers; the system's own choice")
+              "image", "NAME", "Container image for --cluster docker. Default: the system's image.")
           .unusedWhere(scenario ->
               Scenario.reason(
                   scenario.cluster().kind() == ClusterKind.PROCESS
                       || scenario.cluster().kind() == ClusterKind.SSH
                       || scenario.cluster().kind() == ClusterKind.EXISTING,
-                  "images are for --cluster docker"));
+                  "it requires --cluster docker"));
 
   public static final ScenarioKey<List<String>> ARGUMENTS =
       new ScenarioKey<>(
           "arguments",
-          "WORDS",
+          "ARGS",
           "",
-          "more arguments for the program of every node, with blanks between",
-          (given, unused) ->
-              given.parts().stream()
-                  .flatMap(part -> Arrays.stream(part.split("\\s+")))
-                  .filter(word -> !word.isEmpty())
-                  .toList(),
+          "Extra arguments for every node's program, separated by spaces. NAME=VALUE sets an option of a system file or a variable of a compose file; several may be joined by commas.",
+          (given, unused) -> ProgramArguments.split(String.join(" ", given.parts())),
           words -> words.isEmpty() ? "" : ScenarioKey.quoted(String.join(" ", words)));
 
   public static final ScenarioKey<List<String>> SERVICES =
@@ -142,7 +133,7 @@ public record ClusterSettings(
           "services",
           "NAMES",
           "",
-          "the services of a compose file that are nodes, to be broken; guessed unless said",
+          "Comma-separated services of a compose file to inject faults into. Default: all but one-off jobs and clients.",
           (given, unused) -> given.elements().toList(),
           names ->
               names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
@@ -152,7 +143,7 @@ public record ClusterSettings(
               "nodes",
               "N",
               "5",
-              "how many nodes; as many as there are hosts or endpoints",
+              "Number of nodes, from 1 to 9.",
               (given, all) ->
                   SERVICES.read(all).isEmpty()
                       ? Option.numberBetween(1, MOST_NODES, named(all).orElseGet(given::text))
@@ -161,17 +152,18 @@ public record ClusterSettings(
           .unusedWhere(scenario ->
               Scenario.reason(
                   !scenario.cluster().services().isEmpty(),
-                  "the nodes are services that have names"));
+                  "the nodes are the services of the compose file"));
 
   public static final ScenarioKey<Boolean> TLS =
       ScenarioKey.onOff(
-          "tls", "secure the connections of clients and peers, with certificates made for the run");
+          "tls",
+          "Use TLS for client and peer connections, with certificates generated for the run. Not available in simulation.");
 
   public static final ScenarioKey<Duration> HEARTBEAT =
-      ScenarioKey.time("heartbeat", "100ms", "how often a leader of the system speaks up");
+      ScenarioKey.time("heartbeat", "100ms", "Leader heartbeat interval.");
 
   public static final ScenarioKey<Duration> ELECTION =
-      ScenarioKey.time("election", "1s", "how long a follower waits for its leader, at least");
+      ScenarioKey.time("election", "1s", "Minimum election timeout.");
 
   static final List<ScenarioKey<?>> KEYS =
       Stream.concat(

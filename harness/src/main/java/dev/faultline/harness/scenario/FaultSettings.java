@@ -33,9 +33,9 @@ public record FaultSettings(
   public static final ScenarioKey<List<FaultSpec>> FAULTS =
       new ScenarioKey<List<FaultSpec>>(
               "faults",
-              "KINDS",
+              "FAULTS",
               "partition,kill,pause",
-              "kinds of faults, or 'none'; see 'list faults'",
+              "Comma-separated faults to inject, or none. See 'list faults'.",
               (given, all) ->
                   all.leavesBlank(FaultSettings.FAULTS)
                           || given.text().equalsIgnoreCase(NONE)
@@ -45,14 +45,13 @@ public record FaultSettings(
               kinds -> kinds.isEmpty() ? NONE : kinds.toString())
           .unusedWhere(scenario ->
               Scenario.reason(
-                  scenario.faults().plan().isPresent(),
-                  "the plan says what is broken; leave out one of them"));
+                  scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
 
   public static final ScenarioKey<Duration> EVERY =
       ScenarioKey.time(
               "every",
               "6s",
-              "how often a fault of each kind strikes, if that leaves time between faults")
+              "Interval between faults of each kind. It is lengthened if it would leave no time between faults.")
           .unusedWhere(FaultSettings::withoutTimes);
 
   public static final ScenarioKey<Duration> FOR =
@@ -64,7 +63,7 @@ public record FaultSettings(
           "plan",
           "FILE",
           "",
-          "strike exactly as this plan says, instead of drawing one; a file, or its text",
+          "Inject exactly the faults of this plan instead of random ones: a file such as a run's plan.json, or its JSON text.",
           (given, unused) -> given.optional().map(Path::of),
           plan -> plan.map(file -> ScenarioKey.quoted(file.toString())).orElse(""));
 
@@ -103,7 +102,7 @@ public record FaultSettings(
 
   private static Optional<String> withoutTimes(Scenario scenario) {
     return scenario.faults().plan().isPresent()
-        ? Optional.of("the plan says when and for how long")
+        ? Optional.of("the plan (--plan) determines the timing of faults")
         : Scenario.reason(scenario.faults().kinds().isEmpty(), "there are no faults");
   }
 }

@@ -108,7 +108,8 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
     GivenOptions given = of(YamlNode.read(file), "a scenario", file);
     if (given.options.isEmpty()) {
       throw new UserError(
-          file.toString(), "nothing is said in it; without -f a run goes by the defaults");
+          file.toString(),
+          "the scenario file is empty; add keys to it, or omit -f to use the defaults");
     }
     return given;
   }
@@ -122,7 +123,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       String where = Scenario.isOfPlugin(key) ? said.getValue().where() : value.where();
       if (options.put(key, new Given(parts(key, value), where, directory(file))) != null) {
         throw new UserError(
-            said.getValue().where(), "'" + key.word() + "' is said twice; keep one of them");
+            said.getValue().where(), "'" + key.word() + "' is set twice; remove one of the two");
       }
     }
     return new GivenOptions(options);
@@ -203,7 +204,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
         value instanceof YamlNode.Items(String unused, var items) ? items : List.of(value)) {
       if (!(each instanceof YamlNode.Text(String unused2, String text))) {
         throw new UserError(
-            each.where(), "'" + key.word() + "' takes a value or a list of values here");
+            each.where(), "'" + key.word() + "' must be a value or a list of values");
       }
       parts.add(text);
     }

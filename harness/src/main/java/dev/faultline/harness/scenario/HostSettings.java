@@ -26,16 +26,17 @@ import java.util.regex.Pattern;
 public record HostSettings(
     List<String> hosts, Optional<String> user, Optional<Path> config, boolean clocksMayBeSet) {
 
-  /** A name or an address, perhaps with a user; nothing that ssh could take for an option. */
-  private static final Pattern HOST = Pattern.compile("[\\w.][\\w.@:%-]*");
+  // ssh pastes the user and the host into shell commands such as ProxyCommand, so neither may
+  // contain shell syntax or look like an option.
+  private static final Pattern USER_NAME = Pattern.compile("[\\w.][\\w.@-]*");
+  private static final Pattern HOST = Pattern.compile("(" + USER_NAME + "@)?[\\w.:][\\w.:%-]*");
 
   static final ScenarioKey<List<String>> HOSTS =
       new ScenarioKey<>(
               "hosts",
               "NAMES",
               "",
-              "the machines for --cluster ssh, a node on each; or a file with a name a line, such"
-                  + " as ./nodes",
+              "Comma-separated hosts for --cluster ssh, which run one node each. A path such as ./nodes names a file with one host per line.",
               (given, unused) -> hosts(given),
               hosts ->
                   hosts.isEmpty()
@@ -44,8 +45,13 @@ public record HostSettings(
           .unusedWhere(HostSettings::unused);
 
   static final ScenarioKey<Optional<String>> USER =
-      ScenarioKey.text(
-              "user", "NAME", "who logs in at the hosts; as ssh's configuration says unless said")
+      new ScenarioKey<Optional<String>>(
+              "user",
+              "NAME",
+              "",
+              "User to log in as. Default: from the SSH configuration.",
+              (given, unused) -> given.optional().map(HostSettings::user),
+              user -> user.map(ScenarioKey::quoted).orElse(""))
           .unusedWhere(HostSettings::unused);
 
   static final ScenarioKey<Optional<Path>> SSH_CONFIG =
@@ -53,7 +59,7 @@ public record HostSettings(
               "ssh-config",
               "FILE",
               "",
-              "a configuration for ssh instead of your own",
+              "SSH configuration file to use instead of ~/.ssh/config.",
               (given, unused) -> given.optional().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
           .unusedWhere(HostSettings::unused);
@@ -61,16 +67,15 @@ public record HostSettings(
   public static final ScenarioKey<Boolean> SET_CLOCKS =
       ScenarioKey.onOff(
               "set-clocks",
-              "let --faults clock set the clocks of the hosts, for all that runs there; they are set"
-                  + " back")
+              "Allow --faults clock to change the hosts' system clocks. This affects every program on them. The clocks are restored afterwards.")
           .unusedWhere(HostSettings::unused);
 
   static final ScenarioKey<List<InetSocketAddress>> ENDPOINTS =
       new ScenarioKey<List<InetSocketAddress>>(
               "endpoints",
-              "ADDRESSES",
+              "ADDRS",
               "",
-              "where the nodes for --cluster existing serve clients, such as 10.0.0.1:2379",
+              "Comma-separated client addresses for --cluster existing, such as 10.0.0.1:2379.",
               (given, unused) -> given.elements().map(HostSettings::endpoint).distinct().toList(),
               all ->
                   all.isEmpty()
@@ -82,13 +87,21 @@ public record HostSettings(
           .unusedWhere(scenario ->
               Scenario.reason(
                   scenario.cluster().kind() != ClusterKind.EXISTING,
-                  "endpoints are for --cluster existing"));
+                  "it requires --cluster existing"));
 
-  static final List<ScenarioKey<?>> KEYS = List.of(HOSTS, USER, SSH_CONFIG, SET_CLOCKS, ENDPOINTS);
+  public static final List<ScenarioKey<?>> KEYS =
+      List.of(HOSTS, USER, SSH_CONFIG, SET_CLOCKS, ENDPOINTS);
 
   private static Optional<String> unused(Scenario scenario) {
     return Scenario.reason(
-        scenario.cluster().kind() != ClusterKind.SSH, "machines are for --cluster ssh");
+        scenario.cluster().kind() != ClusterKind.SSH, "it requires --cluster ssh");
+  }
+
+  private static String user(String name) {
+    if (!USER_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("'" + name + "' is not a valid user name");
+    }
+    return name;
   }
 
   private static List<String> hosts(GivenOptions.Given given) {
@@ -100,11 +113,11 @@ public record HostSettings(
     LinkedHashSet<String> seen = new LinkedHashSet<>();
     for (String host : hosts) {
       if (!HOST.matcher(host).matches()) {
-        throw new IllegalArgumentException("'" + host + "' is no name of a host");
+        throw new IllegalArgumentException("'" + host + "' is not a valid host name or address");
       }
       if (!seen.add(host)) {
         throw new IllegalArgumentException(
-            "'" + host + "' is named twice; each host runs one node");
+            "'" + host + "' is listed twice; each host runs one node");
       }
     }
     return inOrderOfNodes(hosts);
@@ -120,7 +133,7 @@ public record HostSettings(
               .filter(line -> !line.isEmpty())
               .toList();
       if (names.isEmpty()) {
-        throw new IllegalArgumentException(file + " names no host");
+        throw new IllegalArgumentException(file + " contains no hosts; write one host per line");
       }
       return names;
     } catch (NoSuchFileException unused) {
@@ -144,7 +157,7 @@ public record HostSettings(
       return new InetSocketAddress(InetAddresses.forString(host), parts.getPort());
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no address with a port, such as 10.0.0.1:2379", e);
+          "'" + text + "' is not an IP address with a port, such as 10.0.0.1:2379", e);
     }
   }
 }

@@ -26,7 +26,7 @@ public record LoadSettings(
           "concurrency",
           "N",
           "4n",
-          "how many processes; 2n is two for each node",
+          "Number of concurrent clients. With the suffix n, the number per node.",
           (given, all) -> processes(given.text(), ClusterSettings.NODES.read(all)),
           String::valueOf);
 
@@ -35,7 +35,7 @@ public record LoadSettings(
           "clients",
           "ROUTING",
           ClientRouting.PINNED,
-          "pinned to a node each, or roaming: on to the next node after an error",
+          "How clients choose a node: pinned (always the same one) or roaming (the next one after an error).",
           ClientRouting.values(),
           ClientRouting::word);
 
@@ -44,22 +44,22 @@ public record LoadSettings(
           "rate",
           "OPS",
           "400",
-          "operations a second, of all processes together",
+          "Operations per second, across all clients.",
           (given, unused) -> rate(given.text()),
           rate -> rate == Math.rint(rate) ? Long.toString((long) (double) rate) : rate.toString());
 
   public static final ScenarioKey<Duration> DURATION =
-      ScenarioKey.time("duration", "30s", "how long clients and faults run side by side");
+      ScenarioKey.time("duration", "30s", "How long clients run while faults are injected.");
 
   public static final ScenarioKey<Duration> TIMEOUT =
-      ScenarioKey.time("timeout", "1s", "how long a client waits for an answer");
+      ScenarioKey.time("timeout", "1s", "Timeout for each client request.");
 
   public static final ScenarioKey<Optional<Path>> COMMANDS =
       new ScenarioKey<>(
           "commands",
           "DIR",
           "",
-          "a folder with test commands, which run in the place of clients",
+          "Directory of Antithesis-style test commands to run instead of a workload.",
           (given, unused) -> given.optional().map(given::file),
           folder -> folder.map(path -> ScenarioKey.quoted(path.toString())).orElse(""));
 
@@ -71,12 +71,12 @@ public record LoadSettings(
     String digits = perNode ? text.substring(0, text.length() - 1) : text;
     if (!digits.matches("\\d{1,4}")) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no number of processes; write 10, or 2n for two for each node");
+          "'" + text + "' is not a number of clients; write 10, or 2n for two per node");
     }
     int processes = Integer.parseInt(digits) * (perNode ? nodes : 1);
     if (processes < 1 || processes > MOST_PROCESSES) {
       throw new IllegalArgumentException(
-          processes + " processes are not between 1 and " + MOST_PROCESSES);
+          "the number of clients must be between 1 and " + MOST_PROCESSES + ", not " + processes);
     }
     return processes;
   }
@@ -90,7 +90,9 @@ public record LoadSettings(
     }
     if (!(rate > 0 && rate <= 1e6)) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no rate; write operations a second, such as 400");
+          "'"
+              + text
+              + "' is not a valid rate; write operations per second, above 0 and up to 1000000");
     }
     return rate;
   }

@@ -70,7 +70,7 @@ public record Scenario(
           "name",
           "TEXT",
           "",
-          "what to call the run; the workload's name unless said",
+          "Name of the run, used in its directory and reports. Default: the name of the workload.",
           (given, all) ->
               checkedName(given.text().isEmpty() ? Workloads.WORKLOAD.read(all) : given.text()),
           name -> PLAIN_NAME.matcher(name).matches() ? name : ScenarioKey.quoted(name));
@@ -78,20 +78,23 @@ public record Scenario(
   public static final ScenarioKey<Seed> SEED =
       new ScenarioKey<>(
           "seed",
-          "BITS",
+          "SEED",
           "",
-          "what everything random comes from; fresh unless said",
+          "Random seed, in decimal or as 0x and hex digits. It reproduces a simulated run exactly, and the fault plan of any other run. Default: random.",
           (given, unused) -> given.text().isEmpty() ? Seed.fresh() : Seed.parse(given.text()),
           seed -> ScenarioKey.quoted(seed.toString()));
 
   public static final ScenarioKey<Duration> START_TIMEOUT =
-      ScenarioKey.time("start-timeout", "1m", "how long the cluster may take to start");
+      ScenarioKey.time("start-timeout", "1m", "Maximum time for the cluster to become ready.");
 
   public static final ScenarioKey<Duration> RECOVERY =
       ScenarioKey.time(
-          "recovery", "1m", "how long the cluster may take to recover once all is healed");
+          "recovery", "1m", "Maximum time for the cluster to recover after all faults are healed.");
   private static final ScenarioKey<Duration> CHECK_TIME =
-      ScenarioKey.time("check-time", "60s", "how long each checker may think");
+      ScenarioKey.time(
+          "check-time",
+          "60s",
+          "Time limit for each checker. If it is exceeded, the verdict is UNKNOWN.");
 
   private static final List<ScenarioKey<?>> KEYS =
       Stream.of(
@@ -122,23 +125,24 @@ public record Scenario(
     return KEYS;
   }
 
-  /** Returns every key under a heading that says what it is about, what is needed most first. */
+  /** Returns all keys, grouped under the headings that help uses. */
   public static SequencedMap<String, List<ScenarioKey<?>>> keysBySubject() {
     List<ScenarioKey<?>> ofClients = new ArrayList<>(List.of(Workloads.WORKLOAD));
     ofClients.addAll(LoadSettings.KEYS);
     List<ScenarioKey<?>> ofCluster = new ArrayList<>(ClusterSettings.KEYS);
+    ofCluster.removeAll(HostSettings.KEYS);
     ofCluster.addAll(ClusterSettings.TIMES);
     SequencedMap<String, List<ScenarioKey<?>>> subjects = new LinkedHashMap<>();
-    subjects.put("The cluster", List.copyOf(ofCluster));
-    subjects.put("What clients do", List.copyOf(ofClients));
+    subjects.put("System and cluster", List.copyOf(ofCluster));
+    subjects.put("Clients", List.copyOf(ofClients));
     subjects.put(
-        "What is broken",
+        "Fault injection",
         Stream.concat(FaultSettings.KEYS.stream(), ChaosSettings.KEYS.stream()).toList());
-    subjects.put("The run", List.of(NAME, SEED, START_TIMEOUT, RECOVERY, CHECK_TIME));
+    subjects.put("Each run", List.of(NAME, SEED, START_TIMEOUT, RECOVERY, CHECK_TIME));
+    subjects.put("Simulation", WorldOptions.KEYS);
+    subjects.put("SSH hosts and existing clusters", HostSettings.KEYS);
     subjects.put(
-        "Of some workloads only",
-        Workloads.keys().filter(key -> !ofClients.contains(key)).toList());
-    subjects.put("Of simulated clusters only", WorldOptions.KEYS);
+        "Workload options", Workloads.keys().filter(key -> !ofClients.contains(key)).toList());
     return subjects;
   }
 
@@ -212,7 +216,9 @@ public record Scenario(
     String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
     if (!NAME_IN_ANY_SCRIPT.matcher(composed).matches()) {
       throw new IllegalArgumentException(
-          "'" + name + "' is no name; it takes up to 100 characters of any script, but no slashes");
+          "'"
+              + name
+              + "' is not a valid name; use 1 to 100 characters, without slashes or control characters");
     }
     return composed;
   }
@@ -353,7 +359,7 @@ public record Scenario(
     return given.stream()
         .flatMap(key ->
             key.unused().apply(this).stream()
-                .map(reason -> "--" + key.word() + " changes nothing: " + reason))
+                .map(reason -> "--" + key.word() + " is ignored: " + reason))
         .toList();
   }
 

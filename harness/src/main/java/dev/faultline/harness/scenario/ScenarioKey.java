@@ -15,10 +15,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A key of scenario files, which is an option of the command line too: its name, what help texts
- * say of it, and how its value is read and written. Immutable.
+ * A key of scenario files, which is also a command-line option. Immutable.
  *
- * @param <T> what its value is once it is understood
+ * @param word its name, without dashes in front
+ * @param argument the placeholder for its value in help
+ * @param defaultText its default; empty if there is none, or if the description explains it
+ * @param description what it means, in sentences
+ * @param unused returns why a scenario ignores it, or empty if the scenario uses it
+ * @param <T> the type of its parsed value
  */
 public record ScenarioKey<T>(
     String word,
@@ -108,7 +112,7 @@ public record ScenarioKey<T>(
               case "false", "no", "off", "" -> false;
               default ->
                   throw new IllegalArgumentException(
-                      "'" + given.text() + "' is neither true nor false");
+                      "'" + given.text() + "' is not a boolean; use true or false");
             },
         on -> on ? "true" : "");
   }
@@ -122,7 +126,7 @@ public record ScenarioKey<T>(
         (given, unused) -> {
           Duration time = HumanDuration.parse(given.text());
           if (time.isZero()) {
-            throw new IllegalArgumentException("'" + word + "' must be longer than nothing");
+            throw new IllegalArgumentException("'" + word + "' must be greater than zero");
           }
           return time;
         },
@@ -151,7 +155,7 @@ public record ScenarioKey<T>(
         .map(spelled -> among[names.indexOf(spelled)])
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'%s' is none of %s%s"
+                "'%s' is not one of %s%s"
                     .formatted(text, String.join(", ", names), NearestName.hint(text, names))));
   }
 
@@ -169,7 +173,14 @@ public record ScenarioKey<T>(
     return new ScenarioKey<>(word, argument, defaultText, description, reader, writer, unused);
   }
 
-  /** Tells whether the option alone, without a value, says that something is on. */
+  /** Returns the description, followed by the default if there is one. */
+  public String help() {
+    // Workloads in plugins may describe an option in a clause.
+    String sentence = description.endsWith(".") ? description : description + ".";
+    return defaultText.isEmpty() ? sentence : sentence + " Default: " + defaultText + ".";
+  }
+
+  /** Returns whether this is a flag, which can be given without a value. */
   public boolean isOnOff() {
     return argument.equals(ON_OFF);
   }

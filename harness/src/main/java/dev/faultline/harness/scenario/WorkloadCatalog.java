@@ -89,7 +89,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     if (other != null) {
       throw new UserError(
           "plugin",
-          "two workloads are called '%s', of %s and of %s; rename one of them, or leave out its plugin"
+          "the workload '%s' is defined by both %s and %s; rename one of them, or remove its plugin"
               .formatted(factory.name(), other, bringer));
     }
   }
@@ -100,7 +100,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       if (Scenario.key(option.name()).isPresent() && !Workloads.have(option)) {
         throw new UserError(
             "plugin",
-            "the workload '%s' of %s has an option '%s', and a scenario has a key of that name; rename the option"
+            "the workload '%s' of %s defines the option '%s', which is a built-in scenario key; rename the option"
                 .formatted(factory.name(), bringer, option.name()));
       }
     }
@@ -199,7 +199,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
         .orElseThrow(() ->
             new UserError(
                 "workload",
-                "no workload is called '%s'%s, or what a jar brings that --plugin names"
+                "unknown workload '%s'%s. For a custom workload, pass its jar with --plugin"
                     .formatted(name, NearestName.choice(name, known))));
   }
 
@@ -231,7 +231,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       public <T> T of(Option<T> option) {
         if (!factory.options().contains(option)) {
           throw new IllegalArgumentException(
-              "it asks for the option '" + option.name() + "', which its factory does not list");
+              "it reads the option '"
+                  + option.name()
+                  + "', which its WorkloadFactory does not declare");
         }
         return scenario.option(option);
       }

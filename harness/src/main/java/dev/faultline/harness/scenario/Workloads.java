@@ -41,7 +41,7 @@ public final class Workloads {
           "workload",
           "NAME",
           RegisterWorkload.FACTORY.name(),
-          "what clients do; see 'list workloads'",
+          "Operations that the clients run. See 'list workloads'.",
           (given, all) ->
               all.text(LoadSettings.COMMANDS).isPresent() && all.text(workload()).isEmpty()
                   ? CommandsWorkload.NAME

@@ -9,61 +9,61 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a simulated world does that its seed does not say. */
+/** Simulator settings that add to or override what the seed determines. */
 public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List<Branch> branches) {
 
   public static final ScenarioKey<List<WorldFault>> WITH =
       ofWorld(
           "with",
           "FAULTS",
-          "what a simulated world has beside what its seed brings: " + words(WorldFault.ASKED_FOR),
+          "Enable optional simulator faults: "
+              + words(WorldFault.ASKED_FOR)
+              + ". See 'list simulator-faults'.",
           text ->
               ScenarioKey.choose(
                   StoredNames.documentedFaults(text),
                   WorldFault.ASKED_FOR.toArray(WorldFault[]::new),
                   WorldFault::word),
-          WorldFault::word,
-          "only a simulated world has faults of its own");
+          WorldFault::word);
 
   public static final ScenarioKey<List<WorldFault>> WITHOUT =
       ofWorld(
           "without",
           "FAULTS",
-          "what a simulated world is spared: " + words(List.of(WorldFault.values())),
+          "Disable simulator faults, such as power-loss. See 'list simulator-faults'.",
           text ->
               ScenarioKey.choose(
                   StoredNames.documentedFaults(text), WorldFault.values(), WorldFault::word),
-          WorldFault::word,
-          "only a simulated world has faults of its own");
+          WorldFault::word);
 
   public static final ScenarioKey<List<Branch>> BRANCH =
       ofWorld(
           "branch",
-          "TIME@BITS",
-          "from when on chance in a simulated world follows other bits than the seed's",
+          "TIME@SEED",
+          "Replay the seed up to TIME, then reseed with SEED. Hunts use this to explore variations of a run.",
           Branch::parse,
-          Branch::toString,
-          "only a simulated world can leave the course of its seed");
+          Branch::toString);
 
   public static final ScenarioKey<Optional<ProgramKind>> SIMULATED_AS =
       new ScenarioKey<Optional<ProgramKind>>(
               "simulated-as",
               "KIND",
               "",
-              "java or linux: what a released server is taken for; chosen by its program unless"
-                  + " said",
+              "Simulator for an unmodified server: java (in this JVM) or linux (ptrace). Default: detected from its program.",
               (given, unused) ->
                   given
                       .optional()
                       .map(text ->
                           ScenarioKey.choose(text, ProgramKind.values(), ProgramKind::word)),
               kind -> kind.map(ProgramKind::word).orElse(""))
-          .unusedWhere(scenario ->
-              Scenario.reason(
-                  scenario.cluster().kind() != ClusterKind.SIMULATED,
-                  "it says how a released server is simulated"));
+          .unusedWhere(WorldOptions::unlessSimulated);
 
   static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, SIMULATED_AS);
+
+  private static Optional<String> unlessSimulated(Scenario scenario) {
+    return Scenario.reason(
+        scenario.cluster().kind() != ClusterKind.SIMULATED, "it requires --cluster simulated");
+  }
 
   private static String words(List<WorldFault> faults) {
     return faults.stream().map(WorldFault::word).collect(Collectors.joining(", "));
@@ -74,16 +74,14 @@ public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List
       String argument,
       String description,
       Function<String, T> reader,
-      Function<T, String> writer,
-      String unused) {
+      Function<T, String> writer) {
     return new ScenarioKey<List<T>>(
             word,
             argument,
             "",
             description,
-            (given, unused2) -> given.elements().map(reader).distinct().toList(),
+            (given, unused) -> given.elements().map(reader).distinct().toList(),
             all -> all.isEmpty() ? "" : all.stream().map(writer).toList().toString())
-        .unusedWhere(scenario ->
-            Scenario.reason(scenario.cluster().kind() != ClusterKind.SIMULATED, unused));
+        .unusedWhere(WorldOptions::unlessSimulated);
   }
 }

@@ -27,7 +27,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     if (!(report.verdict() instanceof Verdict.Invalid)) {
       throw new UserError(
           report.directory().path().toString(),
-          "this run is " + report.verdict().word() + "; only a finding can be made small");
+          "this run is " + report.verdict().word() + "; only an INVALID run can be minimized");
     }
     GivenOptions options = GivenOptions.read(report.directory().scenarioYaml());
     FaultPlan plan = Preparation.readPlan(report.directory().planJson());

@@ -82,7 +82,7 @@ class CampaignCommandTest {
       assertThat(history(atOnce, atOnce.campaign().cells().get(i)))
           .hasSameTextualContentAs(history(oneByOne, oneByOne.campaign().cells().get(i)));
     }
-    assertThat(refused(SMALL, "--seeds", "0")).contains("'0' is no number between 1 and 100000");
+    assertThat(refused(SMALL, "--seeds", "0")).contains("between 1 and 100000");
     assertThat(refused(SMALL, "--at-once", "0")).contains("--at-once must be at least 1");
   }
 
@@ -97,7 +97,7 @@ class CampaignCommandTest {
             "--out",
             directory.resolve("merged").toString());
     assertThat(merge.status()).isNotZero();
-    assertThat(merge.err()).contains("these parts are missing: [2/2]");
+    assertThat(merge.err()).contains("missing shards: [2/2]");
   }
 
   @Test
@@ -166,7 +166,7 @@ class CampaignCommandTest {
     Ran ran = start("known", "--deviation", "leader-local-read");
 
     assertThat(ran.err())
-        .contains("left out, because their systems do not know this deviation: paxos");
+        .contains("skipped, because their systems do not have this deviation: paxos");
     Campaign campaign = CampaignDirectory.open(directory.resolve("known")).campaign();
     assertThat(campaign.name()).isEqualTo("vor der Übergabe");
     assertThat(campaign.cells())
@@ -192,7 +192,7 @@ class CampaignCommandTest {
     Path accepted = directory.resolve("accepted.yaml");
     Ran first = start("first");
     assertThat(first.status()).as(first.err()).isEqualTo(1);
-    assertThat(first.err()).contains("with a reason to " + accepted);
+    assertThat(first.out()).containsIgnoringWhitespaces(accepted.getFileName().toString());
     List<String> lines = first.err().lines().filter(line -> line.matches("F-.*")).toList();
 
     Files.write(accepted, lines);

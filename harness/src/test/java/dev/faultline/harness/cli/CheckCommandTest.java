@@ -73,8 +73,8 @@ class CheckCommandTest {
         {"process":2,"type":"ok","f":"read","value":17}
         """;
     assertThat(run("check", write("stale.ndjson", stale)).out())
-        .contains("process 2 read 17 at #4, 1 event after write 18 had been acknowledged")
-        .contains("#4  – #5  process 2  read   17  ok");
+        .contains("client 2 read 17 at #4, 1 event after the write of 18 was acknowledged")
+        .contains("#4  – #5  client 2  read   17  ok");
   }
 
   @Test
@@ -135,8 +135,8 @@ class CheckCommandTest {
     assertThat(ran.out().lines())
         .containsSubsequence(
             "  order:",
-            "  #0  – #1  process 0  enqueue  1  ok",
-            "  #2  – #3  process 1  dequeue  1  ok");
+            "  #0  – #1  client 0  enqueue  1  ok",
+            "  #2  – #3  client 1  dequeue  1  ok");
     assertThat(run("check", "--order", "--json", directory.resolve("c.edn").toString()).out())
         .contains("\"orders\":{\"\":[0,2]}");
   }
@@ -157,17 +157,17 @@ class CheckCommandTest {
   void showsAnOrderOnlyWhereThereIsASearch() throws IOException {
     Ran refused = run("check", "--checker", "stats", "--order", write("a.log", LOG));
     assertThat(refused.status()).isEqualTo(254);
-    assertThat(refused.err()).contains("--order").contains("not for stats");
+    assertThat(refused.err()).contains("--order").contains("not stats");
   }
 
   @Test
   void saysWhatIsWrongWithAnOption() throws IOException {
     String file = write("a.log", LOG.formatted("2", "2"));
     assertThat(run("check", "--format", "ednn", file).err()).contains("did you mean 'edn'?");
-    assertThat(run("check", "--memory", "lots", file).err()).contains("such as 512m");
+    assertThat(run("check", "--memory", "lots", file).err()).contains("512m or 2g");
     assertThat(run("check", "--memory", "512", file).err())
         .contains("512 bytes")
-        .contains("add an m");
+        .contains("add the suffix m");
     assertThat(run("check", "--memory", "64m", "--timeout", "5s", file).status()).isZero();
     assertThat(run("check", "--format", "ndjson", file).status()).isEqualTo(254);
     assertThat(run("check", "--model", "quue", file).err()).contains("did you mean 'queue'?");
@@ -190,14 +190,11 @@ class CheckCommandTest {
       Ran ran = run("check", "--memory", memory, file);
       assertThat(ran.status()).isEqualTo(2);
       assertThat(ran.out())
-          .contains("VALID as unordered-queue, INVALID as queue, and the history does not tell")
+          .contains("VALID as unordered-queue, INVALID as queue, and the history does not show")
           .endsWith(
-              "  say which it is: --model queue (values come out in the order in which they were put"
-                  + " in) or --model unordered-queue (values come out in any order, and none is"
-                  + " lost) or --model at-least-once-queue (the same, and some may come out again)\n");
+              "  choose one: --model queue (first in, first out) or --model unordered-queue (values are delivered in any order, and none is lost) or --model at-least-once-queue (values are delivered in any order, possibly more than once)\n");
     }
-    assertThat(run("check", "--json", file).out())
-        .contains("\"candidates\":{\"queue\":\"values come out");
+    assertThat(run("check", "--json", file).out()).contains("\"candidates\":{\"queue\":\"first in");
   }
 
   @Test
@@ -206,7 +203,7 @@ class CheckCommandTest {
     assertThat(ran.status()).isEqualTo(2);
     assertThat(ran.out())
         .contains(
-            "  its functions look like those of cas-register: leave out --model, or say --model"
+            "  its operations look like those of cas-register: omit --model, or use --model"
                 + " cas-register\n");
     String unknown = KEYS.replace("read", "frob");
     assertThat(run("check", "--model", "queue", write("frob.ndjson", unknown)).out())
@@ -228,9 +225,13 @@ class CheckCommandTest {
     Ran ran = run("check", write("keys.ndjson", KEYS));
     assertThat(ran.out().lines())
         .satisfiesExactly(
-            first -> assertThat(first).startsWith("INVALID").contains(": c: ", "(2 keys violated)"),
+            first ->
+                assertThat(first)
+                    .startsWith("INVALID")
+                    .contains("read c=8", "2 keys have violations"),
             evidence -> assertThat(evidence).contains("read  8"),
-            also -> assertThat(also).startsWith("  also     a: "));
+            also ->
+                assertThat(also).startsWith("  also     Read from the future: client 0 read a=7"));
   }
 
   private String write(String name, String content) throws IOException {

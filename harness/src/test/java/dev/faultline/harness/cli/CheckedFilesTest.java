@@ -100,7 +100,7 @@ class CheckedFilesTest {
     String file = write("history.ndjson", CheckCommandTest.KEYS);
     Ran ran = run("check", "--export", file, file);
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("is the history itself");
+    assertThat(ran.err()).contains("is the input history");
     assertThat(Path.of(file)).hasContent(CheckCommandTest.KEYS);
   }
 
@@ -108,7 +108,7 @@ class CheckedFilesTest {
   void looksWhereToExportToBeforeItChecks() throws IOException {
     Ran ran = run("check", "--export", "/nope/x.edn", write("keys.ndjson", CheckCommandTest.KEYS));
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).isEqualTo("faultline: --export: there is no directory /nope\n");
+    assertThat(ran.err()).isEqualTo("faultline: --export: the directory /nope does not exist\n");
     assertThat(ran.out()).isEmpty();
   }
 

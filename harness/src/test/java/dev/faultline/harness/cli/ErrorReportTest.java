@@ -63,7 +63,7 @@ class ErrorReportTest {
     assertThat(ErrorReport.text(tooLarge))
         .contains("does not fit into the")
         .contains("-Xmx8g")
-        .endsWith("; the launcher takes its memory from FAULTLINE_HEAP, such as 8g");
+        .endsWith("; to give Faultline more memory, set FAULTLINE_HEAP, for example to 8g");
     assertThat(ErrorReport.exitCode(tooLarge)).isEqualTo(ExitCode.UNKNOWN);
   }
 

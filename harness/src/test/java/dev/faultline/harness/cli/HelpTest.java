@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The help text of each command. */
 class HelpTest {
@@ -27,5 +32,59 @@ class HelpTest {
           .forEach(arg ->
               assertThat(arg.description()).as("%s %s", name, arg.paramLabel()).isNotEmpty());
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
+  void fitsEightyColumnsAndHasExamplesThatParse(String name, CommandSpec command) {
+    assertThat(command.commandLine().getUsageMessage().lines())
+        .allMatch(line -> line.length() <= 80);
+    List<String> examples = new CommandHelp(command).examples();
+    assertThat(examples).isNotEmpty();
+    for (String example : examples) {
+      if (example.matches("faultline [^<>|]*")) {
+        String[] words = example.substring("faultline ".length()).split(" +");
+        assertThat(Main.commandLine().parseArgs(words).errors()).as(example).isEmpty();
+      }
+    }
+  }
+
+  static Stream<Arguments> commands() {
+    return withSubcommands(Main.commandLine())
+        .map(command ->
+            Arguments.of(command.getCommandSpec().qualifiedName(), command.getCommandSpec()));
+  }
+
+  private static Stream<CommandLine> withSubcommands(CommandLine command) {
+    return Stream.concat(
+        Stream.of(command),
+        command.getSubcommands().values().stream().flatMap(HelpTest::withSubcommands));
+  }
+
+  @Test
+  void showsCommonOptionsFirstAndNoAliases() {
+    assertThat(CommandLineFixture.run("run", "--help").out())
+        .containsSubsequence(
+            "Examples:",
+            "Common options:",
+            "--system",
+            "Fault injection:",
+            "--fault-duration",
+            "Exit codes:")
+        .doesNotContain("--for ", "--bookmarks", "--sleepers", "coups");
+  }
+
+  @Test
+  void huntShowsOnlyOptionsThatItUses() {
+    assertThat(CommandLineFixture.run("hunt", "--help").out())
+        .contains("--time-limit", "--baseline", "--json")
+        .doesNotContain(
+            "--hosts",
+            "--ssh-config",
+            "--endpoints",
+            "--image",
+            "--chaos-file",
+            "--beside",
+            "--cluster");
   }
 }

@@ -24,7 +24,7 @@ class HuntCommandTest {
         hunt("--deviation", "leader-local-read", "--until-found", "--seed", "1", "--threads", "1");
     assertThat(hunt.status()).isEqualTo(1);
     String finding = lineWith(hunt.out(), "INVALID");
-    String again = lineWith(hunt.out(), "  again  ").replace("  again    ./faultline ", "");
+    String again = lineWith(hunt.out(), "  reproduce  ").replace("  reproduce  ./faultline ", "");
 
     Ran repeated = run(words(again + " --progress none --out " + directory));
     assertThat(repeated.status()).isEqualTo(1);
@@ -35,7 +35,7 @@ class HuntCommandTest {
   void runsThatAreNotKeptCanBeMadeAgainToo() throws Exception {
     String[] options = {"--deviation", "acknowledge-before-flush", "--seed", "1"};
     Path others = directory.resolve("other-runs.txt");
-    assertThat(hunt(options, "--runs", "6").out()).contains(" like this; see " + others);
+    assertThat(hunt(options, "--runs", "6").out()).contains(" more runs; see " + others);
     List<String> lines = Files.readAllLines(others);
     assertThat(lines.get(1)).startsWith("# run ");
 
@@ -64,12 +64,12 @@ class HuntCommandTest {
     assertThat(resumed.status()).isZero();
     assertThat(resumed.err()).contains("hunting with seed 0x0000000000000001");
     assertThat(resumed.out())
-        .contains("5 runs in ", "it goes on with ./faultline hunt --resume --out " + directory);
-    assertThat(resumed.out()).contains("moments that bugs need were reached");
+        .contains("5 runs in ", "continue   ./faultline hunt --resume --out " + directory);
+    assertThat(resumed.out()).contains("points reached");
 
     Ran other = hunt(new String[] {"--resume"}, "--nodes", "3");
     assertThat(other.status()).isEqualTo(254);
-    assertThat(other.err()).contains("leave out those of runs");
+    assertThat(other.err()).contains("remove -f, --shard and the scenario options");
   }
 
   @Test
@@ -77,14 +77,15 @@ class HuntCommandTest {
     Path regressions = directory.resolve("regressions.txt");
     Ran hunt =
         hunt("--deviation", "leader-local-read", "--until-found", "--seed", "1", "--threads", "1");
-    assertThat(lineWith(hunt.out(), "  system ")).isEqualTo("  system   raft, simulated");
+    assertThat(lineWith(hunt.out(), "  system ")).isEqualTo("  system     raft, simulated");
     assertThat(regressions).doesNotExist(); // A known bug is none of the system's.
     Files.writeString(
-        regressions, lineWith(hunt.out(), "  again  ").replace("  again    ", "") + "  # known\n");
+        regressions,
+        lineWith(hunt.out(), "  reproduce  ").replace("  reproduce  ", "") + "  # known\n");
 
     Ran again = hunt("--until-found", "--threads", "1");
     assertThat(again.status()).isEqualTo(1);
-    assertThat(again.err()).contains("a run of before: ");
+    assertThat(again.err()).contains("regression run: ");
     assertThat(again.out()).contains("1 run in ");
     assertThat(Files.readString(regressions).lines()).hasSize(1);
   }
@@ -99,7 +100,7 @@ class HuntCommandTest {
         ./faultline run --system raft-server --cluster simulated --seed 1
         """);
     Ran hunt = hunt(new String[] {"--duration", "1s", "--rate", "50"}, "--runs", "1");
-    assertThat(hunt.err()).doesNotContain("a run of before");
+    assertThat(hunt.err()).doesNotContain("regression run");
     assertThat(hunt.out()).contains("1 run in ");
     assertThat(hunt.status()).isZero();
   }
@@ -111,14 +112,13 @@ class HuntCommandTest {
     String whole = huntInto("whole");
     Ran merged = run("hunt", "merge", none, part, "--out", directory.resolve("merged").toString());
     assertThat(merged.status()).isEqualTo(1);
-    assertThat(merged.out())
-        .contains("3 runs in ", "it goes on with ./faultline hunt --resume --out ");
+    assertThat(merged.out()).contains("3 runs in ", "continue   ./faultline hunt --resume --out ");
     assertThat(kept(directory.resolve("merged"))).isEqualTo(kept(Path.of(whole)));
 
     assertThat(run("hunt", "merge", part, "--out", part).err())
-        .contains("has a part, which the whole would replace");
+        .contains("contains one of the shards");
     Ran half = run("hunt", "merge", part, "--out", directory.resolve("half").toString());
-    assertThat(half.err()).contains("these parts are missing: [2/2]");
+    assertThat(half.err()).contains("missing shards: [2/2]");
   }
 
   /** Returns all that a hunt keeps but how long it took. */
@@ -150,7 +150,7 @@ class HuntCommandTest {
   void partsNeedOneSeed() {
     Ran hunt = hunt("--shard", "1/2");
     assertThat(hunt.status()).isEqualTo(254);
-    assertThat(hunt.err()).contains("need the same --seed");
+    assertThat(hunt.err()).contains("--shard requires --seed");
   }
 
   @Test

@@ -105,10 +105,10 @@ class MainTest {
 
   @Test
   void whatThereIsFollowsWhatWasMeant() {
-    assertThat(run("run", "--faults", "kil").err()).contains("did you mean 'kill'? Kinds are");
+    assertThat(run("run", "--faults", "kil").err()).contains("did you mean 'kill'? The faults are");
     assertThat(run("check", "--model", "cas-registr", "x").err())
-        .contains("did you mean 'cas-register'? There is: ");
-    assertThat(run("run", "--system", "zzzzzzzz").err()).contains("'zzzzzzzz'; there is: ");
+        .contains("did you mean 'cas-register'? Available: ");
+    assertThat(run("run", "--system", "zzzzzzzz").err()).contains("'zzzzzzzz'; available: ");
   }
 
   @Test
@@ -129,7 +129,7 @@ class MainTest {
     assertThat(run("run", "--system", system, "--faults", "kill", "--workload", "watch").err())
         .contains("clients of store cannot perform Follow", "they can carry out: register.");
     assertThat(run("run", "--system", system, "--faults", "member").err())
-        .contains("by 'members'")
+        .contains("add 'members' to its system file")
         .doesNotContain("links");
     assertThat(run("campaign", "nightyl").err()).contains("did you mean 'nightly'?");
   }
@@ -144,7 +144,7 @@ class MainTest {
 
   private static List<String> summaries(CommandLine command) {
     return Stream.concat(
-            Stream.of(command.getCommandSpec().usageMessage().description()[0]),
+            Stream.of(new CommandHelp(command.getCommandSpec()).description().getFirst()),
             command.getSubcommands().values().stream().flatMap(sub -> summaries(sub).stream()))
         .toList();
   }
@@ -176,7 +176,7 @@ class MainTest {
   void whatOnlyACheckoutHasSaysSo(String line) {
     Ran ran = run(line.split(" "));
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("comes with its sources: git clone");
+    assertThat(ran.err()).contains("only in a source checkout: git clone");
   }
 
   @ParameterizedTest
@@ -190,7 +190,7 @@ class MainTest {
           --systems raft,b=etcd@/none/such   | there is no program /none/such for b
           --fail-if-slower 50%               | '50%' is not a valid limit
           --fail-if-slower wrte=2            | 'wrte' is not an operation of this workload; choose from: read, write, cas, throughput
-          --fail-if-slower read=2 --workload append | there is: txn, throughput
+          --fail-if-slower read=2 --workload append | choose from: txn, throughput
           --fail-if-slower 1.5 --runs 1      | needs --runs 2 or more
           """)
   void aComparisonThatCannotBeMadeIsRefused(String options, String complaint) {

@@ -47,8 +47,8 @@ class ScenarioOptionsTest {
   }
 
   private static List<String> again(@Nullable Path file, String... options) {
-    CommandSpec command = CommandSpec.create();
-    ScenarioOptions.addTo(command, List.of(), List.of());
+    CommandSpec command = CommandSpec.create().name("run");
+    ScenarioOptions.addTo(command, List.of());
     var _ = new CommandLine(command).parseArgs(options);
     return ScenarioOptions.again(
         ScenarioOptions.commandLine(command), file, Map.of(Scenario.SEED, "0x2a"));

@@ -100,7 +100,7 @@ class ShrinkCommandTest {
     assertThat(valid.status()).as(valid.out()).isNotEqualTo(1);
     Ran shrunk = run("shrink", "latest", "--out", directory.toString());
     assertThat(shrunk.status()).isEqualTo(254);
-    assertThat(shrunk.err()).contains("only a finding can be made small");
+    assertThat(shrunk.err()).contains("only an INVALID run can be minimized");
   }
 
   @Test

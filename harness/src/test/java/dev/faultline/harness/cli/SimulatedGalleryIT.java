@@ -178,9 +178,9 @@ class SimulatedGalleryIT {
     words.addAll(List.of("--until-found", "--duration=2s", "--seed=1", "--out=" + directory));
     words.addAll(List.of("--deviation=share-writes", "--beside=raft-server"));
     assertThat(run(words.toArray(String[]::new)).status()).isEqualTo(1);
-    String old = "the bug is old: raft-server has it too, with the same seed";
+    String old = "not a regression: raft-server has the same violation with this seed";
     Path found = RunDirectory.follow(directory.resolve("latest"));
-    assertThat(found.resolve("summary.md")).content().contains("the bug is old");
+    assertThat(found.resolve("summary.md")).content().contains("not a regression");
     assertThat(found.resolve("report.html")).content().contains(old);
     assertThat(directory.resolve("hunt.json")).content().contains(old, found.toString());
     assertThat(directory.resolve("code.txt"))
@@ -212,9 +212,7 @@ class SimulatedGalleryIT {
         .until(() -> Files.readString(screen).contains("hunting with seed"));
     hunt.destroy();
     assertThat(hunt.onExit().get(2, TimeUnit.MINUTES).isAlive()).isFalse();
-    assertThat(screen)
-        .content()
-        .contains("0 runs in ", "no run has ended in this time", "it goes on with ");
+    assertThat(screen).content().contains("0 runs in ", "no run finished in time", "hunt --resume");
   }
 
   @Test
@@ -246,7 +244,10 @@ class SimulatedGalleryIT {
             List.of("hunt", "--system=" + system, "--runs=1", "--nodes=1", "--out=" + directory));
     assertThat(hunt.status()).isEqualTo(2);
     assertThat(hunt.screen())
-        .contains("no run has faults", "UNKNOWN  the cluster did not come up", "exit code 7")
+        .contains(
+            "the system file disables faults",
+            "UNKNOWN  the cluster did not come up",
+            "exit code 7")
         .doesNotContain("INVALID");
   }
 

@@ -146,8 +146,8 @@ class TransactionCheckTest {
         "--workload=append --anomalies=G-singel|G-single",
         "--workload=append --wfr-keys|--workload wr",
         "--workload=append --model=register|--consistency-model",
-        "--workload=append --keys=x|not for transactions",
-        "--workload=append --order|not for transactions",
+        "--workload=append --keys=x|cannot be used when checking transactions",
+        "--workload=append --order|cannot be used when checking transactions",
         "--consistency-model=serializable|--workload",
         "--checker=transactions|--workload",
       })

@@ -100,7 +100,7 @@ class WorkloadPluginTest {
                     new String[] {runs(), "--plugin", jar(source)})
                 .flatMap(Stream::of)
                 .toArray(String[]::new));
-    assertThat(ran.err()).contains("--seats changes nothing: nothing is sold");
+    assertThat(ran.err()).contains("--seats is ignored: nothing is sold");
   }
 
   @Test
@@ -108,7 +108,7 @@ class WorkloadPluginTest {
     Ran ran = tickets(jar(source.replaceFirst("\"tickets\"", "\"register\"")));
     assertThat(ran.status()).isEqualTo(254);
     assertThat(ran.err())
-        .contains("two workloads are called 'register'", "Faultline itself", "shop.Tickets")
+        .contains("'register' is defined by both", "Faultline itself", "shop.Tickets")
         .contains("rename one of them");
   }
 
@@ -116,7 +116,7 @@ class WorkloadPluginTest {
   void anOptionThatScenariosHaveIsRefused() throws IOException {
     Ran ran = tickets(jar(source.replaceFirst("\"seats\"", "\"rate\"")));
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("'tickets' of shop.Tickets has an option 'rate'", "rename");
+    assertThat(ran.err()).contains("'tickets' of shop.Tickets defines the option 'rate'", "rename");
   }
 
   @Test

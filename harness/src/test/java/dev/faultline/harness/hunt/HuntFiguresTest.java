@@ -32,7 +32,8 @@ class HuntFiguresTest {
     assertThat(hunt(random, 200, 1.5).moreThan(hunt(random, 300, 0)))
         .singleElement()
         .asString()
-        .matches("an acknowledged write took 4\\.\\d syncs, and 2\\.\\d syncs in the hunt before");
+        .matches(
+            "an acknowledged write took 4\\.\\d syncs, up from 2\\.\\d syncs in the previous hunt");
     assertThat(hunt(random, 300, 0).moreThan(hunt(random, 200, 1.5))).isEmpty();
   }
 

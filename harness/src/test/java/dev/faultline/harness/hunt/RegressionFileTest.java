@@ -62,12 +62,12 @@ class RegressionFileTest {
   @CsvSource(
       quoteCharacter = '"',
       value = {
-        "rm -rf x, a line begins with",
-        "./faultline run --sed 1, no option is called --sed",
-        "./faultline run seed 1, no option is called seed",
+        "rm -rf x, each line must start with",
+        "./faultline run --sed 1, unknown option --sed",
+        "./faultline run seed 1, unknown option seed",
         "./faultline run --seed, --seed has no value",
         "./faultline run --nodes 3, without --seed",
-        "./faultline run --seed '1, a quotation mark is missing"
+        "./faultline run --seed '1, a closing quote is missing"
       })
   void aLineThatIsNoRunIsNamed(String line, String complaint) throws Exception {
     Files.writeString(file.path(), "# first\n" + line + "\n");

@@ -66,7 +66,7 @@ class PreparationTest {
         .hasMessageContaining("that they can carry out: rules");
     options.put(ClusterSettings.SYSTEM, "raft");
     options.put(Scenario.key("workload").orElseThrow(), "rules");
-    assertThatThrownBy(() -> prepared(options)).hasMessageContaining("names no 'rules'");
+    assertThatThrownBy(() -> prepared(options)).hasMessageContaining("that defines 'rules'");
   }
 
   @ParameterizedTest
@@ -92,7 +92,7 @@ class PreparationTest {
     assertThatThrownBy(() ->
             prepared(Map.of(ClusterSettings.TLS, "true", ClusterSettings.CLUSTER, "simulated")))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("simulated cluster have no connections");
+        .hasMessageContaining("TLS is not available in simulation");
     assertThatThrownBy(() ->
             prepared(
                 Map.of(
@@ -210,7 +210,7 @@ class PreparationTest {
                       FaultSettings.FAULTS,
                       "clock:rate")))
           .isInstanceOf(UserError.class)
-          .hasMessageContaining("'" + workload + "' promises rests on clocks");
+          .hasMessageContaining("'" + workload + "' relies on leases");
     }
   }
 

@@ -44,6 +44,14 @@ class HostSettingsTest {
     assertThat(cluster(nodes.toString()).hosts().hosts()).isEqualTo(List.of("db1", "db2"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"-oX", "a$(b)", "a b"})
+  void aUserThatSshCouldMisreadIsRefused(String user) {
+    assertThatThrownBy(() -> Scenario.resolve(GivenOptions.NONE.with(HostSettings.USER, user)))
+        .isInstanceOf(UserError.class)
+        .hasMessageContaining("is not a valid user name");
+  }
+
   private static Scenario existing(String endpoints) {
     return Scenario.resolve(
         GivenOptions.NONE
@@ -68,7 +76,7 @@ class HostSettingsTest {
   void anEndpointIsAnAddressWithAPort(String endpoint) {
     assertThatThrownBy(() -> existing(endpoint))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("is no address with a port");
+        .hasMessageContaining("is not an IP address with a port");
   }
 
   @ParameterizedTest
@@ -76,9 +84,10 @@ class HostSettingsTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "db1,db2,db1 | 'db1' is named twice; each host runs one node",
-        "-oProxyCommand=x | '-oProxyCommand=x' is no name of a host",
-        "db 1 | 'db 1' is no name of a host",
+        "db1,db2,db1 | 'db1' is listed twice; each host runs one node",
+        "-oProxyCommand=x | '-oProxyCommand=x' is not a valid host name",
+        "db 1 | 'db 1' is not a valid host name",
+        "root@-oX | 'root@-oX' is not a valid host name",
         "./nowhere/nodes | nowhere/nodes"
       })
   void whatNamesNoMachinesIsRefused(String hosts, String why) {

@@ -53,7 +53,7 @@ class ScenarioTest {
     assertThatThrownBy(
             () -> Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.TLS, "maybe"))))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("'maybe' is neither true nor false");
+        .hasMessageContaining("'maybe' is not a boolean");
   }
 
   @Test
@@ -61,7 +61,7 @@ class ScenarioTest {
     Path file = write("# nodes: 3\n\n");
     assertThatThrownBy(() -> GivenOptions.read(file))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("nothing is said in it");
+        .hasMessageContaining("the scenario file is empty");
   }
 
   @Test
@@ -70,7 +70,7 @@ class ScenarioTest {
     assertThatThrownBy(() -> GivenOptions.read(file))
         .isInstanceOf(UserError.class)
         .hasMessageContaining(":3:1")
-        .hasMessageContaining("a file holds one scenario");
+        .hasMessageContaining("a file can contain only one scenario");
   }
 
   @Test
@@ -226,26 +226,26 @@ class ScenarioTest {
       delimiter = '|',
       value = {
         "nodez: 3|:1:1: unknown key 'nodez'; did you mean 'nodes'?",
-        "nodes: 3\\nnodes: 4|:2:1: 'nodes' is said twice",
-        "nodes: many|:1:8: 'many' is no number between 1 and 9",
-        "nodes: 10|:1:8: '10' is no number between 1 and 9",
+        "nodes: 3\\nnodes: 4|:2:1: duplicate key 'nodes'",
+        "nodes: many|:1:8: 'many' is not an integer between 1 and 9",
+        "nodes: 10|:1:8: '10' is not an integer between 1 and 9",
         "nodes: 3\\nduration: 30|:2:11: '30' is not a duration",
-        "duration: 0s|:1:11: 'duration' must be longer than nothing",
-        "values: big|:1:9: 'big' is neither 'unique' nor 'small'",
-        "rate: -1|:1:7: '-1' is no rate",
-        "concurrency: 0n|:1:14: 0 processes",
-        "seed: abc|:1:7: 'abc' is no seed",
-        "name: ../x|:1:7: '../x' is no name",
-        "faults: {a: b}|:1:9: 'faults' takes a value or a list",
-        "- a|:1:1: a scenario is a list of 'key: value' lines",
-        "nodes: [|:1:9: not YAML: this bracket is never closed",
-        "faults: [kill\\nnodes: 3|:1:9: not YAML: this bracket is never closed",
-        "name: \"x\\nnodes: 3|:1:7: not YAML: this quote is never closed",
-        "faults:\\n  - kill\\n\t- pause|:3:1: not YAML: a tab stands before a word",
-        "name: @night|:1:7: not YAML: a value that begins like this needs quotes",
-        "name: a: b|:1:8: not YAML: no ':' can stand here",
-        "nodes: 3\\nkill\\n|:2:1: not YAML: a ':' is missing after this word",
-        "faults:\\n  - kill\\n   - pause\\n  nodes: 3|:4:3: not YAML: this does not go on",
+        "duration: 0s|:1:11: 'duration' must be greater than zero",
+        "values: big|:1:9: 'big' is not valid; use unique or small",
+        "rate: -1|:1:7: '-1' is not a valid rate",
+        "concurrency: 0n|:1:14: the number of clients must be",
+        "seed: abc|:1:7: 'abc' is not a valid seed",
+        "name: ../x|:1:7: '../x' is not a valid name",
+        "faults: {a: b}|:1:9: 'faults' must be a value or a list",
+        "- a|:1:1: a scenario must be a mapping of 'key: value' pairs",
+        "nodes: [|:1:9: invalid YAML: this bracket is never closed",
+        "faults: [kill\\nnodes: 3|:1:9: invalid YAML: this bracket is never closed",
+        "name: \"x\\nnodes: 3|:1:7: invalid YAML: this quote is never closed",
+        "faults:\\n  - kill\\n\t- pause|:3:1: invalid YAML: this line is indented with a tab",
+        "name: @night|:1:7: invalid YAML: a value that starts with this character needs quotes",
+        "name: a: b|:1:8: invalid YAML: unexpected ':'",
+        "nodes: 3\\nkill\\n|:2:1: invalid YAML: a ':' is missing after this key",
+        "faults:\\n  - kill\\n   - pause\\n  nodes: 3|:4:3: invalid YAML: unexpected text",
       })
   void saysWhereAndWhatIsWrong(String text, String message) throws IOException {
     Path file = write(text.replace("\\n", "\n"));

@@ -28,7 +28,7 @@ class UnusedOptionsTest {
     assertThat(scenario.unused(given.keySet()))
         .singleElement()
         .asString()
-        .startsWith("--" + unused + " changes nothing")
+        .startsWith("--" + unused + " is ignored")
         .contains(reason);
   }
 

@@ -69,7 +69,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
                 "unknown variant of %s '%s'%s"
                     .formatted(kind.word(), name, NearestName.hint(name, kind.variantNames())),
                 kind.variantNames().size() > FEW
-                    ? "'list faults' shows all."
+                    ? "See 'list faults'."
                     : "Choose one of " + String.join(", ", kind.variantNames()) + "."));
   }
 
@@ -82,8 +82,8 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
   static PlanException unknown(String name, List<String> names) {
     return new PlanException(
         "unknown fault '" + name + "'" + NearestName.hint(name, names),
-        "Kinds are "
+        "The faults are "
             + names.stream().filter(each -> !each.contains(":")).collect(Collectors.joining(", "))
-            + "; 'list faults' shows all.");
+            + "; 'list faults' describes them.");
   }
 }

@@ -13,38 +13,41 @@ import java.util.Set;
 @SuppressWarnings("ImmutableEnumChecker") // The list is constant.
 public enum StandardFault implements FaultKind {
   PARTITION(
-      Capability.CUT,
-      "messages between some nodes do not arrive, or late one way",
-      List.of(PartitionShape.values())),
+      Capability.CUT, "Partition the network between nodes.", List.of(PartitionShape.values())),
   KILL(
       Capability.KILL,
-      "nodes are killed (SIGKILL) and started again with their data",
+      "Crash nodes with SIGKILL, then restart them with their data.",
       List.of(Target.values())),
-  PAUSE(Capability.PAUSE, "nodes are stopped (SIGSTOP) and go on later", List.of(Target.values())),
-  SLOW(Capability.SLOW, "messages arrive late, with jitter", Target.OF_LINKS),
+  PAUSE(
+      Capability.PAUSE,
+      "Suspend nodes with SIGSTOP, then resume them with SIGCONT.",
+      List.of(Target.values())),
+  SLOW(
+      Capability.SLOW, "Add 20 to 300 ms of latency, with jitter, between nodes.", Target.OF_LINKS),
   LOSSY(
       Capability.LOSSY,
-      "streams stall as if packets were retransmitted, and break now and then"
-          + " (packets themselves cannot be lost through a TCP proxy)",
+      "Drop 5 to 30% of the packets between nodes. A TCP proxy cannot drop packets, so it imitates retransmission stalls and occasional resets.",
       Target.OF_LINKS),
-  RESET(Capability.RESET, "connections are reset every so often", Target.OF_LINKS),
-  BANDWIDTH(Capability.BANDWIDTH, "links carry only so many bytes a second", Target.OF_LINKS),
-  SLICE(Capability.SLICE, "data arrives in small pieces with a pause after each", Target.OF_LINKS),
+  RESET(
+      Capability.RESET, "Reset the connections between nodes every 0.75 to 2 s.", Target.OF_LINKS),
+  BANDWIDTH(
+      Capability.BANDWIDTH, "Limit links between nodes to between 4 and 64 kB/s.", Target.OF_LINKS),
+  SLICE(
+      Capability.SLICE,
+      "Deliver data between nodes in fragments of 32 to 256 bytes, with a pause after each.",
+      Target.OF_LINKS),
   DISCONNECT(
       Capability.DISCONNECT,
-      "nodes are unplugged from their network, for peers and clients, and go on running",
+      "Disconnect running nodes from both peers and clients.",
       List.of(Target.values())),
-  CLOCK(
-      Capability.CLOCK_RATE,
-      "clocks of nodes are wrong: wall clocks jump, or all clocks go too fast or too slowly",
-      List.of(ClockShape.values())),
+  CLOCK(Capability.CLOCK_RATE, "Skew the clocks of some nodes.", List.of(ClockShape.values())),
   MEMBER(
       Capability.MEMBERS,
-      "nodes are removed from the cluster, and come back as new members with an empty disk",
+      "Remove nodes from the cluster, then add them back as new members with empty disks.",
       List.of(Target.ONE, Target.MINORITY, Target.LEADER)),
   DISK(
       Capability.DISK,
-      "disks of nodes are slow, full or fail, stand still, or lose what was not synced when the power fails",
+      "Make the disks of some nodes slow, full or faulty.",
       List.of(DiskShape.values()));
 
   private final String word = name().toLowerCase(Locale.ROOT);
@@ -65,6 +68,52 @@ public enum StandardFault implements FaultKind {
 
   public String description() {
     return description;
+  }
+
+  /** Returns what one variant of this fault does, in a sentence for users. */
+  public String description(Variant variant) {
+    return switch (variant) {
+      case PartitionShape shape ->
+          switch (shape) {
+            case ISOLATE_ONE -> "Isolate one random node.";
+            case ISOLATE_LEADER -> "Isolate the leader.";
+            case HALVES -> "Split the nodes into two halves.";
+            case MAJORITY_MINORITY -> "Separate a random minority from the rest.";
+            case MAJORITIES_RING -> "Let each node see a different majority, in a ring.";
+            case BRIDGE -> "Split into two halves, with one node that reaches both.";
+            case MUTE -> "Drop the messages that one node sends; it still receives.";
+            case MUTE_LEADER -> "Drop the messages that the leader sends.";
+            case DEAF -> "Drop the messages to one node; it can still send.";
+            case DEAF_LEADER -> "Drop the messages to the leader.";
+            case DROP_OUT -> "Drop one node's outgoing packets, including TCP ACKs.";
+            case DROP_IN -> "Drop one node's incoming packets, including TCP ACKs.";
+            case LAGGING_LEADER -> "Delay the messages to the leader by 700 ms.";
+          };
+      case Target target ->
+          (isOfLinks() ? "Affects the links of " : "Affects ")
+              + switch (target) {
+                case ONE -> "one random node.";
+                case MINORITY -> "a random minority.";
+                case MAJORITY -> "a smallest possible majority.";
+                case ALL_BUT_ONE -> "all nodes but one.";
+                case LEADER -> "the leader.";
+                case ALL -> "all nodes.";
+              };
+      case ClockShape shape ->
+          switch (shape) {
+            case OFFSET -> "Set the wall clock ahead or back by 100 ms to several days.";
+            case JUMP -> "Jump the wall clock back and forth rapidly (Jepsen's strobe).";
+            case RATE -> "Run the wall and monotonic clocks at 0.5 to 2 times their speed.";
+          };
+      case DiskShape shape ->
+          switch (shape) {
+            case SLOW -> "Add 20 ms to 1.3 s to each fsync.";
+            case FULL -> "Fail writes with ENOSPC.";
+            case ERROR -> "Fail each fsync with EIO.";
+            case LOST_WRITES -> "Cut the power: crash the node and lose unsynced writes.";
+            case STALL_LEADER -> "Block the leader's fsyncs until the fault ends.";
+          };
+    };
   }
 
   @Override

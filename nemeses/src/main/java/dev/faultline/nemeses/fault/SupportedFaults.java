@@ -71,8 +71,8 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
       // Every variant of a kind needs what the first one does, if it fits at all.
       require(spec, kind.needs(kind.variants().getFirst(), nodes));
       throw new PlanException(
-          spec + " means nothing in a cluster of " + nodes + (nodes == 1 ? " node" : " nodes"),
-          "Use more nodes, or leave this fault out.");
+          spec + " is not possible in a cluster of " + nodes + (nodes == 1 ? " node" : " nodes"),
+          "Use more nodes, or remove this fault.");
     }
   }
 
@@ -95,7 +95,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
         "%s needs a cluster that can %s; this one cannot"
             .formatted(
                 spec, missing.stream().map(Capability::words).collect(Collectors.joining(" and "))),
-        "Leave it out, use another kind of cluster, or choose among what this one offers: %s."
+        "Remove it or use another --cluster. This cluster supports: %s."
             .formatted(String.join(", ", names())));
   }
 
@@ -106,7 +106,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
     if (offer.refusal().isPresent()) {
       throw new PlanException(
           "%s cannot be used here: %s".formatted(fault.word(), offer.refusal().get()),
-          "Leave it out, or use another kind of cluster.");
+          "Remove it, or use another --cluster.");
     }
     List<Variant> possible = offer.reach().variants();
     if (!possible.containsAll(spec.variant().stream().toList())) {

@@ -62,8 +62,8 @@ class SupportedFaultsTest {
             without(5, Capability.ONE_WAY, Capability.LEADER)
                 .require(FaultSpec.parse("partition:mute-leader")))
         .hasMessage(
-            "partition:mute-leader needs a cluster that can lose the messages of one direction"
-                + " while the other passes and tell which node leads; this one cannot");
+            "partition:mute-leader needs a cluster that can drop messages in one direction"
+                + " only and report which node is the leader; this one cannot");
   }
 
   @Test
@@ -72,8 +72,8 @@ class SupportedFaultsTest {
             without(3, Capability.DISK_STALL, Capability.LEADER)
                 .require(FaultSpec.parse("disk:stall-leader")))
         .hasMessage(
-            "disk:stall-leader needs a cluster that can make the disks of nodes stand still and"
-                + " tell which node leads; this one cannot");
+            "disk:stall-leader needs a cluster that can block fsync and"
+                + " report which node is the leader; this one cannot");
     Fault fault =
         new FaultDrawer(
                 new SplittableRandom(1), List.of("n1", "n2", "n3"), new SupportedFaults(3, ALL))
@@ -93,7 +93,7 @@ class SupportedFaultsTest {
             PlanException.class,
             e ->
                 assertThat(e.remedy())
-                    .endsWith("offers: partition:drop-out, partition:drop-in, kill."));
+                    .endsWith("supports: partition:drop-out, partition:drop-in, kill."));
     assertThat(new SupportedFaults(3, Set.of()).names()).containsExactly("nothing");
   }
 
@@ -102,7 +102,7 @@ class SupportedFaultsTest {
     SupportedFaults alone = new SupportedFaults(1, EnumSet.allOf(Capability.class));
     assertThat(alone.includes(FaultSpec.parse("partition"))).isFalse();
     assertThatThrownBy(() -> alone.require(FaultSpec.parse("partition")))
-        .hasMessage("partition means nothing in a cluster of 1 node");
+        .hasMessage("partition is not possible in a cluster of 1 node");
     assertThatCode(() -> alone.require(FaultSpec.parse("kill"))).doesNotThrowAnyException();
   }
 
@@ -174,7 +174,7 @@ class SupportedFaultsTest {
         "stopp | unknown fault 'stopp'; did you mean 'stop'?",
         "freeze | freeze cannot be used here: its nodes have no process",
         "stop:minority | there is no stop:minority: stop is a fault of one node at a time",
-        "stop:leader | stop:leader needs a cluster that can tell which node leads; this one cannot"
+        "stop:leader | stop:leader needs a cluster that can report which node is the leader; this one cannot"
       })
   void aFaultThatTheClusterDoesNotOfferIsRefusedByName(String written, String why) {
     assertThatThrownBy(() -> WITH_OWN.require(FaultSpec.parse(written))).hasMessage(why);

@@ -138,8 +138,7 @@ class PlanDrawerTest {
             false);
     assertThatThrownBy(() -> draw(1, settings))
         .isInstanceOf(PlanException.class)
-        .hasMessage(
-            "kill needs a cluster that can kill nodes and start them again; this one cannot");
+        .hasMessage("kill needs a cluster that can kill and restart nodes; this one cannot");
   }
 
   private static PlanDrawer.Settings standard(int nodes, int total) {

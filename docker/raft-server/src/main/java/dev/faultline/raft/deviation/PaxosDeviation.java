@@ -7,14 +7,14 @@ import java.util.List;
 public enum PaxosDeviation implements PaxosPolicy, Deviation {
   FORGET_PROMISE(
       "Paxos Made Live, section 5.1",
-      "Forgets on restart what it promised, and accepts what it had ruled out.") {
+      "Does not persist its promise, so after a restart it accepts lower ballots.") {
     @Override
     public long recoveredPromise(long durable) {
       return 0;
     }
   },
   COLLIDING_NUMBERS(
-      "Paxos Made Simple, section 2.5", "Takes proposal numbers that other proposers take too.") {
+      "Paxos Made Simple, section 2.5", "Uses ballot numbers that other proposers also use.") {
     @Override
     public long nextNumber(long highest, int proposer, int proposers) {
       return highest + 1;
@@ -22,7 +22,7 @@ public enum PaxosDeviation implements PaxosPolicy, Deviation {
   },
   PROPOSE_OWN_VALUE(
       "Paxos Made Simple, section 2.2",
-      "Proposes a value of its own where an earlier one may be chosen already.") {
+      "Proposes its own value although an earlier one may already be chosen.") {
     @Override
     public <V> V valueToPropose(List<Proposal<V>> accepted, V own) {
       return own;
@@ -30,7 +30,7 @@ public enum PaxosDeviation implements PaxosPolicy, Deviation {
   },
   READ_UNFINISHED(
       "CASSANDRA-12126",
-      "Answers reads before it has finished the rounds that an earlier proposer began.") {
+      "Serves reads before completing the instances that an earlier proposer started.") {
     @Override
     public long readSlot(long learnt, long recovered) {
       return learnt;
@@ -38,7 +38,7 @@ public enum PaxosDeviation implements PaxosPolicy, Deviation {
   },
   ACCEPT_BELOW_PROMISE(
       "Paxos Made Simple, section 2.2",
-      "Accepts proposals below the number that it has promised.") {
+      "Accepts proposals with a lower ballot than it has promised.") {
     @Override
     public boolean accepts(long number, long promised) {
       return true;

@@ -69,7 +69,7 @@ class MicroRaftSystemTest {
                         Map.of(
                             ClusterSettings.SYSTEM, "microraft",
                             ClusterSettings.CLUSTER, "process")))))
-        .hasMessage("cluster: microraft is only simulated; say --cluster simulated");
+        .hasMessage("cluster: microraft runs only in simulation; use --cluster simulated");
   }
 
   private static String histories() throws Exception {

@@ -1,0 +1,194 @@
+package dev.faultline.harness.cli;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.faultline.harness.hunt.Exercised;
+import dev.faultline.harness.hunt.HuntFigures;
+import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
+import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.ScreenText;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a hunt, as text or as the output of {@code --json}.
+ *
+ * @param points the coverage points that the system declares before it runs
+ * @param findings one for each kind, violations first
+ */
+record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
+
+  /** More would push the verdict off a small terminal. All are shown in full above it. */
+  private static final int MAX_FURTHER_FINDINGS = 3;
+
+  /**
+   * The shortest run with one kind of finding.
+   *
+   * @param runs how many runs had this kind
+   * @param again the commands that reproduce the run
+   * @param directory where the run is stored; null if it is not
+   * @param report the path of its report.html; null if there is none
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Finding(
+      String verdict,
+      String kind,
+      String summary,
+      long runs,
+      List<String> again,
+      @Nullable String directory,
+      @Nullable String report) {}
+
+  record Coverage(int reached, int total, List<String> notReached) {}
+
+  /** The members of the JSON output. */
+  record Document(
+      int version,
+      String verdict,
+      String seed,
+      long runs,
+      long invalidRuns,
+      long unknownRuns,
+      long operations,
+      long huntedMillis,
+      long simulatedMillis,
+      Exercised exercised,
+      Coverage coverage,
+      List<Finding> findings) {}
+
+  private HuntRecord.Totals totals() {
+    return hunt.record().totals();
+  }
+
+  ExitCode exitCode() {
+    if (totals().broken() > 0) {
+      return ExitCode.INVALID;
+    }
+    // A shard may have been assigned no runs, which is not a failure.
+    boolean hasNoRun = totals().runs() == 0 && hunt.part().whole();
+    return totals().undecided() > 0 || hasNoRun ? ExitCode.UNKNOWN : ExitCode.VALID;
+  }
+
+  Document document() {
+    HuntRecord.Totals totals = totals();
+    return new Document(
+        1,
+        exitCode().word(),
+        hunt.seed().toString(),
+        totals.runs(),
+        totals.broken(),
+        totals.undecided(),
+        totals.operations(),
+        totals.huntedMillis(),
+        totals.simulatedMillis(),
+        hunt.record().exercised(),
+        coverage(),
+        findings);
+  }
+
+  private Coverage coverage() {
+    Map<String, Long> runs = hunt.record().moments();
+    Set<String> all = new LinkedHashSet<>(points);
+    all.addAll(runs.keySet()); // A program's own assertions are known only once it has run.
+    List<String> missed = all.stream().filter(point -> runs.getOrDefault(point, 0L) == 0).toList();
+    return new Coverage(all.size() - missed.size(), all.size(), missed);
+  }
+
+  /** Returns the statistics, one topic per line. After a violation, the details are left out. */
+  List<String> statistics() {
+    HuntRecord record = hunt.record();
+    HuntRecord.Totals totals = totals();
+    boolean isDetailed = totals.broken() == 0;
+    List<String> lines = new ArrayList<>();
+    Coverage coverage = coverage();
+    if (coverage.total() > 0) {
+      List<String> missed = isDetailed ? coverage.notReached() : List.of();
+      lines.add(
+          "coverage: %s of %s points reached%s"
+              .formatted(
+                  coverage.reached(), coverage.total(), missed.isEmpty() ? "" : ". Not reached:"));
+      missed.forEach(point -> lines.add("  " + point));
+    }
+    record
+        .nearest()
+        .forEach((assertion, closest) ->
+            lines.add("closest approach to '" + assertion + "': " + closest));
+    lines.add(HuntScreen.words(totals));
+    lines.add(
+        "simulated: %s operations in %s (%sx real time)"
+            .formatted(
+                NumberText.count(totals.operations()),
+                HuntScreen.time(totals.simulatedMillis()),
+                NumberText.rounded(
+                    (double) totals.simulatedMillis() / Math.max(1, totals.huntedMillis()))));
+    Exercised tried = record.exercised();
+    if (!tried.workloads().isEmpty()) {
+      lines.add("workloads (runs): " + counted(tried.workloads()));
+      lines.add("faults (runs): " + counted(tried.faults()));
+    }
+    if (!tried.simulatorFaults().isEmpty()) {
+      lines.add("optional simulator faults (runs): " + counted(tried.simulatorFaults()));
+    }
+    if (isDetailed) {
+      record.figures().summary().ifPresent(costs -> lines.add("on average: " + costs));
+    }
+    HuntFigures earlier = record.earlierFigures();
+    if (earlier != null) {
+      record
+          .figures()
+          .moreThan(earlier)
+          .forEach(more -> lines.add("performance regression: " + more));
+    }
+    return lines;
+  }
+
+  private static String counted(Map<String, Long> runs) {
+    return runs.isEmpty()
+        ? "none"
+        : runs.entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .map(entry ->
+                ScreenText.unbroken(entry.getKey() + " " + NumberText.count(entry.getValue())))
+            .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Returns the last lines of the output: the verdict with the most important finding, and its
+   * report.
+   *
+   * @param resume the command that continues the hunt
+   */
+  String verdict(ScreenStyle style, String resume) {
+    if (findings.isEmpty()) {
+      String headline =
+          exitCode() == ExitCode.VALID
+              ? "no violation found in " + NumberText.count(totals().runs(), "run")
+              : "no run finished in time; raise the limit, for example with --time-limit 10m";
+      return new ResultScreen(style, exitCode().word(), headline).endWith("continue", resume);
+    }
+    Finding first = findings.getFirst();
+    ResultScreen screen = new ResultScreen(style, first.verdict(), first.summary());
+    int room = style.width() - ResultScreen.label("").length() - 1;
+    for (Finding other : findings.stream().skip(1).limit(MAX_FURTHER_FINDINGS).toList()) {
+      String line = other.verdict() + " " + other.summary().replace('\n', ' ');
+      String shown = ScreenText.fitting(line, room);
+      screen.verbatim("also", shown.equals(line) ? line : shown + "…");
+    }
+    int more = findings.size() - 1 - MAX_FURTHER_FINDINGS;
+    screen.text("also", more > 0 ? NumberText.count(more, "more finding") + ", shown above" : "");
+    String report = first.report();
+    if (report == null) {
+      return screen.endWith("continue", resume);
+    }
+    screen.verbatim("continue", resume);
+    return screen.endWith("report", report);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.faultline.harness.scenario;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Splits the value of {@code --arguments} into words.
+ *
+ * <p>Blanks separate words. Every other list option uses commas, so {@code a=1,b=2} is read as two
+ * settings too. Commas are kept in the value of a flag, as in {@code --peers n1=x,n2=y}, and in a
+ * value that is not followed by another setting, as in {@code hosts=x,y}.
+ */
+final class ProgramArguments {
+
+  private static final String NAME = "[A-Za-z_][\\w.-]*=";
+  private static final Pattern SETTING = Pattern.compile(NAME + ".*");
+  private static final Pattern SETTINGS = Pattern.compile(NAME + "[^=]*(," + NAME + "[^=]*)*");
+  private static final Pattern BEFORE_SETTING = Pattern.compile(",(?=" + NAME + ")");
+
+  private ProgramArguments() {}
+
+  static List<String> split(String text) {
+    List<String> words = text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
+    List<String> arguments = new ArrayList<>();
+    for (int i = 0; i < words.size(); i++) {
+      String word = words.get(i);
+      boolean isValueOfFlag = i > 0 && words.get(i - 1).matches("-[^=]*");
+      if (isValueOfFlag || !SETTINGS.matcher(word).matches()) {
+        arguments.add(word);
+        continue;
+      }
+      if (word.endsWith(",")
+          && i + 1 < words.size()
+          && SETTING.matcher(words.get(i + 1)).matches()) {
+        word = word.substring(0, word.length() - 1); // As in "a=1, b=2".
+      }
+      arguments.addAll(List.of(BEFORE_SETTING.split(word)));
+    }
+    return List.copyOf(arguments);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** How {@code hunt} and {@code shrink} end, for people and with {@code --json}. */
+class HuntSummaryTest {
+
+  private static final String SHORT = "--duration=1s --rate=20 --nodes=3 --seed=1";
+  private static final String BUGGY =
+      "--deviation=follower-local-read --workload=register --duration=2s --rate=200 --nodes=3"
+          + " --faults=none --seed=1 --until-found --runs=20";
+
+  @TempDir Path directory;
+
+  @Test
+  void countsWorkloadsAndFaultsAcrossResume() {
+    hunt(
+        "--duration=6s --rate=20 --seed=1 --workload=set --faults=kill --every=2s --fault-duration=500ms --runs=1");
+    Ran resumed = hunt("--resume --runs=2");
+
+    assertThat(resumed.out())
+        .contains("workloads (runs): set 2\n", "faults (runs): kill 2\n")
+        .containsPattern("coverage: \\d+ of \\d+ points reached");
+    assertThat(lastRows(resumed)).contains("VALID    no violation found in 2 runs");
+  }
+
+  @Test
+  void ignoredOptionsAreReportedAndDoNotChangeTheRuns() {
+    JsonNode plain = json(hunt(SHORT + " --runs=4 --json"));
+    Ran withHosts = hunt(SHORT + " --runs=4 --json --hosts=a,b --cluster=simulated");
+
+    assertThat(withHosts.status()).isZero();
+    assertThat(withHosts.err()).contains("--hosts is ignored").doesNotContain("--cluster");
+    assertThat(json(withHosts).get("exercised")).isEqualTo(plain.get("exercised"));
+    assertThat(hunt("--cluster=docker").status()).isEqualTo(254);
+  }
+
+  @Test
+  void verdictAndReportAreVisibleOnASmallTerminal() {
+    for (Ran ran : List.of(hunt(BUGGY), shrink())) {
+      assertThat(ran.status()).as(ran.err()).isEqualTo(1);
+      assertThat(lastRows(ran)).containsPattern("(?m)^INVALID +\\S").contains("report.html");
+    }
+  }
+
+  @Test
+  void standardOutputIsOnlyJson() {
+    Ran found = hunt(BUGGY + " --json");
+    assertThat(found.status()).isEqualTo(1);
+    assertThat(json(found).get("verdict").asString()).isEqualTo("INVALID");
+    JsonNode finding = json(found).get("findings").get(0);
+    assertThat(Path.of(finding.get("report").asString())).isRegularFile();
+    assertThat(finding.get("again").get(0).asString()).contains(" run ", "--seed");
+
+    Ran shrunk = shrink("--json");
+    assertThat(shrunk.status()).isEqualTo(1);
+    assertThat(json(shrunk).get("verdict").asString()).isEqualTo("INVALID");
+  }
+
+  @Test
+  void longHuntsShowTheirMinutes() {
+    assertThat(HuntScreen.time(Duration.ofMinutes(137).toMillis())).isEqualTo("2 h 17 min");
+    assertThat(HuntScreen.time(Duration.ofSeconds(90).toMillis())).isEqualTo("1 min 30 s");
+  }
+
+  private Ran hunt(String options) {
+    List<String> words = new ArrayList<>(List.of("hunt", "--threads=1", "--out=" + directory));
+    words.add("--regressions=" + directory.resolve("regressions.txt"));
+    words.addAll(List.of(options.split(" ")));
+    return run(words.toArray(String[]::new));
+  }
+
+  private Ran shrink(String... options) {
+    List<String> words =
+        new ArrayList<>(List.of("shrink", "latest", "--time-limit=3s", "--out=" + directory));
+    words.addAll(List.of(options));
+    return run(words.toArray(String[]::new));
+  }
+
+  /** Parses the whole output; anything before or after the object is an error. */
+  private static JsonNode json(Ran ran) {
+    return JsonMapper.shared().readTree(ran.out());
+  }
+
+  /** Returns the lines that an 80x24 terminal shows above the next prompt. */
+  private static String lastRows(Ran ran) {
+    List<String> visible = new ArrayList<>();
+    int rows = 0;
+    for (String line : ran.out().lines().toList().reversed()) {
+      rows += Math.max(1, Math.ceilDiv(line.length(), 80));
+      if (rows < 24) {
+        visible.addFirst(line);
+      }
+    }
+    return String.join("\n", visible);
+  }
+}
