@@ -1,0 +1,253 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.ReferencePage.code;
+import static dev.faultline.harness.cli.ReferencePage.markdown;
+
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.results.ExitCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Generates docs/reference/cli.md. */
+final class CommandLinePage {
+
+  private final ReferencePage page = new ReferencePage("Command-line reference");
+  private final CommandSpec root = Main.commandLine().getCommandSpec();
+
+  private CommandLinePage() {}
+
+  static ReferencePage generate() {
+    return new CommandLinePage().write();
+  }
+
+  private ReferencePage write() {
+    page.text(
+        """
+        This page lists every command with its options. `faultline COMMAND --help` prints the same text.
+
+        Write an option as `--name value` or `--name=value`. A `TIME` needs a unit, as in `500ms`, `30s`, `5m` or `1h`.
+        Results go to standard output, and progress and errors go to standard error. With `--json`, standard output
+        contains only JSON.
+        """);
+    List<CommandSpec> commands = below(root).toList();
+    page.table(
+        List.of("Command", "Purpose"),
+        commands.stream()
+            .map(command ->
+                List.of(link(command), markdown(new CommandHelp(command).description().getFirst())))
+            .toList());
+    exitCodes();
+    commands.forEach(this::command);
+    huntJson();
+    environment();
+    aliases(commands);
+    return page;
+  }
+
+  private static Stream<CommandSpec> below(CommandSpec parent) {
+    return parent.subcommands().values().stream()
+        .map(CommandLine::getCommandSpec)
+        .filter(command -> !(command.userObject() instanceof Main.MaintainersCommand))
+        .flatMap(command -> Stream.concat(Stream.of(command), below(command)));
+  }
+
+  private static String name(CommandSpec command) {
+    return command.qualifiedName().substring("faultline ".length());
+  }
+
+  private static String link(CommandSpec command) {
+    return "[%s](#%s)".formatted(code(name(command)), name(command).replace(' ', '-'));
+  }
+
+  private void exitCodes() {
+    page.heading(2, "Exit codes");
+    page.table(
+        List.of("Code", "Meaning"),
+        Stream.of(ExitCode.values())
+            .sorted(Comparator.comparingInt(ExitCode::status))
+            .map(code -> List.of(String.valueOf(code.status()), meaning(code)))
+            .toList());
+    page.text(
+        "If a command covers several runs or files, it exits with the first of these codes that applies: "
+            + Stream.of(ExitCode.values())
+                .map(code -> String.valueOf(code.status()))
+                .collect(Collectors.joining(", "))
+            + ".");
+  }
+
+  private static String meaning(ExitCode code) {
+    return switch (code) {
+      case VALID -> "VALID: no violation was found. For a command without a verdict, success.";
+      case INVALID ->
+          "INVALID: a guarantee was violated, a node crashed, or the cluster did not recover.";
+      case UNKNOWN ->
+          "UNKNOWN: the test was inconclusive. See [Troubleshooting](../troubleshooting.md).";
+      case LIMIT_MISSED -> "Every run was VALID, but a performance limit was exceeded.";
+      case NOT_READY -> "The environment is not ready, for example because a program is missing.";
+      case INTERRUPTED -> "Interrupted.";
+      case BAD_INPUT -> "An option, a configuration file or a history is invalid.";
+      case INTERNAL_ERROR -> "Internal error in Faultline.";
+    };
+  }
+
+  private void command(CommandSpec command) {
+    CommandHelp help = new CommandHelp(command);
+    page.heading(2, name(command));
+    page.preformatted("text", List.of(help.usage()));
+    page.text(markdown(String.join(" ", help.description())));
+    page.preformatted("sh", help.examples());
+    help.sections()
+        .forEach((heading, arguments) -> {
+          Map<String, String> definitions = new LinkedHashMap<>();
+          arguments.stream()
+              .filter(argument ->
+                  heading.equals("Common options") || !isListedUnderRun(command, argument))
+              .forEach(argument ->
+                  definitions.put(
+                      code(CommandHelp.term(argument)),
+                      markdown(CommandHelp.description(argument))));
+          if (!definitions.isEmpty()) {
+            page.text("**" + heading + "**");
+            page.definitions(definitions);
+          }
+        });
+    scenarioOptions(command);
+    List<String> preformatted = new ArrayList<>();
+    for (String note : help.notes()) {
+      if (note.startsWith(" ")) {
+        preformatted.add(note.strip());
+      } else {
+        page.preformatted("text", preformatted);
+        preformatted.clear();
+        page.text(markdown(note));
+      }
+    }
+    page.preformatted("text", preformatted);
+    if (!help.exitCodes().isEmpty()) {
+      Map<String, String> codes = new LinkedHashMap<>();
+      help.exitCodes().forEach((status, text) -> codes.put(code(status), markdown(text)));
+      page.text("**Exit codes**");
+      page.definitions(codes);
+    }
+  }
+
+  private static boolean isListedUnderRun(CommandSpec command, ArgSpec argument) {
+    return argument.userObject() instanceof ScenarioKey<?> && !name(command).equals("run");
+  }
+
+  /** Refers to {@code run} for the scenario options, instead of repeating them. */
+  private void scenarioOptions(CommandSpec command) {
+    if (command.options().stream().noneMatch(option -> isListedUnderRun(command, option))) {
+      return;
+    }
+    List<String> missing =
+        Scenario.keys().stream()
+            .map(key -> "--" + key.word())
+            .filter(name -> command.findOption(name) == null || command.findOption(name).hidden())
+            .map(ReferencePage::code)
+            .toList();
+    page.text(
+        "%s also uses the scenario options of [`run`](#run), except %s."
+            .formatted(code(name(command)), String.join(", ", missing)));
+  }
+
+  private void huntJson() {
+    page.heading(2, "JSON output of hunt and shrink");
+    page.text("`hunt --json` and `hunt merge --json` print one object with these members:");
+    Map<String, String> members = new LinkedHashMap<>();
+    for (var member : HuntSummary.Document.class.getRecordComponents()) {
+      members.put(
+          code(member.getName()),
+          switch (member.getName()) {
+            case "version" -> "The version of this format, 1.";
+            case "verdict" -> "`VALID`, `INVALID` or `UNKNOWN`, matching the exit code.";
+            case "seed" -> "The seed of the hunt.";
+            case "runs" -> "The number of runs, including those before `--resume`.";
+            case "invalidRuns" -> "The number of runs with a violation.";
+            case "unknownRuns" -> "The number of inconclusive runs.";
+            case "operations" -> "The number of client operations in all runs.";
+            case "huntedMillis" -> "The real time spent, in milliseconds.";
+            case "simulatedMillis" -> "The simulated time of all runs, in milliseconds.";
+            case "exercised" ->
+                "The objects `workloads`, `faults` and `simulatorFaults` (the optional ones), each with the number of runs by name.";
+            case "coverage" ->
+                "The numbers of coverage points `reached` and in `total`, and the names of those `notReached`.";
+            case "findings" ->
+                "One object for each kind of finding, violations first, with `verdict`, `kind`, `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths.";
+            default -> throw new AssertionError("describe the member " + member.getName());
+          });
+    }
+    page.definitions(members);
+    page.text(
+        """
+        `shrink --json` prints the `run.json` of the smallest run. If the violation does not recur, it prints an object with
+        only `version`, `verdict` (`UNKNOWN`) and `reason`.
+        """);
+  }
+
+  private void environment() {
+    page.heading(2, "Environment variables");
+    page.table(
+        List.of("Variable", "Meaning"),
+        List.of(
+            List.of("`JAVA_HOME`", "The JDK to use."),
+            List.of("`FAULTLINE_HEAP`", "Maximum heap size of Faultline's JVM. Default: `2g`."),
+            List.of(
+                "`FAULTLINE_LOG`",
+                "Level of Faultline's own log on standard error, such as `info`. Default: `error`."),
+            List.of(
+                "`FAULTLINE_STATE`",
+                "Directory for the records with which a run cleans up after a killed one."),
+            List.of(
+                "`FAULTLINE_NO_AOT`", "If set, the JVM startup cache is neither created nor used."),
+            List.of(
+                "`FAULTLINE_NODE_FLAGS`",
+                "Additional JVM flags for the nodes of the bundled server."),
+            List.of(
+                "`FAULTLINE_DOCKER_PORTS`",
+                "If `published`, containers are always reached through published ports."),
+            List.of(
+                "`FAULTLINE_MAX_UPLOAD_MB`",
+                "Limit on the size of the files uploaded to an SSH host. Default: 64."),
+            List.of("`NO_COLOR`", "If set, output has no colors."),
+            List.of(
+                "`CI`", "If set, output has no colors, and progress is printed line by line.")));
+  }
+
+  private void aliases(List<CommandSpec> commands) {
+    page.heading(2, "Former names");
+    page.text(
+        """
+        Renamed options still work under their former names, on the command line and as keys in files. Stored results,
+        such as `hunt.json` and a run's `scenario.yaml`, use the former names. The same holds for
+        [simulator faults](simulator-faults.md#former-names).
+        """);
+    Map<List<String>, List<String>> users = new LinkedHashMap<>();
+    for (CommandSpec command : commands) {
+      for (OptionSpec option : command.options()) {
+        Optional<String> alias =
+            option.hidden() ? Optional.empty() : OptionAliases.of(command, option);
+        alias.ifPresent(former ->
+            users
+                .computeIfAbsent(
+                    List.of(code(former), code(option.longestName())), unused -> new ArrayList<>())
+                .add(code(name(command))));
+      }
+    }
+    List<List<String>> rows = new ArrayList<>();
+    users.forEach(
+        (names, where) -> rows.add(List.of(names.get(0), names.get(1), String.join(", ", where))));
+    page.table(List.of("Former name", "Current name", "Commands"), rows);
+  }
+}

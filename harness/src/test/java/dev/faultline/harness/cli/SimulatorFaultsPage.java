@@ -1,0 +1,75 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.ReferencePage.code;
+import static dev.faultline.harness.cli.ReferencePage.markdown;
+
+import dev.faultline.harness.simulation.WorldFault;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Generates docs/reference/simulator-faults.md. */
+final class SimulatorFaultsPage {
+
+  private SimulatorFaultsPage() {}
+
+  static ReferencePage generate() {
+    ReferencePage page = new ReferencePage("Simulator faults");
+    page.text(
+        """
+        In [deterministic simulation](../explanation/simulation.md), the simulator injects background faults in addition
+        to the [planned faults](faults.md) of `--faults`. `--without` disables simulator faults without changing the rates of the
+        others, which shows whether a finding depends on them. `--with` enables the optional ones.
+        """);
+    page.preformatted(
+        "sh",
+        List.of(
+            "faultline run --cluster simulated --with leader-churn --without power-loss,bit-rot --seed 1"));
+    page.text(
+        """
+        Each fault below names the simulators that implement it: *core* for the bundled server and in-process plugins, *Java* for
+        unmodified Java servers, and *Linux* for unmodified Linux programs. Other simulators ignore it.
+        """);
+    page.heading(2, "Faults that the seed enables");
+    page.text(
+        """
+        Each of these is enabled in about half of all runs, at a random rate, so that one fault cannot always mask another.
+        An unmodified server without planned faults gets only `drift`. Workloads that rely on leases never get `clock-jump`.
+        """);
+    page.definitions(described(false));
+    page.heading(2, "Optional faults");
+    page.text(
+        "These require `--with`. A hunt, which runs many randomized simulations, enables them in some of its runs.");
+    page.definitions(described(true));
+    page.heading(2, "Former names");
+    page.text("These names are still accepted, and stored results use them.");
+    page.table(
+        List.of("Former name", "Current name"),
+        Stream.of(WorldFault.values())
+            .filter(fault -> !fault.word().equals(fault.storedWord()))
+            .map(fault -> List.of(code(fault.storedWord()), code(fault.word())))
+            .toList());
+    return page;
+  }
+
+  private static Map<String, String> described(boolean optional) {
+    Map<String, String> faults = new LinkedHashMap<>();
+    for (WorldFault fault : WorldFault.values()) {
+      if (WorldFault.ASKED_FOR.contains(fault) == optional) {
+        faults.put(
+            code(fault.word()) + " (" + simulators(fault) + ")", markdown(fault.description()));
+      }
+    }
+    return faults;
+  }
+
+  private static String simulators(WorldFault fault) {
+    return switch (fault) {
+      case LOSS, DELAY, FLICKER, DRIFT, STALL, SILENCE -> "core, Java, Linux";
+      case BLACKOUT -> "core, Java";
+      case REPETITION, LEAP, OUTAGE, DECAY, TIE, AMBUSH, OPERATORS, COUPS -> "core";
+      case RACE, ABSENCE, STATICS -> "Java";
+    };
+  }
+}

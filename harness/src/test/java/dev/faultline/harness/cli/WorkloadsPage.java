@@ -1,0 +1,59 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.ReferencePage.code;
+import static dev.faultline.harness.cli.ReferencePage.markdown;
+
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.workloads.WorkloadFactory;
+import dev.faultline.workloads.commands.CommandsWorkload;
+import dev.faultline.workloads.rules.RulesWorkload;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Generates docs/reference/workloads.md. */
+final class WorkloadsPage {
+
+  private WorkloadsPage() {}
+
+  static ReferencePage generate() {
+    ReferencePage page = new ReferencePage("Workloads");
+    page.text(
+        """
+        A workload defines the operations that clients run and the guarantee that their history is checked against. Choose
+        one with `--workload`. If the system's clients cannot perform its operations, Faultline refuses the run and lists
+        the workloads that they support. You can also [write a custom workload](../how-to/custom-workload.md).
+        """);
+    List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
+    all.addAll(List.of(RulesWorkload.UNSAID, CommandsWorkload.FACTORY));
+    for (WorkloadFactory workload : all) {
+      page.heading(2, workload.name());
+      page.text(markdown(workload.description()));
+      if (!workload.options().isEmpty()) {
+        page.text(
+            keys(workload)
+                .map(key -> code("--" + key.word()))
+                .collect(Collectors.joining(", ", "[Options](#options): ", ".")));
+      }
+    }
+    page.heading(2, "Options");
+    page.text(
+        "Each option is also a key of scenario files. Workloads that do not list an option ignore it.");
+    Map<String, String> options = new LinkedHashMap<>();
+    all.stream()
+        .flatMap(WorkloadsPage::keys)
+        .forEach(key ->
+            options.put(code("--" + key.word() + " " + key.argument()), markdown(key.help())));
+    page.definitions(options);
+    return page;
+  }
+
+  private static Stream<ScenarioKey<?>> keys(WorkloadFactory workload) {
+    return workload.options().stream().map(option -> Scenario.named(option.name()));
+  }
+}
