@@ -8,7 +8,8 @@ public record Link(String from, String to) implements Comparable<Link> {
 
   public Link {
     if (from.equals(to)) {
-      throw new IllegalArgumentException("a link joins two nodes, not " + from + " with itself");
+      throw new IllegalArgumentException(
+          "a link needs two different nodes, but both ends are " + from);
     }
   }
 

@@ -77,8 +77,8 @@ final class ChaosInvocation
     }
     if (wanted.contains(Report.class)) {
       throw new IllegalArgumentException(
-          "a test takes the Report of a run whose clients are the harness's, or a Cluster for"
-              + " clients of its own, not both");
+          "a test method can take a Report (Faultline runs the clients) or a Cluster (the test"
+              + " runs its own clients), but not both");
     }
     cluster = Cluster.start(scenario(), List.of(again(context)));
   }

@@ -45,7 +45,7 @@ final class ChaosTestExtension
       store.put(MISSING, missing);
     }
     return missing.isEmpty()
-        ? ConditionEvaluationResult.enabled("nothing is missing")
+        ? ConditionEvaluationResult.enabled("all requirements are met")
         : ConditionEvaluationResult.disabled(missing);
   }
 

@@ -124,8 +124,7 @@ public final class Cluster implements AutoCloseable {
       throw new IllegalArgumentException(e.getMessage() + ". " + e.remedy(), e);
     }
     if (struck.effect() != Effect.EFFECTIVE) {
-      throw new IllegalStateException(
-          fault + " was not seen to have an effect: " + struck.detail());
+      throw new IllegalStateException(fault + " had no observable effect: " + struck.detail());
     }
     return struck.targets();
   }
@@ -209,7 +208,7 @@ public final class Cluster implements AutoCloseable {
     return exits.isEmpty()
         ? ""
         : exits.stream()
-                .map(exit -> exit.node() + " ended by itself, exit code " + exit.exitCode())
+                .map(exit -> exit.node() + " exited unexpectedly with code " + exit.exitCode())
                 .collect(Collectors.joining("; "))
             + logs();
   }

@@ -113,7 +113,7 @@ public final class Faultline {
       case EnvironmentException e -> new NotReadyException(String.valueOf(e.getMessage()), e);
       case IOException e -> new UncheckedIOException(e);
       case RuntimeException e -> e;
-      case null, default -> new IllegalStateException("the run broke off: " + failure, failure);
+      case null, default -> new IllegalStateException("the run was aborted: " + failure, failure);
     };
   }
 

@@ -34,8 +34,8 @@ final class JsonValues {
       case Map<?, ?> members -> object(members);
       default ->
           throw new IllegalArgumentException(
-              "a history cannot hold the %s %s; give it a whole number, text, a boolean, a list or a map of these"
-                  .formatted(value.getClass().getName(), value));
+              "cannot record the %s %s in a history; use an integer, a string, a boolean, or a list or"
+                  + " map of these".formatted(value.getClass().getName(), value));
     };
   }
 

@@ -222,7 +222,9 @@ public final class RecordedHistory {
       synchronized (RecordedHistory.this) {
         if (over) {
           throw new IllegalStateException(
-              "it was already said what became of this " + invoked.f() + "; that is said once");
+              "this "
+                  + invoked.f()
+                  + " was already completed; an operation can be completed only once");
         }
         over = true;
         add(completion);
@@ -273,7 +275,7 @@ public final class RecordedHistory {
         Models.named(model)
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "there is no model '%s'%s There is: %s"
+                    "unknown model '%s'%s Available: %s"
                         .formatted(
                             model,
                             NearestName.hint(model, Models.names()),

@@ -109,7 +109,7 @@ public final class ScenarioBuilder {
     URL resource = loader == null ? null : loader.getResource(name);
     if (resource == null || !resource.getProtocol().equals("file")) {
       throw new IllegalArgumentException(
-          "there is no file %s, nor a file of this name among the test's resources"
+          "%s was not found, either as a file or as a test resource"
               .formatted(path.toAbsolutePath()));
     }
     try {

@@ -130,7 +130,7 @@ class ClusterIT {
               }
             })
         .isInstanceOf(AssertionError.class)
-        .hasMessageMatching("(?s).*n2 (has exited|ended by itself, exit code 3).*");
+        .hasMessageMatching("(?s).*n2 (has exited|exited unexpectedly with code 3).*");
   }
 
   @Test
@@ -138,7 +138,7 @@ class ClusterIT {
     assertThatThrownBy(
             () -> Faultline.run(scenario -> scenario.system(Mortal.class).faults("kill")))
         .isInstanceOf(NotReadyException.class)
-        .hasMessageContaining("no clients of Mortal")
+        .hasMessageContaining("no client for Mortal")
         .hasMessageContaining("Override clients()");
   }
 }

@@ -105,7 +105,7 @@ class RecordedHistoryTest {
   void mistakesOfTheTestSayWhatToDo() {
     assertThatThrownBy(() -> history.invoke("write", "x", new Object()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("give it a whole number");
+        .hasMessageContaining("use an integer");
     assertThatThrownBy(() -> history.assertLinearizable("regster"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("register");

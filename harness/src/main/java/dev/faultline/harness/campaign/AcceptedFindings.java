@@ -48,7 +48,7 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
     if (!entry.getKey().matches("F-[0-9a-f]{8}")) {
       throw new UserError(
           entry.getValue().where(),
-          "'%s' is no finding; a campaign prints the names of its own, such as F-3f2a91c0"
+          "'%s' is not a finding identifier; use one that a campaign printed, such as F-3f2a91c0"
               .formatted(entry.getKey()));
     }
     return entry.getKey();
@@ -60,7 +60,7 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
         .orElseThrow(() ->
             new UserError(
                 entry.getValue().where(),
-                "say why %s is accepted; a reason that begins with # needs quotes"
+                "give a reason for accepting %s; a reason that starts with # needs quotes"
                     .formatted(entry.getKey())));
   }
 }

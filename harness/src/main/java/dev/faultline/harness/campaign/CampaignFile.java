@@ -125,9 +125,7 @@ public record CampaignFile(
     throw named.matches(".*/.*|.*\\.ya?ml")
         ? new UserError("campaign", TextFile.missing(file))
         : new UserError(
-            named,
-            "there is no such file, and no campaign of that name"
-                + NearestName.choice(named, names));
+            named, "no such file or built-in campaign" + NearestName.choice(named, names));
   }
 
   /** Reads campaign files, and says where one cannot be understood. */
@@ -143,7 +141,7 @@ public record CampaignFile(
     CampaignFile campaign(YamlNode node) {
       YamlNode.Mapping said = node.mapping("a campaign", List.of());
       if (said.entries().isEmpty()) {
-        throw new UserError(file.toString(), "nothing is said in it");
+        throw new UserError(file.toString(), "the file is empty");
       }
       List<YamlNode> matrix =
           switch (said.value(MATRIX).orElse(null)) {
@@ -214,7 +212,7 @@ public record CampaignFile(
 
     private Part part(
         YamlNode node, GivenOptions common, List<Optional<Seed>> standard, boolean hasPlugins) {
-      YamlNode.Mapping said = node.mapping("a part of the matrix", List.of());
+      YamlNode.Mapping said = node.mapping("a matrix entry", List.of());
       GivenOptions fixed = common;
       List<List<Choice>> axes = new ArrayList<>();
       for (Map.Entry<String, YamlNode.Entry> entry : said.entries().entrySet()) {
@@ -224,7 +222,7 @@ public record CampaignFile(
         if (OWN_KEYS.contains(entry.getKey())) {
           throw new UserError(
               entry.getValue().where(),
-              "'" + entry.getKey() + "' is for the whole campaign; say it outside of the matrix");
+              "'" + entry.getKey() + "' applies to the whole campaign; move it out of the matrix");
         }
         ScenarioKey<?> key = key(entry, hasPlugins);
         if (entry.getValue().value() instanceof YamlNode.Items(String where, var values)) {
@@ -241,7 +239,7 @@ public record CampaignFile(
 
     private List<Choice> axis(ScenarioKey<?> key, String where, List<YamlNode> values) {
       if (values.isEmpty()) {
-        throw new UserError(where, "'" + key + "' needs a value at least");
+        throw new UserError(where, "'" + key + "' needs at least one value");
       }
       List<Choice> choices = new ArrayList<>();
       for (YamlNode value : values) {
@@ -283,7 +281,8 @@ public record CampaignFile(
       }
       throw new UserError(
           value.where(),
-          "'seeds' takes how many fresh ones, 1 to 100000, or a list of seeds such as [1, 0x2a]");
+          "'seeds' must be a number of random seeds from 1 to 100000, or a list of seeds such as"
+              + " [1, 0x2a]");
     }
   }
 }

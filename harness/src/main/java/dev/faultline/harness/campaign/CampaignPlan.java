@@ -86,9 +86,9 @@ public final class CampaignPlan {
     if (plan.cells.isEmpty() && !plan.leftOut.isEmpty()) {
       throw new UserError(
           "--" + ClusterSettings.DEVIATION.word(),
-          "no system of this campaign knows '"
+          "no system in this campaign has the deviation '"
               + stronger.get(ClusterSettings.DEVIATION)
-              + "'; 'list deviations' shows what there is");
+              + "'; see 'list deviations'");
     }
     return new Planned(List.copyOf(plan.cells), List.copyOf(plan.leftOut));
   }
@@ -112,12 +112,17 @@ public final class CampaignPlan {
       if (stronger.containsKey(key)) {
         throw new UserError(
             "--" + key.word(),
-            "the campaign's matrix has several values of it (" + part.where() + ")");
+            "cannot be overridden, because the campaign's matrix gives it several values ("
+                + part.where()
+                + ")");
       }
     }
     if (runs + cells.size() > MOST_CELLS) {
       throw new UserError(
-          part.where(), "a campaign has at most " + MOST_CELLS + " runs; leave something out");
+          part.where(),
+          "a campaign can have at most "
+              + MOST_CELLS
+              + " runs; use fewer seeds or a smaller matrix");
     }
     for (List<Choice> combination : Lists.cartesianProduct(part.axes())) {
       add(part, combination, campaign);
@@ -143,12 +148,16 @@ public final class CampaignPlan {
     if (!places.add(place)) {
       throw new UserError(
           part.where(),
-          "two places of the matrix are called '" + place + "'; give one of its parts a 'name'");
+          "two configurations in the matrix are named '"
+              + place
+              + "'; give one of the matrix entries a 'name'");
     }
     if (place.length() > LONGEST_PLACE) {
       throw new UserError(
           part.where(),
-          "'" + place + "' is too long for a name; shorten it with a 'name' and fewer values");
+          "the configuration name '"
+              + place
+              + "' is too long; give the matrix entry a 'name' and fewer values");
     }
     Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(stronger)));
     if (stronger.containsKey(ClusterSettings.DEVIATION) && !knowsItsDeviation(scenario)) {

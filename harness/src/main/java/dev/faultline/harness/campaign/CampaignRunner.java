@@ -189,7 +189,7 @@ public final class CampaignRunner {
       screen = String.valueOf(e.getMessage());
     } catch (IOException e) {
       code = ExitCode.UNKNOWN;
-      why = FullDisk.named("what the run had written is lost: " + e);
+      why = FullDisk.named("the run's output was lost: " + e);
       screen = why;
     } catch (UserError e) {
       throw e;
@@ -198,7 +198,7 @@ public final class CampaignRunner {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace));
       code = ExitCode.INTERNAL_ERROR;
-      why = "Faultline itself failed: " + e;
+      why = "internal error in Faultline: " + e;
       screen = trace.toString();
     }
     long nanos = System.nanoTime() - startedNanos;

@@ -52,8 +52,8 @@ public record ComparedSystem(
           "--systems",
           "'"
               + text
-              + "' is no system; write a name or a file, such as raft, and around it what you need"
-              + " of NAME=raft:DEVIATION@PROGRAM --ARGUMENT");
+              + "' is not a valid system; use a name or a file, such as raft. The full form is"
+              + " NAME=raft:DEVIATION@PROGRAM --ARGUMENT");
     }
     return new ComparedSystem(
         Optional.ofNullable(parts.group("name")),

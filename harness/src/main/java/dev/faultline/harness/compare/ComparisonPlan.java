@@ -66,9 +66,8 @@ public record ComparisonPlan(
             .orElseThrow(() ->
                 new UserError(
                     "systems",
-                    "there are no links that all of "
-                        + systems.stream().map(ComparedSystem::system).toList()
-                        + " can have, so they cannot be given the same faults"));
+                    systems.stream().map(ComparedSystem::system).toList()
+                        + " support no common --links mode, so they cannot be given the same faults"));
     Seed seed = scenarios.getFirst().seed();
     GivenOptions all =
         shared.with(ClusterSettings.LINKS, links.word()).with(Scenario.SEED, seed.toString());
@@ -139,7 +138,7 @@ public record ComparisonPlan(
         if (named.put(name, compared) != null) {
           throw new UserError(
               "--systems",
-              "two systems are called '%s'; give them names of your choice, such as old=%s,new=%s"
+              "two systems are named '%s'; give them different names, such as old=%s,new=%s"
                   .formatted(name, compared.system(), compared.system()));
         }
         checkProgram(name, scenario.cluster());
@@ -149,7 +148,7 @@ public record ComparisonPlan(
         } else if (!common.equals(faults)) {
           throw new UserError(
               "systems",
-              "%s and %s cannot suffer the same faults, so their plans would differ"
+              "%s and %s do not support the same faults, so their fault plans would differ"
                   .formatted(named.firstEntry().getKey(), name));
         }
       }
@@ -174,7 +173,8 @@ public record ComparisonPlan(
     Optional<String> program =
         cluster.kind() == ClusterKind.PROCESS ? cluster.options().program() : Optional.empty();
     if (program.isPresent() && !Files.exists(Path.of(program.get()))) {
-      throw new UserError("--systems", "there is no program " + program.get() + " for " + name);
+      throw new UserError(
+          "--systems", "the program " + program.get() + " for " + name + " was not found");
     }
   }
 

@@ -99,7 +99,8 @@ public final class Interpreter {
     CompletableFuture<Result> result = new CompletableFuture<>();
     scheduler.post(() -> {
       if (run != null) {
-        result.completeExceptionally(new IllegalStateException("another generator runs"));
+        result.completeExceptionally(
+            new IllegalStateException("another generator is already running"));
         return;
       }
       if (closedForGood) {

@@ -48,7 +48,7 @@ public final class FaultSweeper implements Sweeper {
       new LocalCommand(words.subList(2, words.size()), Path.of(".")).run();
       return List.of(what);
     } catch (IOException e) {
-      return List.of(what + " (which may still be there: " + e.getMessage() + ")");
+      return List.of(what + " (which may still be active: " + e.getMessage() + ")");
     }
   }
 }

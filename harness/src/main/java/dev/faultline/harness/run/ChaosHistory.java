@@ -77,7 +77,7 @@ final class ChaosHistory {
   private void write() throws IOException {
     WallReading wall = clock;
     if (wall == null) {
-      throw new IOException(file + " does not tell what time it was when the run began");
+      throw new IOException(file + " does not record the wall-clock time at which the run started");
     }
     Set<String> planned = new LinkedHashSet<>();
     Queue<Event> events = events(wall, planned);

@@ -78,12 +78,12 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
       List<String> words, Map<String, String> names, Map<What, Instant> begun, List<Told> faults) {
     if (words.size() < 3 || words.size() > 4) {
       throw new IllegalArgumentException(
-          "'%s' is not: a time, what is broken, the nodes, and 'begin' or 'end'"
+          "invalid line '%s'; expected a time, a fault name, the nodes, and 'begin' or 'end'"
               .formatted(String.join(" ", words)));
     }
     Instant time = time(words.getFirst());
     if (!WORD.matcher(words.get(1)).matches()) {
-      throw new IllegalArgumentException("'" + words.get(1) + "' is no name of a fault");
+      throw new IllegalArgumentException("'" + words.get(1) + "' is not a valid fault name");
     }
     What what = new What(words.get(1), words.size() == 3 ? List.of() : nodes(words.get(2), names));
     switch (words.getLast()) {
@@ -94,7 +94,7 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
       }
       default ->
           throw new IllegalArgumentException(
-              "'" + words.getLast() + "' is neither 'begin' nor 'end'");
+              "expected 'begin' or 'end', found '" + words.getLast() + "'");
     }
   }
 
@@ -102,7 +102,7 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
     if (SECONDS.matcher(word).matches()) {
       BigDecimal seconds = new BigDecimal(word);
       if (seconds.longValue() >= LATEST_SECOND) {
-        throw new IllegalArgumentException("'" + word + "' is no time in seconds since 1970");
+        throw new IllegalArgumentException("'" + word + "' is not a valid Unix time in seconds");
       }
       return Instant.ofEpochSecond(
           seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue());
@@ -111,7 +111,9 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
       return OffsetDateTime.parse(word).toInstant();
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "'%s' is no time such as 2026-11-23T15:45:21.5Z or 1795794321.5".formatted(word), e);
+          "'%s' is not a valid time; use a form such as 2026-11-23T15:45:21.5Z or 1795794321.5"
+              .formatted(word),
+          e);
     }
   }
 
@@ -121,7 +123,7 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
       String node = names.get(name);
       if (node == null) {
         throw new IllegalArgumentException(
-            "there is no node '%s'; there are %s"
+            "unknown node '%s'; the nodes are %s"
                 .formatted(name, String.join(", ", new LinkedHashSet<>(names.values()))));
       }
       nodes.add(node);

@@ -132,7 +132,7 @@ record ClusterPhase(
       return cluster.clients(request.system(), timeout);
     } catch (UnsupportedOperationException e) { // Such as a system that only a test speaks to.
       throw new EnvironmentException(
-          "the harness has no clients of " + request.system().name(),
+          "Faultline has no client for " + request.system().name(),
           String.valueOf(e.getMessage()),
           e);
     }

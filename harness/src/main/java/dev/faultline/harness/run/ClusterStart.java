@@ -145,7 +145,7 @@ record ClusterStart(
                 .formatted(readyWithin.toSeconds(), cause.getMessage()),
             logged(cluster.nodes())
                 + environment.hint()
-                + " If it only needs longer, give it more with --start-timeout.",
+                + " If the cluster needs more time to start, raise --start-timeout.",
             false)
         : new Obstacle(
             "the cluster could not be started: " + cause.getMessage(),
@@ -166,11 +166,11 @@ record ClusterStart(
     LogTail log = environment.log(exit.node());
     List<String> shown = log.last(LOG_LINES_SHOWN);
     return new Obstacle(
-        "node %s ended at once, exit code %d%s"
+        "node %s exited during startup with code %d%s"
             .formatted(exit.node(), exit.exitCode(), log.cause().map(": "::concat).orElse("")),
         shown.isEmpty()
-            ? "It wrote nothing to its log in " + log.place() + "."
-            : "The end of its log in " + log.place() + ":\n    " + String.join("\n    ", shown),
+            ? "Its log in " + log.place() + " is empty."
+            : "Last lines of its log in " + log.place() + ":\n    " + String.join("\n    ", shown),
         log.tellsOfATakenPort());
   }
 

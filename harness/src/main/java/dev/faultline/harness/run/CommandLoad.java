@@ -103,7 +103,7 @@ final class CommandLoad implements Composer.Log {
     } else if (end.exitCode() == 0) {
       record(process, EventType.OK, command, null, null);
     } else {
-      people.accept(command + " ended with exit code " + end.exitCode());
+      people.accept(command + " exited with code " + end.exitCode());
       record(
           process,
           EventType.FAIL,
@@ -115,7 +115,7 @@ final class CommandLoad implements Composer.Log {
 
   @Override
   public void missed(TestCommand command, String why) {
-    people.accept(command + " does not run: " + why);
+    people.accept(command + " could not be run: " + why);
     int process = process(SLOTS - 1);
     record(process, EventType.INVOKE, command, null, null);
     record(process, EventType.FAIL, command, null, CommandsChecker.missed(why));

@@ -43,7 +43,7 @@ final class GcPauses implements AutoCloseable {
       try {
         emitter.removeNotificationListener(listener);
       } catch (ListenerNotFoundException e) {
-        throw new IllegalStateException("a listener that was added is not there", e);
+        throw new IllegalStateException("the GC listener is no longer registered", e);
       }
     }
   }

@@ -156,8 +156,9 @@ record LoadedSystem(
           || faults.stream().filter(other -> other.name().equals(name)).count() > 1) {
         throw new UserError(
             "faults",
-            "a fault of %s is called '%s', which is no name or another one's; use small letters, digits and dashes"
-                .formatted(fault.getClass().getName(), name));
+            "%s defines a fault with the invalid or duplicate name '%s'; use a unique name of"
+                + " lowercase letters, digits and dashes"
+                    .formatted(fault.getClass().getName(), name));
       }
     }
     return faults;
@@ -173,14 +174,14 @@ record LoadedSystem(
     if (deviation.isPresent() && !names.contains(deviation.get())) {
       throw new UserError(
           "deviation",
-          "%s knows no deviation '%s'%s%s"
+          "%s has no deviation '%s'%s%s"
               .formatted(
                   system.name(),
                   deviation.get(),
                   NearestName.hint(deviation.get(), names),
                   names.isEmpty()
-                      ? "; 'list deviations' tells which systems have any"
-                      : " (there are: " + String.join(", ", names) + ")"));
+                      ? "; 'list deviations' shows which systems have deviations"
+                      : " (available: " + String.join(", ", names) + ")"));
     }
     checkServices(scenario.cluster());
     Optional<String> refusal = system.refusal(scenario.cluster().options());
@@ -199,12 +200,12 @@ record LoadedSystem(
         throw new UserError(
             "services",
             known.isEmpty()
-                ? "only a compose file has services; say how many --nodes"
-                : "no service is called '" + service + "'" + NearestName.choice(service, known));
+                ? "services can be named only for a Compose file; use --nodes with a number"
+                : "unknown service '" + service + "'" + NearestName.choice(service, known));
       }
     }
     if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
-      throw new UserError("cluster", "services are containers; leave out --cluster");
+      throw new UserError("cluster", "Compose services always run in containers; remove --cluster");
     }
   }
 
@@ -222,7 +223,7 @@ record LoadedSystem(
       throw new UserError(
           "tls",
           system.name()
-              + " does not say how it speaks TLS; a YAML file does by 'tls', a class by withTls()");
+              + " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class");
     }
     return secured.get();
   }
@@ -259,15 +260,16 @@ record LoadedSystem(
     if (!missing.isEmpty()) {
       throw new UserError(
           "workload " + run.workload().name(),
-          "clients of %s cannot perform %s, only %s%s. Workloads that they can carry out: %s. A driver of your own may perform more, and say so in supports()."
-              .formatted(
-                  run.system().name(),
-                  names(missing),
-                  names(known),
-                  missing.equals(List.of(Operation.CompareAndSet.class))
-                      ? "; leave them out with --cas 0"
-                      : "",
-                  possible(known)));
+          "clients of %s do not support %s, only %s%s. Supported workloads: %s. A custom driver"
+              + " can declare more operations in supports()."
+                  .formatted(
+                      run.system().name(),
+                      names(missing),
+                      names(known),
+                      missing.equals(List.of(Operation.CompareAndSet.class))
+                          ? "; disable compare-and-set with --cas 0"
+                          : "",
+                      possible(known)));
     }
   }
 
@@ -290,7 +292,7 @@ record LoadedSystem(
         possible.add(factory.name());
       }
     }
-    return possible.isEmpty() ? "none of ours" : String.join(", ", possible);
+    return possible.isEmpty() ? "none of the built-in ones" : String.join(", ", possible);
   }
 
   private static String names(Collection<Class<? extends Operation>> operations) {

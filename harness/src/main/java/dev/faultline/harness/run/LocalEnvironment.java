@@ -96,7 +96,7 @@ final class LocalEnvironment implements RunEnvironment {
       switch (e.getCause()) {
         case EnvironmentException lacking -> throw lacking;
         case IOException unreadable -> throw unreadable;
-        case null, default -> throw new IllegalStateException("the run broke off", e.getCause());
+        case null, default -> throw new IllegalStateException("the run was aborted", e.getCause());
       }
     }
   }
@@ -156,12 +156,13 @@ final class LocalEnvironment implements RunEnvironment {
                     request.scenario().cluster().system(), request.scenario().cluster().plugins()),
                 request.scenario().cluster().endpoints(),
                 ledger);
-        case SIMULATED -> throw new IllegalStateException("simulations have a world of their own");
+        case SIMULATED ->
+            throw new IllegalStateException("a simulated run cannot use the local environment");
       };
     } catch (IOException e) {
       throw new EnvironmentException(
           String.valueOf(e.getMessage()),
-          "'" + ShellCommand.of(List.of("doctor")) + "' tells what is missing.",
+          "Run '" + ShellCommand.of(List.of("doctor")) + "' to see what is missing.",
           e);
     }
   }
@@ -219,7 +220,7 @@ final class LocalEnvironment implements RunEnvironment {
             ? ""
             : String.format(
                 Locale.ROOT,
-                " This machine is busy with other work: a load of %.0f on %d processors.",
+                " This machine is overloaded: its load is %.0f on %d CPUs.",
                 average,
                 MACHINE.getAvailableProcessors()));
   }

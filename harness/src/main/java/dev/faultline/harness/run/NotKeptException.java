@@ -20,15 +20,15 @@ public final class NotKeptException extends EnvironmentException {
    */
   public NotKeptException(String what, Path directory, IOException cause) {
     super(
-        FullDisk.named("no %s can be kept in %s: %s".formatted(what, directory, reason(cause))),
-        "Make the directory writable, free space, or name another one with --out.",
+        FullDisk.named("cannot save the %s in %s: %s".formatted(what, directory, reason(cause))),
+        "Make the directory writable, free some space, or choose another directory with --out.",
         cause);
   }
 
   private static String reason(IOException cause) {
     return switch (cause) {
-      case AccessDeniedException e -> "no permission to use " + e.getFile();
-      case FileAlreadyExistsException e -> e.getFile() + " is a file";
+      case AccessDeniedException e -> "permission denied: " + e.getFile();
+      case FileAlreadyExistsException e -> e.getFile() + " is a file, not a directory";
       case FileSystemException e when e.getReason() != null -> e.getFile() + ": " + e.getReason();
       default -> cause.toString();
     };

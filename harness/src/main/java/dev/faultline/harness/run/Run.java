@@ -183,7 +183,7 @@ public final class Run {
     try {
       return HistoryReader.read(directory.historyNdjson());
     } catch (HistoryFormatException e) {
-      throw new IllegalStateException("this run wrote a history that cannot be read", e);
+      throw new IllegalStateException("cannot read back the history that this run wrote", e);
     }
   }
 }

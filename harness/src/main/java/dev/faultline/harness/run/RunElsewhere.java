@@ -65,8 +65,8 @@ final class RunElsewhere {
       int status = jvm.onExit().join().exitValue();
       if (status != 0 || !Files.exists(work.resolve(OUTCOME))) {
         throw new EnvironmentException(
-            "the JVM in which the servers were simulated ended with exit code " + status,
-            "It said: " + Files.readString(said.toPath()).strip());
+            "the JVM that simulated the servers exited with code " + status,
+            "Its output: " + Files.readString(said.toPath()).strip());
       }
       String[] outcome = Files.readString(work.resolve(OUTCOME)).split("\n", 3);
       if (outcome[0].equals(REFUSED)) {
@@ -75,7 +75,7 @@ final class RunElsewhere {
       RunReport report = Reanalysis.of(request.runs().resolve(outcome[1]));
       return outcome[2].isEmpty() ? report : report.and(Verdict.unknown(outcome[2]));
     } catch (UserError e) {
-      throw new IllegalStateException("the run has kept a scenario that cannot be read", e);
+      throw new IllegalStateException("cannot read back the scenario that this run saved", e);
     } finally {
       FileTree.delete(work);
     }

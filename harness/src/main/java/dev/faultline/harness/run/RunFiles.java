@@ -53,12 +53,12 @@ record RunFiles(RunRequest request, RunListener listener) {
                       new FaultSweeper()))
               .sweep();
       if (!ended.isEmpty()) {
-        listener.phase("ended what a killed run had left: " + String.join(", ", ended));
+        listener.phase("cleaned up after a killed run: " + String.join(", ", ended));
       }
     } catch (IOException e) {
       throw new EnvironmentException(
-          "what an earlier run left could not be cleaned up: " + e.getMessage(),
-          "Take it away by hand, or name another place for ledgers with FAULTLINE_STATE.",
+          "cannot clean up after an earlier run: " + e.getMessage(),
+          "Remove the leftovers manually, or set FAULTLINE_STATE to another state directory.",
           e);
     }
   }
@@ -96,8 +96,8 @@ record RunFiles(RunRequest request, RunListener listener) {
       return RunLedger.open(RunLedger.directory(), id(directory));
     } catch (IOException e) {
       throw new EnvironmentException(
-          FullDisk.named("the ledger of what has to be cleaned up cannot be written: " + e),
-          "Make %s writable, or name another place with FAULTLINE_STATE."
+          FullDisk.named("cannot write the ledger of resources to clean up: " + e),
+          "Make %s writable, or set FAULTLINE_STATE to another directory."
               .formatted(RunLedger.directory()),
           e);
     }
@@ -116,7 +116,7 @@ record RunFiles(RunRequest request, RunListener listener) {
     try {
       return Optional.of(new NodeData(data(directory)).trim());
     } catch (IOException e) {
-      listener.phase("the nodes' data are kept whole: " + e.getMessage());
+      listener.phase("could not trim the nodes' data, so all of it is kept: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -126,7 +126,7 @@ record RunFiles(RunRequest request, RunListener listener) {
     try {
       FileTree.delete(data(directory));
     } catch (IOException e) {
-      listener.phase("the nodes' data could not be deleted: " + e.getMessage());
+      listener.phase("could not delete the nodes' data: " + e.getMessage());
     }
   }
 

@@ -277,7 +277,7 @@ final class RunLife {
             recorder.record(
                 NemesisEvents.unrecovered(
                     now, missing, lateNanos, environment.tasksPerProcessor()));
-            tell("no recovery: " + missing);
+            tell("the cluster did not recover: " + missing);
           }
           return null;
         });

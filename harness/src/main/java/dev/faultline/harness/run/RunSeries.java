@@ -112,7 +112,7 @@ public final class RunSeries {
         case IOException cause -> throw cause;
         case EnvironmentException cause -> throw cause;
         case UserError cause -> throw cause;
-        case null, default -> throw new IllegalStateException("a run broke off", e.getCause());
+        case null, default -> throw new IllegalStateException("a run was aborted", e.getCause());
       }
     }
   }

@@ -401,7 +401,7 @@ public record SimulatedRun(
     @Override
     public String hint() {
       return (isUnmodified ? "The nodes' logs are in " + logs + ". " : "")
-          + "The same seed does the same again.";
+          + "The same seed reproduces this failure.";
     }
 
     /** Returns what the clock of this world showed at time 0 of {@code history}. */

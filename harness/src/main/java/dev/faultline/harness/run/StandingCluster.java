@@ -98,8 +98,8 @@ public final class StandingCluster implements AutoCloseable {
       throws EnvironmentException, IOException {
     if (request.scenario().cluster().kind() == ClusterKind.SIMULATED) {
       throw new IllegalArgumentException(
-          "only the harness's own clients reach the nodes of a simulated cluster; use processes or"
-              + " containers");
+          "only Faultline's own clients can reach the nodes of a simulated cluster; use processes"
+              + " or containers");
     }
     return new StandingCluster(request, recorder);
   }

@@ -77,13 +77,13 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
       }
       Optional<CheckResult> before = before(directory);
       remarks.accept(
-          "the workload '%s' is missing (%s); %s. Name the jar that has it with --plugin"
+          "the workload '%s' is not available (%s); %s. Add its JAR file with --plugin"
               .formatted(
                   scenario.workload(),
                   e.getMessage(),
                   before.isPresent()
-                      ? "what its checker found when the run was made stands"
-                      : "what it promises cannot be judged"));
+                      ? "its checker's original result is kept"
+                      : "its guarantees cannot be checked"));
       return new StoredPromise(
           new Unchanged(before.orElseGet(() -> unjudged(scenario.workload()))),
           Plugins.loader(List.of()));

@@ -144,7 +144,7 @@ class DescribedSystemIT {
             """);
     Ran ran = run("run", "--system", system.toString(), "--out", runs(), "--nodes", "3");
     assertThat(ran.status()).isEqualTo(4);
-    assertThat(ran.err()).contains("ended at once, exit code 3", "no license found");
+    assertThat(ran.err()).contains("exited during startup with code 3", "no license found");
   }
 
   private static boolean engineAnswers() {

@@ -112,7 +112,7 @@ class DockerRunIT {
     try (EngineView.Foreigner foreigner = engine.foreigner("not-ours-" + id)) {
       HarnessProcess next = run(Map.of(), "--nodes", "1", "--duration", "1s", "--faults", "none");
       assertThat(next.status()).as(next.said()).isIn(0, 2);
-      assertThat(next.err()).contains("ended what a killed run had left");
+      assertThat(next.err()).contains("cleaned up after a killed run");
       assertNothingLeft(id);
       assertThat(foreigner.isUntouched()).isTrue();
     }
@@ -151,7 +151,7 @@ class DockerRunIT {
     HarnessProcess harness =
         onDocker("--system", "raft", "--image", "faultline/etcd:latest", "--duration", "5s");
     assertThat(harness.status()).as(harness.said()).isEqualTo(4);
-    assertThat(harness.err()).contains("ended at once, exit code 2", "etcd -h");
+    assertThat(harness.err()).contains("exited during startup with code 2", "etcd -h");
     assertNothingLeft(harness.runId());
   }
 

@@ -146,7 +146,7 @@ class RepeatedRunsTest {
         CommandLineFixture.run(
             words.subList(0, words.size() - (watched ? 0 : 2)).toArray(String[]::new));
     if (ran.status() == REFUSED) {
-      assertThat(ran.err()).contains("cannot perform");
+      assertThat(ran.err()).contains("do not support");
       return List.of();
     }
     Path run = out.resolve("latest");

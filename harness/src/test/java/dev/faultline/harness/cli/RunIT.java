@@ -112,7 +112,7 @@ class RunIT {
   void aNodeThatEndsAtOnceIsShownWithItsLastWords() {
     Ran ran = runWith("--system", "stillborn", "--nodes", "3", "--duration", "5s");
     assertThat(ran.status()).isEqualTo(4);
-    assertThat(ran.err()).contains("ended at once, exit code 7", "no license found");
+    assertThat(ran.err()).contains("exited during startup with code 7", "no license found");
   }
 
   @Tag("nightly")

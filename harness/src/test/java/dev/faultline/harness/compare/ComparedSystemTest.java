@@ -51,7 +51,7 @@ class ComparedSystemTest {
   void whatNamesNoSystemIsRefused(String text) {
     assertThatThrownBy(() -> ComparedSystem.parse(text))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("'" + text + "' is no system");
+        .hasMessageContaining("'" + text + "' is not a valid system");
   }
 
   @Test

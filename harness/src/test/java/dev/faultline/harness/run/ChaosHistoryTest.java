@@ -140,11 +140,11 @@ class ChaosHistoryTest {
       quoteCharacter = '"',
       value = {
         "yesterday loss n1 begin, 'yesterday' is no time",
-        "1795448707000 loss n1 begin, no time in seconds",
-        "2026-11-23T15:45:05 loss n1 begin, is no time such as 2026-11-23T15:45:21.5Z",
+        "1795448707000 loss n1 begin, not a valid Unix time in seconds",
+        "2026-11-23T15:45:05 loss n1 begin, use a form such as 2026-11-23T15:45:21.5Z",
         "1795448707 loss n3 begin, there is no node 'n3'; there are n1",
-        "1795448707 loss n1 started, neither 'begin' nor 'end'",
-        "1795448707 begin, \"is not: a time, what is broken, the nodes\""
+        "1795448707 loss n1 started, expected 'begin' or 'end'",
+        "1795448707 begin, \"expected a time, a fault name, the nodes\""
       })
   void aLineThatTellsOfNoFaultIsNamed(String line, String why) {
     assertThat(ChaosLog.of("\n" + line + "\n", "chaos.txt", NAMES).complaints())

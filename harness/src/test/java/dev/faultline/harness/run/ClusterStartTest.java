@@ -54,7 +54,7 @@ class ClusterStartTest {
   void portsThatAreTakenEachTimeEndTheStart() {
     badStarts = 100;
     environment.log = List.of("address already in use: 127.0.0.1:1");
-    assertFailure(play()).hasMessageContaining("node n2 ended at once, exit code 4");
+    assertFailure(play()).hasMessageContaining("node n2 exited during startup with code 4");
     assertThat(clusters).hasSize(4).allMatch(cluster -> cluster.closed);
   }
 
@@ -63,7 +63,7 @@ class ClusterStartTest {
     badStarts = 1;
     environment.log = List.of("no license found");
     assertFailure(play())
-        .hasMessageContaining("node n2 ended at once, exit code 4")
+        .hasMessageContaining("node n2 exited during startup with code 4")
         .hasMessageContaining("no license found");
     assertThat(clusters).singleElement().matches(cluster -> cluster.closed);
   }

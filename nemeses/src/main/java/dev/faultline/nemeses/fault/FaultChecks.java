@@ -28,7 +28,7 @@ final class FaultChecks {
         positive("latency", state.latency());
         if (state.jitter().isNegative() || state.jitter().compareTo(state.latency()) > 0) {
           throw new PlanException(
-              "jitter must lie between 0 and the latency", "Choose a smaller jitter.");
+              "jitter must be between 0 and the latency", "Choose a smaller jitter.");
         }
         yield LinkState.slow(state.latency(), state.jitter());
       }
@@ -37,11 +37,11 @@ final class FaultChecks {
         double probability = state.stallProbability();
         if (!(probability > 0 && probability < 1)) {
           throw new PlanException(
-              "the probability of a stall must lie between 0 and 1, it is " + probability,
+              "the probability of a stall must be between 0 and 1, but is " + probability,
               "Choose a probability such as 0.2.");
         }
         if (state.resetEvery().isNegative()) {
-          throw new PlanException("resetEvery must not be negative", "Use 0s for never.");
+          throw new PlanException("resetEvery must not be negative", "Use 0s to disable resets.");
         }
         yield LinkState.lossy(probability, state.stall(), state.resetEvery());
       }
@@ -81,15 +81,15 @@ final class FaultChecks {
     double rate = clock.rate();
     if (shape == ClockShape.RATE && (!(rate >= SLOWEST && rate <= FASTEST) || rate == 1)) {
       throw new PlanException(
-          "rate must lie between %s and %s and not be 1, it is %s"
+          "rate must be between %s and %s and must not be 1, but is %s"
               .formatted(SLOWEST, FASTEST, rate),
-          "Write, for example, 1.5 for a clock that goes half as fast again.");
+          "For example, 1.5 makes a clock run 50% faster.");
     }
     Duration ahead = clock.ahead();
     if (shape != ClockShape.RATE && (ahead.isZero() || ahead.abs().compareTo(FURTHEST) > 0)) {
       throw new PlanException(
-          "ahead must say by how much a clock is wrong, ten years at most",
-          "Write, for example, 30s, or -30s for a clock that is behind.");
+          "ahead must be a nonzero clock offset of at most ten years",
+          "For example, use 30s, or -30s for a clock that is behind.");
     }
     if (shape == ClockShape.JUMP) {
       positive("period", clock.period());
@@ -100,14 +100,14 @@ final class FaultChecks {
   private static void within(String what, long number, long least, long most) {
     if (number < least || number > most) {
       throw new PlanException(
-          "%s must lie between %s and %s, it is %s".formatted(what, least, most, number),
-          "Choose a number in between.");
+          "%s must be between %s and %s, but is %s".formatted(what, least, most, number),
+          "Choose a number in that range.");
     }
   }
 
   private static void positive(String what, Duration duration) {
     if (!duration.isPositive()) {
-      throw new PlanException(what + " must be more than zero", "Write, for example, 200ms.");
+      throw new PlanException(what + " must be greater than zero", "For example, use 200ms.");
     }
   }
 
@@ -116,10 +116,10 @@ final class FaultChecks {
     int n = cluster.size();
     if (fault.kind().isOfLinks() && n < 2) {
       throw new PlanException(
-          fault.name() + " needs two nodes: one alone has no links", "Use more nodes.");
+          fault.name() + " is a network fault and needs at least two nodes", "Use more nodes.");
     }
     if (fault.kind() == StandardFault.MEMBER || fault.kind() == StandardFault.PARTITION) {
-      requireNodes(fault, fault.kind().leastNodes(fault.variant()), n, "or leave this fault out.");
+      requireNodes(fault, fault.kind().leastNodes(fault.variant()), n, "or remove this fault.");
     } else if (fault.variant() == Target.MINORITY) {
       requireNodes(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");
     }
@@ -130,16 +130,16 @@ final class FaultChecks {
     if (named < least || named > most) {
       String wanted = least == most ? String.valueOf(least) : least + " to " + most;
       throw new PlanException(
-          "%s takes %s nodes in a cluster of %s, %s are named"
+          "%s requires %s nodes in a cluster of %s, but %s are listed"
               .formatted(fault.name(), wanted, n, named),
-          "Name " + wanted + " of " + String.join(", ", cluster) + ".");
+          "List " + wanted + " of " + String.join(", ", cluster) + ".");
     }
   }
 
   private static void requireNodes(Fault fault, int least, int nodes, String orElse) {
     if (nodes < least) {
       throw new PlanException(
-          fault.name() + " needs " + least + " nodes, the cluster has " + nodes,
+          fault.name() + " needs " + least + " nodes, but the cluster has " + nodes,
           "Use more nodes, " + orElse);
     }
   }
@@ -155,7 +155,7 @@ final class FaultChecks {
       }
       if (!seen.add(node)) {
         throw new PlanException(
-            fault.name() + " names node '" + node + "' twice", "Name every node once.");
+            fault.name() + " names node '" + node + "' twice", "List each node only once.");
       }
     }
   }

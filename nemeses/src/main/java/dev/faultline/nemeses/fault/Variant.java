@@ -170,7 +170,8 @@ public sealed interface Variant
      */
     List<String> resolve(List<String> named, List<String> cluster, @Nullable String leader) {
       if (this == LEADER && leader == null) {
-        throw new IllegalArgumentException("this fault strikes the leader, and none is given");
+        throw new IllegalArgumentException(
+            "this fault targets the leader, but no leader was given");
       }
       return leader != null && this == LEADER ? List.of(leader) : this == ALL ? cluster : named;
     }

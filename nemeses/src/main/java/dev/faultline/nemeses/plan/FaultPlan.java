@@ -65,7 +65,7 @@ public record FaultPlan(List<FaultStep> steps) {
     Set<String> ids = new LinkedHashSet<>();
     for (FaultStep step : steps) {
       if (!ids.add(step.id())) {
-        throw new PlanException("two steps are called '" + step.id() + "'", "Rename one of them.");
+        throw new PlanException("two steps have the id '" + step.id() + "'", "Rename one of them.");
       }
     }
     for (FaultStep step : steps) {
@@ -82,7 +82,7 @@ public record FaultPlan(List<FaultStep> steps) {
     supported.require(step.fault().spec(), needs(step, nodes.size()));
     step.fault().check(nodes);
     if (!step.duration().isPositive()) {
-      throw new PlanException("its duration must be more than zero", "Write, for example, 5s.");
+      throw new PlanException("its duration must be greater than zero", "For example, use 5s.");
     }
     if (step.trigger() instanceof Trigger.After after) {
       checkEvent(after.event(), step.id(), ids, nodes);

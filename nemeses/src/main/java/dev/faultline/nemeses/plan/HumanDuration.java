@@ -21,7 +21,7 @@ public final class HumanDuration {
     Matcher matcher = FORM.matcher(text.strip());
     if (!matcher.matches()) {
       throw new PlanException(
-          "'" + text + "' is not a duration", "Write a number and a unit: 250ms, 12s, 2m.");
+          "'" + text + "' is not a duration", "Use a number and a unit: 250ms, 12s, 2m.");
     }
     long unitNanos =
         switch (matcher.group(2)) {

@@ -252,7 +252,7 @@ public final class PlanDrawer {
 
   private static void requirePositive(String option, Duration duration) {
     if (!duration.isPositive()) {
-      throw new PlanException(option + " must be more than zero", "Write, for example, 10s.");
+      throw new PlanException(option + " must be greater than zero", "For example, use 10s.");
     }
   }
 }

@@ -74,16 +74,16 @@ public final class PlanJson {
       String hint = NearestName.hint(e.getPropertyName(), known);
       throw new PlanException(
           place(source, location(json, e)) + "unknown key '" + e.getPropertyName() + "'" + hint,
-          "Known here: " + String.join(", ", known) + ".");
+          "Valid keys: " + String.join(", ", known) + ".");
     } catch (JacksonException e) {
       throw new PlanException(
           place(source, e.getLocation()) + e.getOriginalMessage(),
-          "Correct the file, or draw a new plan.");
+          "Correct the file, or generate a new plan.");
     }
     // Jackson gives null for the text "null".
     if (form == null || form.version() == null || form.version() != VERSION) {
       throw new PlanException(
-          source + ": a plan must say \"version\": " + VERSION,
+          source + ": a plan must contain \"version\": " + VERSION,
           "If it was written by a newer release, use that release.");
     }
     List<FaultStep> steps = new ArrayList<>();

@@ -107,7 +107,7 @@ record StepForm(
     FaultSpec spec = FaultSpec.parse(required(fault, "fault", where));
     if (spec.variant().isEmpty()) {
       throw new PlanException(
-          "a plan says exactly what it breaks, '" + spec + "' does not",
+          "a plan must name an exact fault variant, but '" + spec + "' has several",
           "Choose one of " + String.join(", ", spec.kind().variantNames()) + ".");
     }
     List<String> named = Objects.requireNonNullElse(nodes, List.of());
@@ -158,7 +158,7 @@ record StepForm(
 
   private static void same(String key, Object written, Object taken, FaultSpec spec) {
     if (!written.equals(taken)) {
-      throw new PlanException("'" + key + "' means nothing to " + spec, "Remove it.");
+      throw new PlanException("'" + key + "' does not apply to " + spec, "Remove it.");
     }
   }
 
@@ -167,7 +167,7 @@ record StepForm(
     AfterForm wait = after;
     if ((time == null) == (wait == null)) {
       throw new PlanException(
-          "it must have either 'at' or 'after'", "Write, for example, \"at\": \"12s\".");
+          "it must have either 'at' or 'after'", "For example, use \"at\": \"12s\".");
     }
     if (time != null) {
       return new Trigger.At(HumanDuration.parse(time));

@@ -155,19 +155,19 @@ class PlanJsonTest {
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"kill:one\",\"nodes\":[\"n1\"],\"for\":\"1s\"}]}"
             + " | either 'at' or 'after'",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"kill\",\"at\":\"1s\",\"for\":\"1s\"}]}"
-            + " | exactly what it breaks",
+            + " | an exact fault variant",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"kill:all\",\"at\":\"soon\",\"for\":\"1s\"}]}"
             + " | 'soon' is not a duration",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"kill:all\",\"at\":\"1s\",\"for\":\"1s\",\"latency\":\"1s\"}]}"
-            + " | 'latency' means nothing to kill:all",
+            + " | 'latency' does not apply to kill:all",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"slow:all\",\"at\":\"1s\",\"for\":\"1s\"}]}"
-            + " | latency must be more than zero",
+            + " | latency must be greater than zero",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"bandwidth:all\",\"at\":\"1s\",\"for\":\"1s\",\"bytesPerSecond\":10}]}"
-            + " | bytesPerSecond must lie between 1000 and 5000000",
+            + " | bytesPerSecond must be between 1000 and 5000000",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"slice:all\",\"at\":\"1s\",\"for\":\"1s\",\"pieceBytes\":10,\"pieceDelay\":\"3s\"}]}"
-            + " | pieceDelay in microseconds must lie between 100 and 100000",
+            + " | pieceDelay in microseconds must be between 100 and 100000",
         "{\"version\":1,\"steps\":[{\"id\":\"a\",\"fault\":\"slow:all\",\"at\":\"1s\",\"for\":\"1s\",\"latency\":\"1s\",\"pieceBytes\":10}]}"
-            + " | 'pieceBytes' means nothing to slow:all",
+            + " | 'pieceBytes' does not apply to slow:all",
         "{\"version\":1,\"version\":1,\"steps\":[]} | plan.json:1:",
         "{\"version\":1,\"steps\":[]} x | plan.json:1:"
       })

@@ -37,7 +37,9 @@ public record DirectLinks(SystemUnderTest system, Map<String, InetSocketAddress>
         ? CompletableFuture.completedFuture(0L)
         : CompletableFuture.failedFuture(
             new UnsupportedOperationException(
-                "nodes dial one another directly: nothing can cut or shape " + states.keySet()));
+                "cannot partition or shape "
+                    + states.keySet()
+                    + ", because the nodes connect to each other directly"));
   }
 
   @Override

@@ -57,10 +57,10 @@ public final class FailingDisks {
       return Optional.empty();
     }
     if (!HAS_DEVICE) {
-      return Optional.of("/dev/fuse, which cannot be opened here");
+      return Optional.of("access to /dev/fuse, which cannot be opened");
     }
     if (kind == ClusterKind.DOCKER) {
-      return Optional.of("root, since containers see no directory that another user mounts");
+      return Optional.of("root, because containers cannot see a FUSE mount of another user");
     }
     return HELPER.onPath().isPresent()
         ? Optional.empty()

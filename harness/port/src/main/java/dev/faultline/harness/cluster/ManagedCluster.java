@@ -54,7 +54,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
    */
   default CompletionStage<FaultedNode> faulted(String node) {
     return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("nothing from outside reaches " + node));
+        new UnsupportedOperationException(node + " cannot be reached from outside the cluster"));
   }
 
   /**

@@ -94,7 +94,8 @@ public final class ProxiedLinks implements ClusterLinks {
       throws IOException {
     PeerRouting routing = system.peerRouting();
     if (routing == PeerRouting.DIRECT) {
-      throw new IllegalArgumentException("nodes that dial one another directly pass no proxy");
+      throw new IllegalArgumentException(
+          "links between nodes that connect to each other directly have no proxy");
     }
     LinkProxies proxies =
         new LinkProxies(ToxiproxyServer.start(seed), host, routing.isTwoWay(), seed);

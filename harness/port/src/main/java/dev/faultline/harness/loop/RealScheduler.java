@@ -71,7 +71,8 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   @Override
   public Timer at(long timeNanos, Runnable task) {
     if (!isLoopThread()) {
-      throw new IllegalStateException("only tasks of the loop may set timers; post one");
+      throw new IllegalStateException(
+          "timers can be set only from a task of the event loop; post a task first");
     }
     return timers.add(timeNanos, task);
   }

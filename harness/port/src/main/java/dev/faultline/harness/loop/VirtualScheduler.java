@@ -68,7 +68,7 @@ public final class VirtualScheduler implements Scheduler {
 
   private void refuseLost() {
     if (!lost.isEmpty() && lost.contains(Thread.currentThread())) {
-      throw new IllegalStateException("the loop has gone on without this thread");
+      throw new IllegalStateException("the event loop is now run by another thread");
     }
   }
 

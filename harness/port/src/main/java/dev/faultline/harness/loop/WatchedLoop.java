@@ -84,7 +84,7 @@ public record WatchedLoop(
         for (long tasks = 1; !over.getAsBoolean(); tasks++) {
           if (!scheduler.runNext()) {
             throw new IllegalStateException(
-                "the simulated run waits for something that never comes");
+                "the simulated run is deadlocked: it is waiting, but no events are scheduled");
           }
           done.lazySet(tasks);
         }

@@ -64,7 +64,7 @@ public abstract class JavaSystem implements SystemUnderTest {
 
   @Override
   public String description() {
-    return program.getName() + ", each node a JVM";
+    return program.getName() + ", one JVM per node";
   }
 
   /** Nodes dial one another directly unless a subclass says that they need not. */
@@ -102,7 +102,7 @@ public abstract class JavaSystem implements SystemUnderTest {
 
   @Override
   public Launch container(NodeAddresses node, SystemOptions options) {
-    throw new UnsupportedOperationException("there is no image of " + name());
+    throw new UnsupportedOperationException(name() + " has no container image");
   }
 
   @Override
@@ -143,8 +143,6 @@ public abstract class JavaSystem implements SystemUnderTest {
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     throw new UnsupportedOperationException(
-        "Override clients() in "
-            + getClass().getName()
-            + ", or let a test speak to the nodes with clients of its own.");
+        "Override clients() in " + getClass().getName() + ", or use your own clients in the test.");
   }
 }

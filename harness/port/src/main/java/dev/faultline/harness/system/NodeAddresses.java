@@ -226,7 +226,7 @@ public record NodeAddresses(
   public InetSocketAddress advertised() {
     InetSocketAddress own = peers.get(node);
     if (own == null) {
-      throw new IllegalStateException(node + " is not among its cluster's nodes");
+      throw new IllegalStateException(node + " is not a node of its cluster");
     }
     return own;
   }

@@ -109,7 +109,7 @@ public interface SimulatedSystem extends SystemUnderTest {
   }
 
   private UnsupportedOperationException onlySimulated() {
-    return new UnsupportedOperationException(name() + " is only simulated");
+    return new UnsupportedOperationException(name() + " can only be simulated");
   }
 
   @Override
