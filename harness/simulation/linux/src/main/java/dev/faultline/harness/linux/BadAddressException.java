@@ -6,6 +6,6 @@ final class BadAddressException extends Exception {
   private static final long serialVersionUID = 1;
 
   BadAddressException(long address) {
-    super("no memory at " + Long.toHexString(address), null, false, false);
+    super("invalid address 0x" + Long.toHexString(address), null, false, false);
   }
 }

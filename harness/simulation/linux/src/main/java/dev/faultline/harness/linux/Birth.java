@@ -37,7 +37,8 @@ record Birth(long flags, long parentNumberAt, long childNumberAt) {
                 .order(ByteOrder.LITTLE_ENDIAN);
         yield new Birth(data.getLong(0), data.getLong(24), data.getLong(16));
       }
-      default -> throw new IllegalStateException(thread.kind() + " makes no thread");
+      default ->
+          throw new IllegalStateException(thread.kind() + " does not create a thread or a process");
     };
   }
 

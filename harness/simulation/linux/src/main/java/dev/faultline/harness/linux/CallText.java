@@ -23,7 +23,7 @@ final class CallText {
 
   static String of(LinuxThread call, long answer) {
     if (!call.isKnown()) {
-      return "number " + call.callNumber();
+      return "system call number " + call.callNumber();
     }
     StringBuilder text = new StringBuilder(call.kind().toString()).append('(');
     for (int i = 0; i < ARGUMENTS; i++) {
@@ -33,10 +33,10 @@ final class CallText {
     }
     text.append(')');
     if (answer == CallFamily.WAIT) {
-      return text.append(" waits").toString();
+      return text.append(" blocks").toString();
     }
     if (answer == CallFamily.KERNEL) {
-      return text.append(" is the kernel's").toString();
+      return text.append(" passed to the kernel").toString();
     }
     text.append(" = ").append(answer == CallFamily.YIELD ? 0 : answer);
     try {

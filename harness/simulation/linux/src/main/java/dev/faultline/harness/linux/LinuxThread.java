@@ -464,7 +464,8 @@ final class LinuxThread implements Call {
   @Override
   public long room(int length) {
     if (length > SharedPage.ROOM_BYTES) {
-      throw new IllegalArgumentException("there is no room for " + length + " bytes");
+      throw new IllegalArgumentException(
+          length + " bytes exceed the scratch memory for system calls");
     }
     return SharedPage.DATA + SharedPage.ROOM;
   }

@@ -165,7 +165,8 @@ final class Lives {
   void repeatCall(LinuxThread thread) {
     int stop = thread.tracee.go(Tracee.Until.CALL, 0);
     if (stop != Tracee.FILTER) {
-      throw new IllegalStateException("a repeated call came to " + stop);
+      throw new IllegalStateException(
+          "expected a seccomp stop after restarting a call, but got stop " + stop);
     }
   }
 
@@ -209,7 +210,7 @@ final class Lives {
   private static void tellChild(LinuxThread parent) {
     int stop = parent.tracee.go(Tracee.Until.END_OF_CALL, 0);
     if (stop != Tracee.AT_CALL) {
-      throw new IllegalStateException("the end of a birth came to " + stop);
+      throw new IllegalStateException("expected clone to return, but got stop " + stop);
     }
     parent.tracee.readRegisters();
     parent.answer(parent.hasChild().number());

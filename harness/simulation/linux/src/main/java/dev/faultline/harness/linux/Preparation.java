@@ -91,7 +91,7 @@ final class Preparation {
       }
       calls.end();
     } catch (BadAddressException e) {
-      throw new IllegalStateException("a program has not what each has", e);
+      throw new IllegalStateException("cannot access the initial stack of a new program", e);
     }
   }
 
@@ -119,7 +119,7 @@ final class Preparation {
     long refused =
         thread.ask(SystemCall.SECCOMP, SET_FILTER, FOR_ALL_THREADS, thread.room(filter.length));
     if (refused != 0) {
-      throw new IllegalStateException("a second filter is refused: " + refused);
+      throw new IllegalStateException("cannot add a seccomp filter: errno " + -refused);
     }
     thread.process().stopBelow(end);
   }
@@ -293,7 +293,8 @@ final class Preparation {
     long make(SystemCall call, long... arguments) {
       long result = tracee.ask(/* isBeforeCall= */ false, call, arguments);
       if (result < 0) {
-        throw new IllegalStateException(call + " is refused: error " + -result);
+        throw new IllegalStateException(
+            call + " failed while setting up a program: errno " + -result);
       }
       return result;
     }

@@ -167,6 +167,7 @@ final class QuickFiles {
         return each.file.what();
       }
     }
-    throw new IllegalStateException("the file " + number + " is none of " + used);
+    throw new IllegalStateException(
+        "file descriptor " + number + " is not among the cached ones: " + used);
   }
 }

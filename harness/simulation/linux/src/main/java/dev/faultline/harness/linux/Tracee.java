@@ -126,7 +126,8 @@ final class Tracee {
   private void demand(int request, long data) {
     long error = trace(request, data);
     if (error < 0) {
-      throw new IllegalStateException("ptrace " + request + " of " + id + ": error " + -error);
+      throw new IllegalStateException(
+          "ptrace request " + request + " failed for thread " + id + ": errno " + -error);
     }
   }
 
@@ -146,7 +147,7 @@ final class Tracee {
   int go(Until until, int signal) {
     long error = trace(until.request, signal);
     if (error < 0 && error != -Errno.ESRCH) { // It may have been killed.
-      throw new IllegalStateException("cannot let " + id + " go on: error " + -error);
+      throw new IllegalStateException("cannot resume thread " + id + ": errno " + -error);
     }
     return await();
   }
@@ -266,7 +267,7 @@ final class Tracee {
     do {
       stop = go(Until.END_OF_CALL, signal);
       if (stop < 0) {
-        throw new IllegalStateException("a program ended in " + call);
+        throw new IllegalStateException("a traced program exited during " + call);
       }
       signal = stop <= Signals.LAST && stop != Signals.STOP ? stop : 0;
       if (signal != 0 && !isSilent) {
@@ -324,7 +325,7 @@ final class Tracee {
     for (int i = 0; i < whole.length; i += Long.BYTES) {
       long error = library.call(SystemCall.PTRACE, POKE, id, address + i, words.getLong(i), 0, 0);
       if (error < 0) {
-        throw new IllegalStateException("cannot write code: error " + -error);
+        throw new IllegalStateException("cannot patch the code of a program: errno " + -error);
       }
     }
   }

@@ -106,7 +106,7 @@ final class TracerThread implements AutoCloseable, Deputy {
       carryOut(
           next,
           () -> {
-            throw new IllegalStateException("the programs have ended");
+            throw new IllegalStateException("the tracer thread has already stopped");
           });
     }
   }
