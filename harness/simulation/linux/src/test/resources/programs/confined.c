@@ -36,7 +36,9 @@ int main(int argc, char **argv) {
     change(outside);
     change(in("..", strrchr(outside, '/') + 1));
     symlink(outside, "link"); change("link");
-    symlink(outside, "/tmp/link"); change("/tmp/link");
+    char temporary[] = "/tmp/confined-XXXXXX";
+    if (!mkdtemp(temporary)) return 1;
+    path = in(temporary, "link"); symlink(outside, path); change(path); unlink(path); rmdir(temporary);
     asprintf(&path, "/proc/self/fd/%d", directory); change(path);
     change(in("/proc/self/root", outside));
 
