@@ -155,7 +155,7 @@ public record HuntedRun(
 
   /** Returns the name of the checker that found it. */
   public String checker() {
-    return worst().checker();
+    return worst().displayName();
   }
 
   /**

@@ -72,7 +72,7 @@ class CheckedFilesTest {
   @Test
   void saysThatAFileIsCutOff() throws IOException {
     String file = write("torn.ndjson", CheckCommandTest.KEYS + "{\"process\":0,\"ty");
-    String end = "; the file is cut off after event 7, what followed was not judged";
+    String end = "; the file is truncated after event 7, so later events were not checked";
     for (String memory : List.of("512m", "1k")) {
       Ran ran = run("check", "--keys", "b", "--memory", memory, file);
       assertThat(ran.out()).startsWith("VALID").contains("1 operation", end);
@@ -82,7 +82,7 @@ class CheckedFilesTest {
         .doesNotContain("truncated");
     String transactions = "{\"process\":0,\"type\":\"invoke\",\"f\":\"txn\",\"value\":[]}\n{";
     assertThat(run("check", "--workload", "wr", write("t.ndjson", transactions)).out())
-        .contains("; the file is cut off after event 0, what followed was not judged");
+        .contains("; the file is truncated after event 0, so later events were not checked");
   }
 
   @Test
@@ -92,7 +92,7 @@ class CheckedFilesTest {
         .startsWith("VALID  " + file + ": ");
     Ran none = run("check", Files.createDirectory(directory.resolve("none")).toString());
     assertThat(none.status()).isEqualTo(254);
-    assertThat(none.err()).contains("it is a directory without a history; name a file");
+    assertThat(none.err()).contains("the directory contains no history; pass a history file");
   }
 
   @Test

@@ -61,7 +61,7 @@ class ErrorReportTest {
                       throw new OutOfMemoryError();
                     }));
     assertThat(ErrorReport.text(tooLarge))
-        .contains("does not fit into the")
+        .contains("does not fit in the")
         .contains("-Xmx8g")
         .endsWith("; to give Faultline more memory, set FAULTLINE_HEAP, for example to 8g");
     assertThat(ErrorReport.exitCode(tooLarge)).isEqualTo(ExitCode.UNKNOWN);

@@ -116,7 +116,7 @@ class SimulatedGalleryIT {
       assertThat(one.start().waitFor()).isEqualTo(1);
       assertThat(Path.of(directory.resolve(run) + ".txt"))
           .content()
-          .contains("eventually_lost ended with exit code 3", "\"etcdserver\":");
+          .contains("eventually_lost exited with code 3", "\"etcdserver\":");
       histories.add(directory.resolve(run).resolve("latest/history.ndjson").toRealPath());
     }
     assertThat(histories.get(1)).hasSameBinaryContentAs(histories.get(0));
@@ -138,7 +138,7 @@ class SimulatedGalleryIT {
     words.addAll(List.of("--with=absence", "--seed=0xf82dd64f5c4587cf", "--out=" + directory));
     assertThat(HarnessProcess.toItsEnd(words).screen())
         .contains("recovery ")
-        .doesNotContain("exited unasked");
+        .doesNotContain("Node crashed");
   }
 
   /** The tenth run of a hunt is made twice, and this driver numbers its leases. */
