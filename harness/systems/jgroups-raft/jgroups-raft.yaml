@@ -1,5 +1,5 @@
 name: jgroups-raft
-description: the replicated map of jgroups-raft behind HTTP, started from the jars that Maven Central has
+description: the replicated map of jgroups-raft behind HTTP; its jars are downloaded from Maven Central
 version: 1.1.4.Final
 options: {fsync: "true"}  # whether a server's log is on the disk before it says so
 run: {nodes: 3, faults: [kill, pause], cas: 0}

@@ -1,5 +1,5 @@
 name: kafka
-description: Apache Kafka with KRaft, started from the jars that Maven Central has
+description: Apache Kafka with KRaft; its jars are downloaded from Maven Central
 version: 4.4.0
 options:
   acks: all  # which replicas a producer waits for: all, 1 or 0

@@ -1,5 +1,5 @@
 name: ratis
-description: a small store on Apache Ratis, started from the jars that Maven Central has
+description: a small store on Apache Ratis; its jars are downloaded from Maven Central
 version: 3.3.0
 options: {reads: LINEARIZABLE}  # or DEFAULT: what a server knows that takes itself for the leader
 run: {nodes: 3, faults: [kill, pause]}

@@ -1,5 +1,5 @@
 name: zookeeper
-description: Apache ZooKeeper, started from the jars that Maven Central has
+description: Apache ZooKeeper; its jars are downloaded from Maven Central
 version: 3.9.4
 options:
   sync: yes  # whether clients call sync() before they read

@@ -225,7 +225,7 @@ class HuntFileTest {
   void aDirectoryWithoutHuntIsRefused() {
     assertThatThrownBy(() -> HuntFile.read(directory))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("no hunt was kept in " + directory);
+        .hasMessageContaining("there is no hunt.json in " + directory);
   }
 
   @ParameterizedTest

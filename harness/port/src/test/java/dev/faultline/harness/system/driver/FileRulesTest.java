@@ -134,7 +134,7 @@ class FileRulesTest {
       quoteCharacter = '`',
       value = {
         "http: {read: 'GET /{kye}', write: 'PUT /{key} {value}'}|'kye' in 'GET /{kye}'; did you mean 'key'?",
-        "http: {read: 'GET /{id}', write: 'PUT /{key} {value}'}|'id' in 'GET /{id}'; there is: key",
+        "http: {read: 'GET /{id}', write: 'PUT /{key} {value}'}|'id' in 'GET /{id}'; available: key",
         "http: {read: 'GET /{key}', write: 'PUT /{key} {vlaue}'}|did you mean 'value'?",
         "operations: {a: {do: 'PUT / {fro}', arguments: {from: 1..5}}}|did you mean 'from'?",
       })

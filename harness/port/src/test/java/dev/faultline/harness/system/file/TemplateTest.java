@@ -59,7 +59,7 @@ class TemplateTest {
       quoteCharacter = '`',
       value = {
         "{nod}|unknown variable '{nod}'; did you mean 'node'?",
-        "{leader}|unknown variable '{leader}'; there is: node, index,",
+        "{leader}|unknown variable '{leader}'; available: node, index,",
         "{node|unmatched '{'; write '{{'",
         "node}|unmatched '}'; write '}}'",
         "{node:NODE}|'{node}' does not accept a format",

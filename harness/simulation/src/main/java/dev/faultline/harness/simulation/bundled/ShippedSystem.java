@@ -33,6 +33,6 @@ public final class ShippedSystem extends BundledServer {
 
   @Override
   public String description() {
-    return "the same server as raft, simulated with its own threads, connections and files";
+    return "the bundled Raft server, simulated as an unmodified Java server";
   }
 }
