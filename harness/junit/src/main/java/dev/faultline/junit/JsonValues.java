@@ -34,8 +34,9 @@ final class JsonValues {
       case Map<?, ?> members -> object(members);
       default ->
           throw new IllegalArgumentException(
-              "cannot record the %s %s in a history; use an integer, a string, a boolean, or a list or"
-                  + " map of these".formatted(value.getClass().getName(), value));
+              ("cannot record the %s %s in a history; use an integer, a string, a boolean, or a list or"
+                      + " map of these")
+                  .formatted(value.getClass().getName(), value));
     };
   }
 

@@ -156,9 +156,9 @@ record LoadedSystem(
           || faults.stream().filter(other -> other.name().equals(name)).count() > 1) {
         throw new UserError(
             "faults",
-            "%s defines a fault with the invalid or duplicate name '%s'; use a unique name of"
-                + " lowercase letters, digits and dashes"
-                    .formatted(fault.getClass().getName(), name));
+            ("%s defines a fault with the invalid or duplicate name '%s'; use a unique name of"
+                    + " lowercase letters, digits and dashes")
+                .formatted(fault.getClass().getName(), name));
       }
     }
     return faults;
@@ -260,16 +260,16 @@ record LoadedSystem(
     if (!missing.isEmpty()) {
       throw new UserError(
           "workload " + run.workload().name(),
-          "clients of %s do not support %s, only %s%s. Supported workloads: %s. A custom driver"
-              + " can declare more operations in supports()."
-                  .formatted(
-                      run.system().name(),
-                      names(missing),
-                      names(known),
-                      missing.equals(List.of(Operation.CompareAndSet.class))
-                          ? "; disable compare-and-set with --cas 0"
-                          : "",
-                      possible(known)));
+          ("clients of %s do not support %s, only %s%s. Supported workloads: %s. A custom driver"
+                  + " can declare more operations in supports().")
+              .formatted(
+                  run.system().name(),
+                  names(missing),
+                  names(known),
+                  missing.equals(List.of(Operation.CompareAndSet.class))
+                      ? "; disable compare-and-set with --cas 0"
+                      : "",
+                  possible(known)));
     }
   }
 

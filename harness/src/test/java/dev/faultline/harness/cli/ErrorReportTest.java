@@ -23,8 +23,7 @@ class ErrorReportTest {
   void aFileThatIsNotThereOrNotForUsIsBadInput() {
     assertThat(ErrorReport.text(new NoSuchFileException("h"))).isEqualTo("there is no file h");
     assertThat(ErrorReport.exitCode(new NoSuchFileException("h"))).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(ErrorReport.text(new AccessDeniedException("h")))
-        .isEqualTo("no permission to use h");
+    assertThat(ErrorReport.text(new AccessDeniedException("h"))).isEqualTo("permission denied: h");
     assertThat(ErrorReport.exitCode(new AccessDeniedException("h"))).isEqualTo(ExitCode.BAD_INPUT);
   }
 

@@ -100,7 +100,7 @@ class PluginTest {
     Ran ran = run("run", "--system", system.toString(), "--faults", "kill,partition");
     assertThat(ran.status()).isEqualTo(254);
     assertThat(ran.err().replaceAll("\\s+", " "))
-        .contains("partition", "kill, pause", "dial one another directly", "--cluster docker");
+        .contains("partition", "kill, pause", "connect to each other directly", "--cluster docker");
   }
 
   @Test

@@ -34,7 +34,7 @@ class RunEventsTest {
   void realNodesAreNotWatched() {
     Ran ran = simulated("process", "7", directory.resolve("events.txt"));
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("only simulated nodes are watched");
+    assertThat(ran.err()).contains("--events requires --cluster simulated");
     assertThat(directory.resolve("events.txt")).doesNotExist();
   }
 

@@ -66,7 +66,7 @@ class RegressionFileTest {
         "./faultline run --sed 1, unknown option --sed",
         "./faultline run seed 1, unknown option seed",
         "./faultline run --seed, --seed has no value",
-        "./faultline run --nodes 3, without --seed",
+        "./faultline run --nodes 3, --seed is missing",
         "./faultline run --seed '1, a closing quote is missing"
       })
   void aLineThatIsNoRunIsNamed(String line, String complaint) throws Exception {
