@@ -1,4 +1,4 @@
-# Must fail: a server with a known bug, to prove that the pipeline would notice. Exit code 1 is the good outcome.
+# This run must fail. It injects a known bug to prove that the CI pipeline would notice one, so expect exit code 1.
 name: canary
 deviation: acknowledge-before-commit
 duration: 20s

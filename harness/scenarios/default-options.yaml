@@ -1,2 +1,2 @@
-# What './faultline run' runs.
+# The default options of './faultline run'.
 name: default-options

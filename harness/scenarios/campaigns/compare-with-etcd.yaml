@@ -1,5 +1,5 @@
-# The bundled server beside etcd: the same seeds, and so the same faults and the same clients. Needs etcd on the path.
-# About an hour and a half. How fast they are beside each other is for './faultline compare'.
+# Runs the bundled server and etcd with the same seeds, and therefore the same faults and clients. Needs etcd on the
+# PATH and takes about 90 minutes. To compare their performance, use './faultline compare'.
 name: compare-with-etcd
 time: 3h
 seeds: 3

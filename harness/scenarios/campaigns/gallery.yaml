@@ -1,5 +1,5 @@
-# The systems that come with Faultline as files, each under the faults and the promise that its file names, and then what is
-# known to go wrong with them. About three quarters of an hour. './faultline campaign table' makes a table of its verdicts.
+# Tests each built-in system with the faults and consistency model from its system file, then runs the configurations
+# that are known to fail. Takes about 45 minutes. './faultline campaign table' prints a table of the verdicts.
 name: gallery
 time: 1h
 seeds: 1

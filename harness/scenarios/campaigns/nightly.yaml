@@ -1,5 +1,5 @@
-# Every night: registers and lists under each kind of fault on real processes, then simulated runs of every workload.
-# About two and a half hours on a machine with two idle cores.
+# Nightly campaign: the register and list workloads under each kind of fault on real processes, then simulated runs of
+# every workload. Takes about 2.5 hours on two idle cores.
 name: nightly
 time: 4h
 seeds: 2
@@ -29,7 +29,7 @@ matrix:
     duration: 30s
     seeds: 10
     workload: lock
-    sleepers: 0       # Those that sleep lose their locks, whatever the system does.
+    sleepers: 0       # A stalled holder loses its lock even on a correct system.
     faults: [[partition, kill, pause]]
   - name: paxos
     cluster: simulated

@@ -1,5 +1,5 @@
-# Before a release: larger and smaller clusters, transactions too, containers as they are shipped, and a long simulated hunt.
-# About eight hours on a machine with two idle cores. The part 'containers' needs a container engine.
+# Release campaign: larger and smaller clusters, transactions, the released container images, and a long simulated hunt.
+# Takes about 8 hours on two idle cores. The matrix entry 'containers' needs a container engine.
 name: release
 time: 12h
 seeds: 2

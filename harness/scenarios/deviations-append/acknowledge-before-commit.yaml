@@ -1,5 +1,5 @@
-# A leader that is cut off goes on acknowledging what it can never commit: appends that were seen vanish (lost update,
-# incompatible order, or a cycle that real time closes).
+# An isolated leader keeps acknowledging writes that it can never commit. Appends that clients have seen disappear,
+# which shows as a lost update, an incompatible order, or a cycle with a real-time edge.
 name: acknowledge-before-commit-append
 deviation: acknowledge-before-commit
 workload: append

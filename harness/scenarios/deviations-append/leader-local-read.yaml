@@ -1,5 +1,6 @@
-# A leader that is cut off and has not noticed yet that it was deposed answers reading transactions from the past: each is
-# consistent in itself, so real time alone closes the cycle (G-single-realtime). Short transactions leave the most that only read.
+# An isolated leader that does not yet know it was replaced answers read-only transactions with stale data. Each is
+# consistent in itself, so only a real-time edge closes the cycle (G-single-realtime). Short transactions are the most
+# likely to be read-only.
 name: leader-local-read-append
 deviation: leader-local-read
 workload: append

@@ -1,4 +1,4 @@
-# A leader that is cut off goes on acknowledging what it can never commit.
+# An isolated leader keeps acknowledging writes that it can never commit.
 name: acknowledge-before-commit
 deviation: acknowledge-before-commit
 duration: 20s

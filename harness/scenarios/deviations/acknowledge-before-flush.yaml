@@ -1,4 +1,4 @@
-# All nodes are killed at once, and lose what they had acknowledged but not handed to the operating system.
+# All nodes are killed at once and lose writes that they had acknowledged but not yet passed to the operating system.
 name: acknowledge-before-flush
 deviation: acknowledge-before-flush
 duration: 30s

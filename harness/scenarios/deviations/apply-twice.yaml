@@ -1,4 +1,5 @@
-# A deaf leader's proposals are committed by its successor; once it hears again, it sends them on once more.
+# A leader can send but not receive. Its successor commits its proposals, and after the partition heals the old leader
+# forwards them again.
 name: apply-twice
 deviation: apply-twice
 duration: 30s

@@ -1,4 +1,5 @@
-# A deaf leader's proposals reach everybody, but it hears no answer, steps down, and calls them failed.
+# A leader can send but not receive. Its proposals reach all followers, but it gets no reply, steps down, and reports
+# them as failed.
 name: fail-on-step-down
 deviation: fail-on-step-down
 duration: 30s

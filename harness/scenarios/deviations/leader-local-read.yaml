@@ -1,5 +1,5 @@
-# A leader that is cut off and has not noticed yet that it was deposed answers reads from the past. The shorter the election
-# timeout against the heartbeat, the more often the others elect before it notices.
+# An isolated leader that does not yet know it was replaced serves stale reads. The shorter the election timeout is
+# relative to the heartbeat interval, the more often the others elect a new leader before it notices.
 name: leader-local-read
 deviation: leader-local-read
 duration: 40s

@@ -1,4 +1,4 @@
-# A node that slept through many writes stands for election while the leader is away, and is elected.
+# A node that missed many writes starts an election while the leader is unavailable, and wins.
 name: no-log-comparison
 deviation: no-log-comparison
 duration: 60s

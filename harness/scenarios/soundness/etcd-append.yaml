@@ -1,4 +1,4 @@
-# Lists in transactions on etcd, which must stay strictly serializable.
+# List-append transactions on etcd, which must be strictly serializable.
 name: soundness-etcd-append
 system: etcd
 nodes: 3

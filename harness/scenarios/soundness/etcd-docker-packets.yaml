@@ -1,4 +1,4 @@
-# etcd in containers, behind the packet filter: every shape of partition that packets can have, loss, unplugged nodes.
+# etcd in containers with a packet filter: all packet-level partitions, packet loss and disconnected nodes.
 name: soundness-etcd-docker-packets
 system: etcd
 cluster: docker

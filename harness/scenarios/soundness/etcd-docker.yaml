@@ -1,4 +1,4 @@
-# etcd in containers, through link proxies: every shape of partition that messages can have, kills, pauses, slow links.
+# etcd in containers with link proxies: all message-level partitions, kills, pauses and slow links.
 name: soundness-etcd-docker
 system: etcd
 cluster: docker

@@ -1,4 +1,4 @@
-# etcd as local processes: every shape of partition that messages can have, kills, pauses, slow links.
+# etcd as local processes: all message-level partitions, kills, pauses and slow links.
 name: soundness-etcd-process
 system: etcd
 cluster: process

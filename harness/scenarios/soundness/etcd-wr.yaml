@@ -1,4 +1,4 @@
-# Registers in transactions on etcd, which must stay strictly serializable.
+# Read/write register transactions on etcd, which must be strictly serializable.
 name: soundness-etcd-wr
 system: etcd
 nodes: 3

@@ -1,4 +1,4 @@
-# The bundled server as processes, under every kind of fault that needs no rights of root.
+# The bundled server as local processes, under every kind of fault that does not need root.
 name: soundness-every-fault
 duration: 20s
 faults: [partition, kill, pause, slow, bandwidth, slice, lossy, reset]

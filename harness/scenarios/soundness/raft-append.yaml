@@ -1,4 +1,4 @@
-# Lists in transactions on the bundled server, which must stay strictly serializable.
+# List-append transactions on the bundled server, which must be strictly serializable.
 name: soundness-raft-append
 system: raft
 nodes: 3

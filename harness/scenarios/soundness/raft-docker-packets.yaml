@@ -1,4 +1,5 @@
-# The bundled server in containers, behind the packet filter: every shape of partition that packets can have, loss, unplugged nodes.
+# The bundled server in containers with a packet filter: all packet-level partitions, packet loss and disconnected
+# nodes.
 name: soundness-raft-docker-packets
 system: raft
 cluster: docker

@@ -1,4 +1,4 @@
-# The bundled server in containers, through link proxies: every shape of partition that messages can have, kills, pauses, slow links.
+# The bundled server in containers with link proxies: all message-level partitions, kills, pauses and slow links.
 name: soundness-raft-docker
 system: raft
 cluster: docker

@@ -1,4 +1,4 @@
-# The bundled server as local processes: every shape of partition that messages can have, kills, pauses, slow links.
+# The bundled server as local processes: all message-level partitions, kills, pauses and slow links.
 name: soundness-raft-process
 system: raft
 cluster: process

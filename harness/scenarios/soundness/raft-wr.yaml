@@ -1,4 +1,4 @@
-# Registers in transactions on the bundled server, which must stay strictly serializable.
+# Read/write register transactions on the bundled server, which must be strictly serializable.
 name: soundness-raft-wr
 system: raft
 nodes: 3

@@ -1,16 +1,16 @@
-# How '--system etcd' starts its nodes. Copy it for a system like etcd, or to start etcd in another way:
+# The equivalent of '--system etcd' as a system file. Copy it for a similar system, or to change how etcd is started:
 #   ./faultline run --system harness/scenarios/systems/etcd.yaml --nodes 3
 name: etcd-described
 description: etcd 3.3 and later, from a file
 
-program: etcd                # a process: found on the path
-image: faultline/etcd:latest # a container
+program: etcd                # for processes; looked up on the PATH
+image: faultline/etcd:latest # for containers
 entry-point: [etcd]
 data: /data
 ports: {client: 2379, peer: 2380, metrics: 2381}
 
-# All members know one another by one URL each, and send most messages on the answer to a request that the receiver made.
-# So link proxies reach them only by way of a SOCKS5 proxy, which Go takes from HTTP_PROXY.
+# Each member has one peer URL for the whole cluster, and most messages travel on a stream that the receiver opened.
+# Peer traffic can therefore reach the link proxies only through a SOCKS5 proxy, which Go reads from HTTP_PROXY.
 peers: socks
 arguments:
   - --name={node}
@@ -23,22 +23,22 @@ arguments:
   - --initial-cluster-state=new
   - --initial-cluster-token=faultline
   - --listen-metrics-urls=http://{metrics}
-  - --strict-reconfig-check=false # else members can only be changed 5 s after a fault
+  - --strict-reconfig-check=false # otherwise etcd refuses membership changes for 5 s after a fault
   - --heartbeat-interval={heartbeat.ms}
   - --election-timeout={election.ms}
-environment: # a proxy that this machine's user has set must not come between the nodes
+environment: # keeps the user's own proxy settings from affecting peer traffic
   HTTP_PROXY: "{socks:socks5://ADDRESS}"
   HTTPS_PROXY: "{socks:socks5://ADDRESS}"
   http_proxy: ""
   https_proxy: ""
   NO_PROXY: ""
   no_proxy: ""
-  ETCD_LOGGER: zap # etcd 3.3 ends at the flag, and passes over the variable
+  ETCD_LOGGER: zap # etcd 3.3 rejects the equivalent flag but ignores the variable
 
-members: # how nodes are replaced: by the API, and a new one is told this
+members: # nodes are replaced through the API; a new member gets these settings
   arguments: [--initial-cluster-state=existing]
 
-tls: # what a node is told beside all that with --tls
+tls: # additional settings for --tls
   arguments:
     - --cert-file={tls.certificate}
     - --key-file={tls.key}
@@ -51,5 +51,5 @@ tls: # what a node is told beside all that with --tls
 
 health: /health      # answers 200 when a linearizable read succeeds
 peer-health: /version
-clock: kernel        # Go asks it for the time, past libc
+clock: kernel        # Go reads the time from the kernel without libc
 api: etcd-v3

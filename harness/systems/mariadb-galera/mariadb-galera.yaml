@@ -12,7 +12,7 @@ run: {nodes: 3, concurrency: 12, workload: append, faults: none, consistency-mod
 
 libraries: ["org.mariadb.jdbc:mariadb-java-client:3.5.11"]
 api: jdbc
-jdbc:  # A COMMIT that the cluster refuses ends with SQLSTATE 40001, like a deadlock.
+jdbc:  # A COMMIT that the cluster rejects fails with SQLSTATE 40001, like a deadlock.
   url: jdbc:mariadb://{client}/test?user=root&connectTimeout=2000
   tables: kv
   prepare: create table if not exists kv (k varchar(100) primary key, v text)

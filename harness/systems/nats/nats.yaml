@@ -1,9 +1,9 @@
 name: nats
 description: NATS with JetStream, three servers; needs Debian's package nats-server
 options:
-  replicas: 3  # of each message
-  expect: stream  # what must have had no other message since a value was read; or subject
-  ids: yes  # whether each message has one, so that no server stores it twice
+  replicas: 3  # copies of each message
+  expect: stream  # or subject: where compare-and-set requires that no message arrived since the read
+  ids: yes  # whether messages carry an ID, which lets servers deduplicate them
 program: nats-server
 arguments: [--jetstream, --store_dir, "{data}", --server_name, "{node}", --addr, 127.0.0.1, --port, "{client.port}",
   --cluster_name, faultline, --cluster, "nats://{peer}", --routes, "{cluster:nats://ADDRESS}"]

@@ -2,14 +2,14 @@ name: postgresql-standby
 description: a PostgreSQL server with a standby that is promoted; needs Debian's package postgresql
 program: ./node.sh
 arguments: ["{index}", "{data}", "{client.port}", "{other-clients:PORT}", "{takeover}"]
-options: {takeover: 3}  # seconds without an answer after which the standby becomes a primary
+options: {takeover: 3}  # seconds without a reply from the primary before the standby is promoted
 peers: direct
 run: {nodes: 2, concurrency: 12, workload: append, faults: none, consistency-model: serializable}
 
 libraries: ["org.postgresql:postgresql:42.7.13"]
 api: jdbc
 jdbc:
-  # Clients speak to the server that takes writes, wherever it is.
+  # Clients connect to whichever server accepts writes.
   url: jdbc:postgresql://{clients}/postgres?user=postgres&targetServerType=primary&connectTimeout=1&hostRecheckSeconds=0&loadBalanceHosts=true
   isolation: serializable
   tables: kv

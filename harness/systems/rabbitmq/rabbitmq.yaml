@@ -15,7 +15,7 @@ environment:
   RABBITMQ_ENABLED_PLUGINS_FILE: "{data}/plugins"
 files:
   hosts: "127.0.0.1 localhost"
-  resolv.conf: "domain faultline"  # Else Erlang asks for it.
+  resolv.conf: "domain faultline"  # Otherwise Erlang looks the domain up.
   inetrc: "{{lookup, [file]}}."
   plugins: "[]."
   rabbitmq.conf: |

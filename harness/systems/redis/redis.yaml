@@ -2,9 +2,9 @@ name: redis
 description: Redis with Sentinel, three servers; needs Debian's redis-server and redis-sentinel
 program: ./node.sh
 arguments: ["{data}", "{client.port}", "{client.host}:{server.port}", "{cluster:HOST:SERVER}", "{takeover}"]
-options: {takeover: 1}  # seconds of silence after which another server becomes the master
+options: {takeover: 1}  # seconds without a reply from the master before a failover
 peers: direct
-ports: {server: 6379}  # clients ask a node's Sentinel, and speak to the server that it names
+ports: {server: 6379}  # clients ask a node's Sentinel for the master and connect to it
 run: {nodes: 3, faults: none}
 
 libraries: ["redis.clients:jedis:7.5.3"]

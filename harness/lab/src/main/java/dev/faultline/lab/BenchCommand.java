@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "bench",
-    description = "Measure Faultline itself.",
+    description = "Benchmark Faultline itself.",
     subcommands = {
       CheckBenchmark.class,
       ElleBenchmark.class,
@@ -38,52 +38,51 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: check, elle, simulation, unmodified, linux, server, endurance or"
-            + " generate");
+        "missing benchmark; choose check, elle, simulation, unmodified, linux, server, endurance" + " or generate");
   }
 
   @Command(
       name = "generate",
       mixinStandardHelpOptions = true,
       description = {
-        "Write the history of simulated registers, as NDJSON, to measure 'check' with.",
+        "Generate a register history in NDJSON for benchmarking 'check'.",
         "It is linearizable by construction, or has one stale read."
       })
   static final class Generate extends LabCommand {
 
-    @Parameters(paramLabel = "FILE", description = "where to; gzipped if it ends with .gz")
+    @Parameters(paramLabel = "FILE", description = "output file; gzipped if its name ends with .gz")
     Path file = Path.of("");
 
-    @Option(names = "--operations", description = "how many (1000000)")
+    @Option(names = "--operations", description = "number of operations. Default: 1000000")
     int operations = 1_000_000;
 
-    @Option(names = "--processes", description = "how many at once (10)")
+    @Option(names = "--processes", description = "number of concurrent clients. Default: 10")
     int processes = 10;
 
-    @Option(names = "--keys", description = "how many keys (1)")
+    @Option(names = "--keys", description = "number of keys. Default: 1")
     int keys = 1;
 
     @Option(
         names = "--values",
-        description = "how many different values are written; 0 if each is unique (0)")
+        description = "number of distinct values to write; 0 makes each unique. Default: 0")
     int values;
 
-    @Option(names = "--infos", description = "share of indeterminate operations (0.01)")
+    @Option(names = "--infos", description = "fraction of operations with an unknown outcome. Default: 0.01")
     double infos = 0.01;
 
     @Option(
         names = "--stale-at",
-        description = "where, from 0 to 1, a read is stale; below 0 if nowhere (-1)")
+        description = "position of the stale read, from 0 to 1; negative for none. Default: -1")
     double staleAt = -1;
 
-    @Option(names = "--seed", description = "seed of the history (1)")
+    @Option(names = "--seed", description = "random seed. Default: 1")
     long seed = 1;
 
     @Override
     public Integer call() throws IOException {
       require(
           operations > 0 && processes > 0 && keys > 0 && values >= 0 && infos >= 0 && infos <= 1,
-          "it takes an operation, a process and a key at least");
+          "at least one operation, one process and one key are required, and the fraction of" + " unknown outcomes must be between 0 and 1");
       int events =
           ObjectHistories.write(
               new ObjectHistories.Settings(

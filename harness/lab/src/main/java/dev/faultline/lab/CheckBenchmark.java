@@ -41,9 +41,8 @@ import picocli.CommandLine.Parameters;
     name = "check",
     mixinStandardHelpOptions = true,
     description = {
-      "The linearizability checker, on generated or given histories.",
-      "Generated ones have known verdicts. Given ones are checked again and again until the JVM"
-          + " is warm."
+      "Benchmark the linearizability checker on generated histories or on files.",
+      "Generated histories have known verdicts. Files are checked repeatedly to warm up the JVM."
     })
 final class CheckBenchmark extends LabCommand {
 
@@ -57,23 +56,23 @@ final class CheckBenchmark extends LabCommand {
   /** Reads of the whole make the history of a set grow with the square of its operations. */
   private static final int MOST_OF_A_SET = 1_000_000;
 
-  @Parameters(paramLabel = "FILE", arity = "0..*", description = "histories to check instead")
+  @Parameters(paramLabel = "FILE", arity = "0..*", description = "history files to check instead of generated ones")
   List<Path> files = List.of();
 
-  @Option(names = "--rounds", description = "how often each FILE is checked (200)")
+  @Option(names = "--rounds", description = "number of times to check each FILE. Default: 200")
   int rounds = 200;
 
   @Option(
       names = "--most",
-      description = "leave out rows with more operations; up to 10000000 (1000000)")
+      description = "skip histories with more operations; at most 10000000. Default: 1000000")
   int most = 1_000_000;
 
-  @Option(names = "--seed", description = "seed of the histories (1)")
+  @Option(names = "--seed", description = "random seed. Default: 1")
   long seed = 1;
 
   @Override
   public Integer call() throws IOException {
-    require(rounds > 0, "it takes one round at least");
+    require(rounds > 0, "at least one round is required");
     if (files.isEmpty()) {
       generated();
     } else {

@@ -44,8 +44,8 @@ import picocli.CommandLine.Parameters;
     name = "detection",
     mixinStandardHelpOptions = true,
     description = {
-      "Which known bugs of the bundled server runs find, and how often.",
-      "The runs have default options: the table says what a first run would find."
+      "Measure how often runs detect each injected bug of the bundled server.",
+      "The runs use default options, so the table shows what a first run would find."
     })
 final class DetectionCampaign extends Evidence {
 
@@ -57,35 +57,34 @@ final class DetectionCampaign extends Evidence {
   /** A node has to vote, die, start again and vote once more, all before the election is over. */
   private static final String SIMULATED_ONLY = "forget-vote";
 
-  @Parameters(arity = "0..*", paramLabel = "DEVIATION", description = "only these")
+  @Parameters(arity = "0..*", paramLabel = "DEVIATION", description = "test only these deviations")
   List<String> only = List.of();
 
-  @Option(names = "--seeds", description = "runs of each (5)")
+  @Option(names = "--seeds", description = "runs per deviation. Default: 5")
   int seeds = 5;
 
   @Option(
       names = "--scenarios",
       paramLabel = "DIR",
       description =
-          "instead of default options, a scenario file made for each bug; there is"
-              + " harness/scenarios/deviations")
+          "directory with a scenario file for each bug, used instead of the default options, such" + " as harness/scenarios/deviations")
   @Nullable Path scenarios;
 
   @Option(
       names = "--cluster",
-      description = "process, or simulated: how many runs does a hunt need? (process)")
+      description = "process, or simulated to measure how many runs a hunt needs. Default: process")
   ClusterKind cluster = ClusterKind.PROCESS;
 
   @Option(
       names = "--most",
       paramLabel = "N",
-      description = "runs after which a simulated hunt is given up (1000)")
+      description = "maximum number of runs per simulated hunt. Default: 1000")
   long most = 1000;
 
   @Option(
       names = "--rates",
       paramLabel = "FILE",
-      description = "where to note how often simulated runs found each bug")
+      description = "file in which to record how often simulated runs found each bug")
   @Nullable Path rates;
 
   /** Prints a table in Markdown; VALID if every bug was caught often enough. */
@@ -93,7 +92,7 @@ final class DetectionCampaign extends Evidence {
   public Integer call() throws IOException, EnvironmentException {
     require(
         cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED,
-        "--cluster is process or simulated here; there is no other campaign");
+        "--cluster must be process or simulated for this command");
     require(atOnce > 0, "--at-once must be at least 1, not " + atOnce);
     if (cluster == ClusterKind.SIMULATED) {
       return new SimulatedDetection(seeds, most, Seed.parse(seed), atOnce)
@@ -124,7 +123,7 @@ final class DetectionCampaign extends Evidence {
                           + NumberText.roundedSeconds(nanos.getMax()))));
     }
     out().print("\n" + MarkdownDocument.tableOf(COLUMNS, List.of()) + String.join("", rows));
-    out().println(SIMULATED_ONLY + " cannot show with processes, which take too long to start");
+    out().println(SIMULATED_ONLY + " cannot be detected with processes, which restart too slowly");
     out().println(found + " of " + trials.size() + " bugs caught in four of five runs");
     return (found == trials.size() ? ExitCode.VALID : ExitCode.INVALID).status();
   }
@@ -147,7 +146,7 @@ final class DetectionCampaign extends Evidence {
     for (String name : only) {
       if (!all.containsKey(name)) {
         throw new UserError(
-            name, "there is no such bug to look for" + NearestName.choice(name, all.keySet()));
+            name, "unknown deviation" + NearestName.choice(name, all.keySet()));
       }
     }
     all.keySet().removeIf(bug -> only.isEmpty() ? bug.equals(SIMULATED_ONLY) : !only.contains(bug));

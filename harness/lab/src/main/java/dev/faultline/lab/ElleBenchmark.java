@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "elle",
     mixinStandardHelpOptions = true,
-    description = "Transactions a CPU second, read from a file and checked.")
+    description = "Benchmark the transaction checker: transactions read and checked per CPU second.")
 final class ElleBenchmark extends LabCommand {
 
   private static final long SEED = 0x656c6c65L;
@@ -37,13 +37,13 @@ final class ElleBenchmark extends LabCommand {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double BYTES_PER_MB = 1 << 20;
 
-  @Option(names = "--workload", description = "append or wr (append)")
+  @Option(names = "--workload", description = "append or wr. Default: append")
   Workload workload = Workload.APPEND;
 
-  @Option(names = "--isolation", description = "valid, si, or huge: one component (valid)")
+  @Option(names = "--isolation", description = "valid, si, or huge (one large strongly connected component). Default: valid")
   Isolation isolation = Isolation.VALID;
 
-  @Option(names = "--transactions", description = "how many (100000)")
+  @Option(names = "--transactions", description = "number of transactions. Default: 100000")
   int transactions = 100_000;
 
   /** Prints a line for each of three rounds; the first warms up. */

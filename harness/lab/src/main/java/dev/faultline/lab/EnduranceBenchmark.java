@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
     name = "endurance",
     mixinStandardHelpOptions = true,
     description = {
-      "Memory, descriptors and files of the bundled server under a load that lasts.",
-      "All of it has to stay as it is once the first minutes are over."
+      "Track the memory, file descriptors and files of the bundled server under sustained load.",
+      "All of them should stay flat after the first minutes."
     })
 final class EnduranceBenchmark extends LabCommand {
 
@@ -51,18 +51,18 @@ final class EnduranceBenchmark extends LabCommand {
   private static final int WRITES = 20;
   private static final long TTL_SECONDS = 5;
 
-  @Option(names = "--minutes", description = "for how long (60)")
+  @Option(names = "--minutes", description = "duration in minutes. Default: 60")
   int minutes = 60;
 
   @Option(
       names = "--every",
       paramLabel = "SECONDS",
-      description = "how often a line is printed (60)")
+      description = "seconds between lines of output. Default: 60")
   int every = 60;
 
   @Override
   public Integer call() throws IOException, EnvironmentException, InterruptedException {
-    require(minutes > 0 && every > 0, "it takes a minute and a second at least");
+    require(minutes > 0 && every > 0, "the duration must be at least one minute, and the interval at least one second");
     Scenario scenario =
         Scenario.resolve(
             GivenOptions.NONE
@@ -76,7 +76,7 @@ final class EnduranceBenchmark extends LabCommand {
     try (Preparation prepared = Preparation.ofCluster(scenario, runs, List.of());
         StandingCluster cluster = StandingCluster.start(prepared.request(), unused -> {});
         ClientFactory clients = prepared.request().system().clients(cluster.addresses(), TIMEOUT)) {
-      out().printf("%d nodes; of each figure that of the node with the most%n%n", NODES);
+      out().printf("%d nodes; each column shows the maximum over all nodes%n%n", NODES);
       out().println("minutes  answers/s  heap in use  memory  descriptors  files     data");
       int visits = 0;
       for (int look = 1; look <= Math.ceilDiv(minutes * 60, every); look++) {
@@ -99,7 +99,7 @@ final class EnduranceBenchmark extends LabCommand {
                 use.files(),
                 use.dataBytes() / 1e6);
         if (!cluster.exits().isEmpty()) {
-          throw new IllegalStateException("nodes ended by themselves: " + cluster.exits());
+          throw new IllegalStateException("nodes exited unexpectedly: " + cluster.exits());
         }
       }
     } finally {

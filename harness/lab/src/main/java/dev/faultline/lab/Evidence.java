@@ -8,19 +8,19 @@ import picocli.CommandLine.Option;
 /** Evidence from many runs, which are made as a campaign. */
 abstract class Evidence extends LabCommand {
 
-  @Option(names = "--seed", description = "of the campaign (1)")
+  @Option(names = "--seed", description = "seed of the campaign. Default: 1")
   String seed = "1";
 
   @Option(
       names = "--at-once",
       paramLabel = "N",
-      description = "runs side by side; each wants two idle cores (1)")
+      description = "number of parallel runs; each needs two idle cores. Default: 1")
   int atOnce = 1;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "where campaigns are kept (results/campaigns)")
+      description = "output directory. Default: results/campaigns")
   Path out = Path.of("results", "campaigns");
 
   /** Returns the exit code of {@code faultline campaign} with {@code options}. */

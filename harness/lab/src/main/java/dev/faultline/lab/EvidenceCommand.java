@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code faultline evidence}: long campaigns that show what the harness is worth. */
 @Command(
     name = "evidence",
-    description = "Long campaigns that show what the harness is worth; not part of the tests.",
+    description = "Run long campaigns that measure false alarms and detection rates. Not part of the test" + " suite.",
     subcommands = {SoundnessCampaign.class, DetectionCampaign.class, PlantedCampaign.class})
 public final class EvidenceCommand implements Runnable, MaintainersCommand {
 
@@ -18,6 +18,6 @@ public final class EvidenceCommand implements Runnable, MaintainersCommand {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "say which campaign: soundness, detection or planted");
+        spec.commandLine(), "missing campaign; choose soundness, detection or planted");
   }
 }

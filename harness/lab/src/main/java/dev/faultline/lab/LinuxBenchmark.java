@@ -32,9 +32,8 @@ import picocli.CommandLine.Option;
     name = "linux",
     mixinStandardHelpOptions = true,
     description = {
-      "How much faster than its own time a simulated run of Linux programs passes.",
-      "It counts the processor time of the programs and of Faultline. There are no faults, not even"
-          + " those of the world."
+      "Measure how much faster than real time Linux programs are simulated.",
+      "Counts the CPU time of the programs and of Faultline. No faults are injected, not even" + " background faults."
     })
 public final class LinuxBenchmark extends LabCommand {
 
@@ -59,18 +58,18 @@ public final class LinuxBenchmark extends LabCommand {
   @Option(names = "--system", description = "which (etcd)")
   String system = "etcd";
 
-  @Option(names = "--nodes", description = "how many nodes (3)")
+  @Option(names = "--nodes", description = "number of nodes. Default: 3")
   int nodes = 3;
 
   @Option(
       names = "--runs",
-      description = "how often, in one JVM that gets faster as that of a hunt does (8)")
+      description = "number of repetitions, all in one JVM that warms up as in a hunt. Default: 8")
   int runs = 8;
 
   @Option(
       names = "--beside",
       paramLabel = "COMMAND",
-      description = "a command of a shell whose processor time is shown after each line")
+      description = "shell command whose CPU time is shown after each line, as a baseline")
   String beside = "";
 
   /** Measures in a JVM that can simulate them; returns its exit code. */

@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "planted",
     mixinStandardHelpOptions = true,
     description = {
-      "Which bugs of other Raft servers hunts find in the bundled one, and how soon.",
-      "They are in harness/lab/planted.yaml."
+      "Plant bugs of other Raft servers in the bundled server, and measure how soon hunts find" + " them.",
+      "The bugs are defined in harness/lab/planted.yaml."
     })
 final class PlantedCampaign extends LabCommand {
 
@@ -36,29 +36,29 @@ final class PlantedCampaign extends LabCommand {
   /** How often it is looked at how much processor time a hunt has taken. */
   private static final long LOOK_MILLIS = 100;
 
-  @Parameters(arity = "0..*", paramLabel = "BUG", description = "only these")
+  @Parameters(arity = "0..*", paramLabel = "BUG", description = "test only these bugs")
   List<String> only = List.of();
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       description =
-          "the most processor time for each bug (300); no hunt takes more than ten minutes")
+          "maximum CPU time per bug; a hunt also stops after ten minutes. Default: 300")
   long seconds = 300;
 
-  @Option(names = "--seed", description = "of the hunts (1)")
+  @Option(names = "--seed", description = "seed of the hunts. Default: 1")
   String seed = "1";
 
   @Option(
       names = "--stories",
       paramLabel = "TIME",
-      description = "make each finding small for so long, and keep its story in BUG/shrink.txt")
+      description = "shrink each finding for this long, and write its story to BUG/shrink.txt")
   @Nullable String stories;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "where classes and findings are kept (results/planted)")
+      description = "output directory for classes and findings. Default: results/planted")
   Path out = Path.of("results", "planted");
 
   /** Prints a table in Markdown; VALID if every bug was found. */

@@ -38,11 +38,9 @@ import picocli.CommandLine.Option;
     name = "server",
     mixinStandardHelpOptions = true,
     description = {
-      "Puts and linearizable gets a second of the bundled server and of etcd.",
-      "Both are measured freshly started and warm, with 1 and 64 clients. etcd must be on this"
-          + " machine.",
-      "Beside rates and latencies stands the processor time that an operation takes: of all"
-          + " nodes, and of the clients."
+      "Compare the throughput of puts and linearizable gets of the bundled server and etcd.",
+      "Both are measured cold and warm, with 1 and 64 clients. etcd must be installed.",
+      "The table also shows latencies and the CPU time per operation, of all nodes and of the" + " clients."
     })
 final class ServerBenchmark extends LabCommand {
 
@@ -72,35 +70,35 @@ final class ServerBenchmark extends LabCommand {
 
   private record Life(Rate cold, Rate warm) {}
 
-  @Option(names = "--nodes", description = "how many nodes (3)")
+  @Option(names = "--nodes", description = "number of nodes. Default: 3")
   int nodes = 3;
 
-  @Option(names = "--seconds", description = "for how long each load is measured (5)")
+  @Option(names = "--seconds", description = "seconds to measure each load. Default: 5")
   int seconds = 5;
 
   @Option(
       names = "--warm-up",
-      description = "seconds between the cold and the warm measurement; 0: only the cold one (10)")
+      description = "seconds between the cold and the warm measurement; 0 measures only cold. Default: 10")
   int warmUp = 10;
 
   @Option(
       names = "--load",
       paramLabel = "LOAD",
       split = ",",
-      description = "puts-1, puts-64, gets-1 or gets-64; may be repeated (all)")
+      description = "puts-1, puts-64, gets-1 or gets-64; may be repeated. Default: all")
   List<String> loads = ServerLoad.ALL.stream().map(ServerLoad::toString).toList();
 
-  @Option(names = "--without-etcd", description = "measure the bundled server alone")
+  @Option(names = "--without-etcd", description = "measure only the bundled server")
   boolean withoutEtcd;
 
-  @Option(names = "--rounds", description = "how often (1)")
+  @Option(names = "--rounds", description = "number of rounds. Default: 1")
   int rounds = 1;
 
   @Override
   public Integer call() throws IOException, EnvironmentException, InterruptedException {
     require(
         nodes > 0 && seconds > 0 && warmUp >= 0 && rounds > 0,
-        "it takes a node, a second and a round at least");
+        "at least one node, one second and one round are required");
     List<ServerLoad> wanted =
         ServerLoad.ALL.stream().filter(load -> loads.contains(load.toString())).toList();
     require(wanted.size() >= loads.size(), "the loads are " + ServerLoad.ALL);
@@ -158,7 +156,7 @@ final class ServerBenchmark extends LabCommand {
       Life life =
           new Life(cold, warmUp > 0 ? trial.measure(Duration.ofSeconds(seconds)) : Rate.NONE);
       if (!cluster.exits().isEmpty()) {
-        throw new IllegalStateException("nodes ended by themselves: " + cluster.exits());
+        throw new IllegalStateException("nodes exited unexpectedly: " + cluster.exits());
       }
       return life;
     }

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
     name = "simulation",
     mixinStandardHelpOptions = true,
     description = {
-      "How much faster than its own time a simulated run passes.",
-      "It has five nodes, faults and checkers, and lasts ten seconds to ten minutes."
+      "Measure how much faster than real time the bundled server is simulated.",
+      "Runs have five nodes, faults and checkers, and last from ten seconds to ten minutes."
     })
 final class SimulationBenchmark extends LabCommand {
 
@@ -42,7 +42,7 @@ final class SimulationBenchmark extends LabCommand {
 
   @Option(
       names = "--seconds",
-      description = "processor time for each length, after four times as much to warm up (10)")
+      description = "CPU time to measure each length, after a warm-up four times as long. Default: 10")
   int seconds = 10;
 
   @Option(
@@ -86,7 +86,7 @@ final class SimulationBenchmark extends LabCommand {
   public Integer call() throws IOException, EnvironmentException {
     require(
         seconds > 0 && lengths.stream().allMatch(length -> length > 0),
-        "it takes a second at least");
+        "times must be at least one second");
     measure(30, WARM_UP * seconds);
     out().printf("%s nodes, %s operations a second, default faults, one thread%n", NODES, RATE);
     out().println("length   runs  operations     events  ns/event  times real time");
@@ -118,7 +118,7 @@ final class SimulationBenchmark extends LabCommand {
     while (cost.cpuNanos() < atLeastSeconds * 1e9) {
       cost = cost.plus(options);
       if (cost.latest() instanceof Verdict.Invalid found) {
-        throw new IllegalStateException("seed " + cost.runs() + " finds something: " + found);
+        throw new IllegalStateException("seed " + cost.runs() + " found a violation: " + found);
       }
     }
     return cost;

@@ -12,21 +12,21 @@ import picocli.CommandLine.Option;
 @Command(
     name = "soundness",
     mixinStandardHelpOptions = true,
-    description = "A sound system under every kind of fault must stay VALID, run after run.")
+    description = "Check for false alarms: a correct system must stay VALID under every kind of fault.")
 final class SoundnessCampaign extends Evidence {
 
-  @Option(names = "--runs", description = "how many runs (50)")
+  @Option(names = "--runs", description = "number of runs. Default: 50")
   int runs = 50;
 
   @Option(
       names = {"-f", "--file"},
       paramLabel = "SCENARIO",
-      description = "what to run instead of the bundled server for 20 s")
+      description = "scenario to run. Default: the bundled server for 20 s")
   @Nullable Path file;
 
   @Option(
       names = "--default-options",
-      description = "run what './faultline run' runs, instead of every kind of fault")
+      description = "use the defaults of './faultline run' instead of every kind of fault")
   boolean defaultOptions;
 
   @Override

@@ -26,21 +26,21 @@ import picocli.CommandLine.Option;
     name = "unmodified",
     mixinStandardHelpOptions = true,
     description = {
-      "What a simulated run of Java servers costs that nobody has written for it.",
-      "The first runs load and compile the servers' classes, later ones find them there."
+      "Measure the cost of simulating unmodified Java servers.",
+      "The first runs load and compile the servers' classes; later runs reuse them."
     })
 public final class UnmodifiedBenchmark extends LabCommand {
 
   @Option(names = "--system", description = "which (zookeeper)")
   String system = "zookeeper";
 
-  @Option(names = "--duration", description = "of each run (30s)")
+  @Option(names = "--duration", description = "duration of each run. Default: 30s")
   String duration = "30s";
 
-  @Option(names = "--runs", description = "how many (40)")
+  @Option(names = "--runs", description = "number of runs. Default: 40")
   int runs = 40;
 
-  @Option(names = "--compilers", description = "FIRST, or BOTH as long hunts have them (FIRST)")
+  @Option(names = "--compilers", description = "JIT compilers: FIRST (C1 only), or BOTH (C1 and C2) as in long hunts. Default: FIRST")
   Compilers compilers = Compilers.FIRST;
 
   /** Measures in a JVM that can simulate them; returns its exit code. */

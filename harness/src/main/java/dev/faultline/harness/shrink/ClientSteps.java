@@ -34,7 +34,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       return new StoryStep(
           history.timeNanos(invocation),
           Weight.PROOF,
-          "%s asks %s to %s, and never hears what became of it"
+          "%s asks %s to %s, and never learns the outcome"
               .formatted(client(invocation), history.node(invocation), act(invocation)));
     }
     return new StoryStep(
@@ -66,7 +66,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       case "read" -> "read " + key;
       case "write" ->
           "write " + Subject.text(asked) + (history.key(invocation) == null ? "" : " to " + key);
-      case "watch" -> "watch from revision " + Subject.text(asked) + " on";
+      case "watch" -> "watch from revision " + Subject.text(asked);
       default ->
           history.f(invocation)
               + (Json.NULL.equals(asked)
@@ -104,7 +104,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
         continue;
       }
       if (words.get(1) instanceof Json.Obj(var changes) && changes.isEmpty()) {
-        end = "that this is all up to " + revision;
+        end = "no further changes up to " + revision;
       } else if (!rows.isEmpty() && revision == rows.getLast()[1] + 1) {
         rows.getLast()[1] = revision;
       } else {

@@ -90,7 +90,7 @@ final class DiskSteps {
       teller.tell(
           synced,
           Weight.PROOF,
-          "has removed " + vote + ", which it wrote that vote to, and goes on with later files");
+          "has deleted " + vote + ", the file that held that vote, and continues with later files");
     }
   }
 
@@ -100,7 +100,7 @@ final class DiskSteps {
       teller.tell(
           begun.synced(),
           Weight.TURN,
-          "goes on in a new file, " + String.join(" and ", begun.names()));
+          "continues in a new file, " + String.join(" and ", begun.names()));
     }
   }
 
@@ -121,9 +121,7 @@ final class DiskSteps {
     teller.tell(
         lost,
         Weight.PROOF,
-        "loses its power, and what was not synced; left are "
-            + (shown.isEmpty() ? "no files" : ScreenText.listed(shown))
-            + (shown.size() < left.size() ? ", among others" : ""));
+        "loses power and its unsynced writes; remaining: " + (shown.isEmpty() ? "no files" : ScreenText.listed(shown)) + (shown.size() < left.size() ? ", among others" : ""));
   }
 
   /** A node that does not start may stumble over what an earlier life of its own had to mend. */
@@ -136,7 +134,7 @@ final class DiskSteps {
           teller.tell(
               cut,
               Weight.PROOF,
-              "stops in the middle of a write, and leaves %s; when it fails to start, that file has %d bytes"
+              "stops in the middle of a write, leaving %s; when it fails to start, that file has %d bytes"
                   .formatted(file, sizes.get(file.name())));
           return;
         }

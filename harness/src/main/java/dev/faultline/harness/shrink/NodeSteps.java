@@ -75,7 +75,7 @@ abstract class NodeSteps {
     }
     events.forEach(this::see);
     if (compaction != null && (hasUnappliedEntry || subject.isAboutRevisions())) {
-      prove(compaction, "applies " + entry(compaction.entry()) + ", and forgets what is older");
+      prove(compaction, "applies " + entry(compaction.entry()) + " and discards older revisions");
     }
     return steps;
   }
@@ -96,7 +96,7 @@ abstract class NodeSteps {
       }
       case LifeEvent.ProposedEnd end
           when subject.breaks(ServerPromise.LEASES_END, ServerPromise.LEASES_LAST) ->
-          tell(end, Weight.TURN, "proposes the end of lease " + end.lease());
+          tell(end, Weight.TURN, "proposes to expire lease " + end.lease());
       case LifeEvent.Found found -> boots.put(found.node(), found);
       case LifeEvent.Forwarded forwarded -> forward(forwarded);
       case LifeEvent.Synced synced -> disk.synced(synced);
@@ -114,13 +114,13 @@ abstract class NodeSteps {
       boolean isTold = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
       prove(
           failed,
-          (starts ? "begins anew, and " : "")
+          (starts ? "restarts and " : "")
               + "throws "
               + (isTold ? cause.getClass().getSimpleName() : cause)
               + " in "
               + StackText.of(cause.getStackTrace()));
     } else if (starts) {
-      prove(failed, "begins anew, and reads its disk");
+      prove(failed, "restarts and reads its disk");
     }
   }
 
@@ -137,11 +137,7 @@ abstract class NodeSteps {
       tell(
           began,
           again || gone.stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
-          "begins anew after "
-              + (began.repaired() ? "its disk was mended" : "a loss of power")
-              + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot)
-              + (again ? ", and takes this life for its number " + before + " again" : "")
-              + (gone.isEmpty() ? "" : "; not on its disk: " + list(gone)));
+          "restarts after " + (began.repaired() ? "its disk was repaired" : "a power loss") + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot) + (again ? ", and reuses incarnation number " + before : "") + (gone.isEmpty() ? "" : "; not on its disk: " + list(gone)));
     }
   }
 
@@ -154,7 +150,7 @@ abstract class NodeSteps {
         && isNew("forwarded to " + forwarded.peer() + ": " + proposal.proposal())) {
       prove(
           forwarded,
-          "hands a proposal (%s) on to %s, which it takes for the leader"
+          "forwards a proposal (%s) to %s, which it believes to be the leader"
               .formatted(proposal.effect().orElse("of another kind"), forwarded.peer()));
     }
   }
@@ -186,9 +182,9 @@ abstract class NodeSteps {
       prove(
           applies,
           same
-              ? "applies %s, which had taken effect as entry %d already"
+              ? "applies %s, which was already applied as entry %d"
                   .formatted(entry(entry), first.index())
-              : "leaves %s out, and takes it for the proposal of %s, for both have the number %s"
+              : "skips %s as a duplicate of %s, because both have the proposal number %s"
                   .formatted(entry(entry), entry(first), entry.proposal()));
     }
   }

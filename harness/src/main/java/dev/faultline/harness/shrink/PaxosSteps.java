@@ -64,7 +64,7 @@ final class PaxosSteps extends NodeSteps {
       tell(
           asked,
           weightOf(asked),
-          "asks for promises under number %d, for slots from %d on"
+          "asks for promises under number %d, for slots %d and up"
               .formatted(asked.number(), asked.firstSlot()));
     }
   }
@@ -83,12 +83,12 @@ final class PaxosSteps extends NodeSteps {
             .toList();
     if (!untold.isEmpty()) {
       prove(
-          promised, word + ", and does not tell that it has accepted " + ScreenText.listed(untold));
+          promised, word + ", and does not report that it has accepted " + ScreenText.listed(untold));
     } else if (!found.isEmpty()) {
       tell(
           promised,
           weightOf(promised),
-          word + ", and tells that it has accepted " + ScreenText.listed(found));
+          word + ", and reports that it has accepted " + ScreenText.listed(found));
     } else if (isProof(promised)) {
       prove(promised, word);
     }
@@ -120,8 +120,8 @@ final class PaxosSteps extends NodeSteps {
           "proposes under number "
               + proposes.number()
               + (by.isEmpty()
-                  ? ", for which no other node has given a promise"
-                  : ", by the promises of " + ScreenText.listed(List.copyOf(by))));
+                  ? ", without a promise from any other node"
+                  : ", with the promises of " + ScreenText.listed(List.copyOf(by))));
     }
     if (!subject.includes(entry)) {
       return;
@@ -158,7 +158,7 @@ final class PaxosSteps extends NodeSteps {
     if (chosen != null && allowed.slot() < chosen.index() && !subject.invocations().isEmpty()) {
       prove(
           allowed,
-          "lets %s answer a read with what it has up to slot %d, but %s is chosen"
+          "lets %s answer a read as of slot %d, but %s is chosen"
               .formatted(allowed.reader(), allowed.slot(), slot(chosen)));
     }
   }
@@ -180,7 +180,7 @@ final class PaxosSteps extends NodeSteps {
             + slot(entry)
             + (by.isEmpty()
                 ? ""
-                : ", which " + ScreenText.listed(List.copyOf(by)) + " accepted beside it"));
+                : ", which " + ScreenText.listed(List.copyOf(by)) + " also accepted"));
   }
 
   private static String slot(LogEntry entry) {

@@ -59,7 +59,7 @@ final class RaftSteps extends NodeSteps {
         if (isProof(would)) {
           prove(
               would,
-              "gives %s its pre-vote: it would vote for it in term %d"
+              "grants %s a pre-vote for term %d"
                   .formatted(would.candidate(), would.term()));
         }
       }
@@ -73,36 +73,34 @@ final class RaftSteps extends NodeSteps {
                     led.term(),
                     led.voters().isEmpty()
                         ? ""
-                        : ", by the votes of " + ScreenText.listed(led.voters())));
+                        : ", with the votes of " + ScreenText.listed(led.voters())));
       }
       case RaftEvent.Appended appended -> append(appended);
       case RaftEvent.Cut cut ->
           tell(
               cut,
               cut.lost().stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
-              (cut.leader() == null ? "" : "follows " + cut.leader() + " and ")
-                  + "throws away "
-                  + list(cut.lost()));
+              (cut.leader() == null ? "" : "follows " + cut.leader() + " and ") + "discards " + list(cut.lost()));
       case RaftEvent.Committed commits -> commit(commits);
       case RaftEvent.AllowedRead allowed -> allowRead(allowed);
       case RaftEvent.AnsweredEarly early -> {
         if (subject.includes(early.entry())) {
           prove(
               early,
-              "tells its client that " + entry(early.entry()) + " is done, before it is committed");
+              "acknowledges " + entry(early.entry()) + " to its client before it is committed");
         }
       }
       case NodeEvent.Sent late when isAtAMessage() ->
           RaftWords.of(late.message())
               .ifPresent(words ->
-                  prove(late, "sends %s %s, which is held up".formatted(late.peer(), words)));
+                  prove(late, "sends %s %s, which is delayed".formatted(late.peer(), words)));
       case LifeEvent.HeardLast heard -> hear(heard);
       case RaftEvent.AskedToLeave asked -> {
         if (subject.waits() && isNew(asked.node() + " is to leave")) {
           tell(
               asked,
               Weight.TURN,
-              "is asked to remove itself, and has to hand over its office first");
+              "is asked to remove itself, and must transfer its leadership first");
         }
       }
       case RaftEvent.AskedRead asked -> askRead(asked);
@@ -134,11 +132,11 @@ final class RaftSteps extends NodeSteps {
         .ifPresent(words ->
             prove(
                 heard,
-                "gets from %s %s%s"
+                "receives from %s %s%s"
                     .formatted(
                         heard.peer(),
                         words,
-                        answers.isEmpty() ? "" : "; it sends back " + answers.getFirst())));
+                        answers.isEmpty() ? "" : "; it replies with " + answers.getFirst())));
   }
 
   private boolean isAtAMessage() {
@@ -154,7 +152,7 @@ final class RaftSteps extends NodeSteps {
         && isNew("read numbers of " + asked.node() + " " + begun)) {
       prove(
           asked,
-          "asks %s about a read by the number %d, as an earlier life of its own did"
+          "asks %s for a read index with request number %d, which it also used before its restart"
               .formatted(asked.leader(), asked.token()));
     }
   }
@@ -182,13 +180,13 @@ final class RaftSteps extends NodeSteps {
     }
     if (LogEntry.MEMBERS.equals(entry.key())) {
       if (isNew("held " + entry)) {
-        tell(appended, weightOfMembers(entry), "puts " + entry(entry) + " into its log");
+        tell(appended, weightOfMembers(entry), "appends " + entry(entry) + " to its log");
       }
     } else if (subject.includes(entry) && isNew("held " + what(entry))) {
       if (entry.key() != null && entry.value() != null) {
         written.put(entry.key(), what(entry));
       }
-      tell(appended, Weight.BACKGROUND, "puts " + entry(entry) + " into its log");
+      tell(appended, Weight.BACKGROUND, "appends " + entry(entry) + " to its log");
     }
   }
 
@@ -214,7 +212,7 @@ final class RaftSteps extends NodeSteps {
     for (LogEntry entry : commits.entries()) {
       if (LogEntry.MEMBERS.equals(entry.key())) {
         if (isNew("committed " + entry)) {
-          tell(commits, weightOfMembers(entry), "commits the members of entry " + entry.index());
+          tell(commits, weightOfMembers(entry), "commits the membership change in entry " + entry.index());
         }
       } else if (subject.includes(entry) && isNew("committed " + what(entry))) {
         committed = entry;
@@ -231,7 +229,7 @@ final class RaftSteps extends NodeSteps {
   private void tellRead(RaftEvent.AllowedRead allowed) {
     RaftEvent.AskedRead asked = questions.get(allowed.reader() + " " + allowed.token());
     if (asked != null) {
-      prove(asked, "asks %s about its read %d".formatted(asked.leader(), asked.token()));
+      prove(asked, "asks %s for the read index of its read %d".formatted(asked.leader(), asked.token()));
     }
     prove(
         allowed,
@@ -242,7 +240,7 @@ final class RaftSteps extends NodeSteps {
                 allowed.index(),
                 allowed.confirmed()
                     ? ""
-                    : ", though no majority has answered a round of heartbeats begun since that was asked"));
+                    : ", although no majority has answered a heartbeat sent after that request"));
   }
 
   /** A read that misses what is committed is what a reader looks for. */
@@ -253,7 +251,7 @@ final class RaftSteps extends NodeSteps {
         && !subject.invocations().isEmpty()) {
       prove(
           allowed,
-          "lets %s answer a read with what it has up to entry %d, but %s is committed"
+          "lets %s answer a read as of entry %d, but %s is committed"
               .formatted(allowed.reader(), allowed.index(), entry(committed)));
     }
   }

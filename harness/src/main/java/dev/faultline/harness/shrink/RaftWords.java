@@ -21,11 +21,11 @@ final class RaftWords {
                       request.term(),
                       new LogEnd(request.lastLogTerm(), request.lastLogIndex()));
           case RaftMessage.VoteResponse answer ->
-              "%s as its %s, in the name of term %d"
+              "%s as its %s for term %d"
                   .formatted(
                       answer.granted() ? "yes" : "no", vote(answer.preVote()), answer.term());
           case RaftMessage.AppendRequest request ->
-              "%s to follow %s, with all up to entry %d committed"
+              "%s to follow %s, with commit index %d"
                   .formatted(
                       request.entries().isEmpty()
                           ? "a heartbeat"
@@ -33,11 +33,11 @@ final class RaftWords {
                       new LogEnd(request.prevLogTerm(), request.prevLogIndex()),
                       request.commitIndex());
           case RaftMessage.AppendResponse answer when answer.accepted() ->
-              "word that it has all up to entry " + answer.matchIndex();
+              "an acknowledgment of all entries up to " + answer.matchIndex();
           case RaftMessage.AppendResponse answer when !answer.isToEarlierTerm() ->
-              "a refusal that asks for entries from %d on".formatted(answer.conflictIndex());
+              "a rejection that asks for entries from %d on".formatted(answer.conflictIndex());
           case RaftMessage.ReadIndexResponse answer ->
-              "word that the read with the number %d has to see entry %d"
+              "a reply that read %d must see entry %d"
                   .formatted(answer.token(), answer.index());
           case SnapshotMessage.Part part ->
               "part %d of a snapshot up to entry %d".formatted(part.number(), part.index());

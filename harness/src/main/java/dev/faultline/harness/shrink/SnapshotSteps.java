@@ -53,7 +53,7 @@ final class SnapshotSteps {
           teller.tell(
               sent,
               weight,
-              "sends %s a snapshot up to entry %d, in place of entries that its log has no more"
+              "sends %s a snapshot up to entry %d, because it has compacted the entries that the" + " follower needs"
                   .formatted(sent.peer(), sent.index()));
         }
       }
@@ -63,7 +63,7 @@ final class SnapshotSteps {
         teller.tell(
             refused,
             weight,
-            "gets a snapshot up to entry %d and leaves it, for it has committed entry %d"
+            "ignores a snapshot up to entry %d, because it has committed entry %d"
                 .formatted(refused.index(), refused.committed()));
       }
       default -> {}
@@ -77,7 +77,7 @@ final class SnapshotSteps {
       teller.tell(
           sent,
           Weight.PROOF,
-          "sends %s part %d of the snapshot up to entry %d again, with other contents than before"
+          "resends %s part %d of the snapshot up to entry %d, with different contents"
               .formatted(sent.peer(), sent.part(), sent.index()));
     }
   }
@@ -88,7 +88,7 @@ final class SnapshotSteps {
       teller.tell(
           wants,
           weight,
-          "wants the snapshot of %s from part %d on, and had wanted part %d"
+          "requests the snapshot of %s from part %d on, after it had requested part %d"
               .formatted(wants.peer(), wants.part(), before));
     }
   }
@@ -102,13 +102,12 @@ final class SnapshotSteps {
       teller.tell(
           kept,
           Weight.PROOF,
-          "has written its own snapshot, which it had begun before it took that up to entry "
-              + about.entries().getFirst());
+          "finishes writing its own snapshot, which it started before it installed the one up to entry " + about.entries().getFirst());
     } else if (weight == Weight.PROOF && keptIndexes.add(kept.index())) {
       teller.tell( // Others do the same later.
           kept,
           Weight.BACKGROUND,
-          "has a snapshot up to entry " + kept.index() + " on its disk, in place of its log");
+          "has stored a snapshot up to entry " + kept.index() + ", replacing its log");
     }
   }
 
@@ -118,9 +117,6 @@ final class SnapshotSteps {
     teller.tell(
         took,
         older ? Weight.PROOF : Weight.TURN,
-        "takes a snapshot up to entry "
-            + took.index()
-            + " in place of its log"
-            + (older ? ", though it had committed entry " + took.committed() : ""));
+        "installs a snapshot up to entry " + took.index() + ", replacing its log" + (older ? ", though it had committed entry " + took.committed() : ""));
   }
 }

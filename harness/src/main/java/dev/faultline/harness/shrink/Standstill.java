@@ -135,6 +135,6 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
         ? "there are no members yet"
         : "the members are "
             + has.members()
-            + (has.index() == 0 ? "" : ", by entry " + has.index());
+            + (has.index() == 0 ? "" : ", as of entry " + has.index());
   }
 }

@@ -62,7 +62,7 @@ final class Story {
           new StoryStep(
               failure.timeNanos(),
               failure.nodes().size() > 1 ? Weight.PROOF : Weight.TURN,
-              "the power of %s fails for a moment, and what was not synced is lost"
+              "brief power loss on %s; unsynced writes are lost"
                   .formatted(ScreenText.listed(failure.nodes()))));
     }
     if (nodes.isSilent()) {
@@ -70,7 +70,7 @@ final class Story {
           .terms()
           .forEach(term ->
               steps.add(
-                  new StoryStep(term.fromNanos(), Weight.TURN, term.node() + " is seen to lead")));
+                  new StoryStep(term.fromNanos(), Weight.TURN, term.node() + " is observed as the leader")));
     }
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));

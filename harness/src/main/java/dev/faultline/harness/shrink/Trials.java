@@ -143,6 +143,6 @@ final class Trials {
 
   /** Returns the last run with real nodes that showed the finding. */
   RunReport kept() {
-    return Objects.requireNonNull(kept, "no run has shown the finding");
+    return Objects.requireNonNull(kept, "no run reproduced the finding");
   }
 }

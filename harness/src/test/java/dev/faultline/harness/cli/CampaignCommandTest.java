@@ -142,8 +142,8 @@ class CampaignCommandTest {
     assertThat(refused(SMALL.replace("seeds: 2", "seeds: many"))).contains("small.yaml:4:8");
     assertThat(refused(SMALL.replace("simulated", "simulated\nsystem: etcd\nprogram: /none")))
         .contains("etcd cannot be simulated");
-    assertThat(refused("# to be written\n")).contains("small.yaml: nothing is said in it");
-    assertThat(refused(SMALL, "--workload", "wr")).contains("several values of it");
+    assertThat(refused("# to be written\n")).contains("small.yaml: the file is empty");
+    assertThat(refused(SMALL, "--workload", "wr")).contains("gives it several values");
     assertThat(refused(SMALL, "--shard", "0/4")).contains("--shard-index 0/4");
     assertThat(directory.resolve("refused")).doesNotExist();
     Ran unknown = run("campaign", "nightyl");
@@ -173,7 +173,7 @@ class CampaignCommandTest {
         .extracting(Cell::describeSystem)
         .containsExactly("raft with leader-local-read");
     assertThat(refused(Files.readString(file), "--deviation", "no-such-bug"))
-        .contains("no system of this campaign knows 'no-such-bug'");
+        .contains("no system in this campaign has the deviation 'no-such-bug'");
   }
 
   @Test
@@ -197,7 +197,7 @@ class CampaignCommandTest {
 
     Files.write(accepted, lines);
     assertThat(refused(Files.readString(file)))
-        .contains("accepted.yaml:1:1: say why " + lines.getFirst().substring(0, 10));
+        .contains("accepted.yaml:1:1: give a reason for accepting " + lines.getFirst().substring(0, 10));
     Files.write(
         accepted, lines.stream().map(line -> line.replace(": #", ": a known bug #")).toList());
     Ran second = start("second");
@@ -205,7 +205,7 @@ class CampaignCommandTest {
     assertThat(second.out()).contains("accepted: a known bug\n");
 
     Files.writeString(accepted, "G-1: no finding");
-    assertThat(refused(Files.readString(file))).contains("accepted.yaml:1:1: 'G-1' is no finding");
+    assertThat(refused(Files.readString(file))).contains("accepted.yaml:1:1: 'G-1' is not a finding identifier");
   }
 
   @Test

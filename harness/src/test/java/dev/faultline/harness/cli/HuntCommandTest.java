@@ -142,7 +142,7 @@ class HuntCommandTest {
     Path file = Files.createFile(directory.resolve("file"));
     Ran hunt = run("hunt", "--runs", "1000000", "--out", file.resolve("runs").toString());
     assertThat(hunt.status()).isEqualTo(4);
-    assertThat(hunt.err()).contains("no hunt can be kept in " + file, "Not a directory", "--out");
+    assertThat(hunt.err()).contains("cannot save the hunt in " + file, "Not a directory", "--out");
     assertThat(hunt.err()).doesNotContain("hunting", "FileSystemException");
   }
 

@@ -127,7 +127,7 @@ class MainTest {
               cas: PUT /{key}?{expected} {value}
             """);
     assertThat(run("run", "--system", system, "--faults", "kill", "--workload", "watch").err())
-        .contains("clients of store cannot perform Follow", "they can carry out: register.");
+        .contains("clients of store do not support Follow", "Supported workloads: register.");
     assertThat(run("run", "--system", system, "--faults", "member").err())
         .contains("add 'members' to its system file")
         .doesNotContain("links");
@@ -185,7 +185,7 @@ class MainTest {
       quoteCharacter = '"',
       textBlock =
           """
-          --systems raft,raft                | two systems are called 'raft'; give them names of your choice, such as old=raft,new=raft
+          --systems raft,raft                | two systems are named 'raft'; give them different names, such as old=raft,new=raft
           --systems a=raft,a=etcd            | two systems are called 'a'
           --systems raft,b=etcd@/none/such   | there is no program /none/such for b
           --fail-if-slower 50%               | '50%' is not a valid limit

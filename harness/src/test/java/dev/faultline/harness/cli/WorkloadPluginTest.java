@@ -137,7 +137,7 @@ class WorkloadPluginTest {
                   .split(" "));
       assertThat(ran.status()).isEqualTo(254);
       assertThat(ran.err())
-          .contains("workload tickets: clients of raft cannot perform Buy, only CompareAndSet")
+          .contains("workload tickets: clients of raft do not support Buy, only CompareAndSet")
           .contains("supports()");
     }
     assertThat(Path.of(runs())).doesNotExist();

@@ -63,7 +63,7 @@ class PreparationTest {
     assertThat(prepared(options).workload().functions()).containsExactly("pay", "expect");
     options.put(Scenario.key("workload").orElseThrow(), "register");
     assertThatThrownBy(() -> prepared(options))
-        .hasMessageContaining("that they can carry out: rules");
+        .hasMessageContaining("Supported workloads: rules");
     options.put(ClusterSettings.SYSTEM, "raft");
     options.put(Scenario.key("workload").orElseThrow(), "rules");
     assertThatThrownBy(() -> prepared(options)).hasMessageContaining("that defines 'rules'");
@@ -103,7 +103,7 @@ class PreparationTest {
                     FaultSettings.FAULTS,
                     "kill")))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("db does not say how it speaks TLS");
+        .hasMessageContaining("db has no TLS configuration");
   }
 
   @Test

@@ -39,13 +39,12 @@ class PaxosStepsTest {
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of(new PaxosEvent.Proposal(3, ONE))),
                 new PaxosEvent.Proposed(6, "n2", 9, TWO)))
         .containsExactly(
-            "PROOF n1 proposes under number 3, for which no other node has given a promise",
+            "PROOF n1 proposes under number 3, without a promise from any other node",
             "BACKGROUND n1 proposes k = 1 for slot 7",
             "BACKGROUND n1 applies k = 1 for slot 7, which n3 accepted beside it",
             "BACKGROUND n2 asks for promises under number 9, for slots from 7 on",
-            "BACKGROUND n3 promises n2 to accept nothing below 9, and tells that it has accepted"
-                + " k = 1 for slot 7 under 3",
-            "TURN n2 proposes under number 9, by the promises of n3",
+            "BACKGROUND n3 promises n2 to accept nothing below 9, and reports that it has accepted k = 1 for slot 7 under 3",
+            "TURN n2 proposes under number 9, with the promises of n3",
             "PROOF n2 proposes k = 2 for slot 7 under 9, where n1 had proposed k = 1 under 3");
   }
 
@@ -65,10 +64,10 @@ class PaxosStepsTest {
                 RaftStepsTest.found(ServerPromise.PROMISE_KEPT, first, second, promised)))
         .containsExactly(
             "PROOF n1 asks for promises under number 3, for slots from 7 on",
-            "PROOF n1 proposes under number 3, for which no other node has given a promise",
+            "PROOF n1 proposes under number 3, without a promise from any other node",
             "PROOF n2 asks for promises under number 9, for slots from 7 on",
             "PROOF n3 promises n2 to accept nothing below 9",
-            "TURN n3 begins anew after a loss of power");
+            "TURN n3 restarts after a power loss");
   }
 
   @Test
@@ -83,8 +82,7 @@ class PaxosStepsTest {
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of())))
         .last()
         .isEqualTo(
-            "PROOF n3 promises n2 to accept nothing below 9, and does not tell that it has accepted"
-                + " k = 1 for slot 7");
+            "PROOF n3 promises n2 to accept nothing below 9, and does not report that it has accepted k = 1 for slot 7");
   }
 
   @Test
@@ -97,7 +95,6 @@ class PaxosStepsTest {
                 new PaxosEvent.AllowedRead(3, "n2", "n3", 6)))
         .containsExactly(
             "BACKGROUND n1 applies k = 1 for slot 7",
-            "PROOF n2 lets n3 answer a read with what it has up to slot 6, but k = 1 for slot 7 is"
-                + " chosen");
+            "PROOF n2 lets n3 answer a read as of slot 6, but k = 1 for slot 7 is chosen");
   }
 }

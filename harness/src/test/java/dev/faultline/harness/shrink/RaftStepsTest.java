@@ -56,9 +56,8 @@ class RaftStepsTest {
                 new LifeEvent.Found(3, "n1", 0, List.of(ONE), 2),
                 new NodeEvent.Began(3, "n1", 2, false)))
         .containsExactly(
-            "BACKGROUND n1 puts entry 7 of term 1 (k = 1) into its log",
-            "PROOF n1 begins anew after a loss of power; not on its disk: entry 7 of term 1 (k ="
-                + " 1)");
+            "BACKGROUND n1 appends entry 7 of term 1 (k = 1) to its log",
+            "PROOF n1 restarts after a power loss; not on its disk: entry 7 of term 1 (k = 1)");
   }
 
   @Test
@@ -71,9 +70,9 @@ class RaftStepsTest {
                 new MachineEvent.LostPower(3, "n1", List.of(new LeftFile("wal-1.log", 40, 40))),
                 found(ServerPromise.PERSISTENT_STATE)))
         .containsExactly(
-            "PROOF n1 stops in the middle of a write, and leaves wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
-            "PROOF n1 loses its power, and what was not synced; left are wal-1.log",
-            "PROOF n1 begins anew, and reads its disk");
+            "PROOF n1 stops in the middle of a write, leaving wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
+            "PROOF n1 loses power and its unsynced writes; remaining: wal-1.log",
+            "PROOF n1 restarts and reads its disk");
   }
 
   @Test
@@ -88,8 +87,8 @@ class RaftStepsTest {
                 found(ServerPromise.PERSISTENT_STATE),
                 new NodeEvent.Failed(9, "n2", new IllegalStateException("no"))))
         .containsExactly(
-            "PROOF n1 loses its power, and what was not synced; left are a.snap with 9 of 20 bytes, c, d and e, among others",
-            "PROOF n1 begins anew, and reads its disk");
+            "PROOF n1 loses power and its unsynced writes; remaining: a.snap with 9 of 20 bytes, c, d and e, among others",
+            "PROOF n1 restarts and reads its disk");
   }
 
   @Test
@@ -106,7 +105,7 @@ class RaftStepsTest {
             "PROOF n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
             "PROOF n1 asks n2 about its read 5",
             "PROOF n2 tells n1 that its read 5 has to see entry 6",
-            "PROOF n2 tells n3 that its read 8 has to see entry 6, though no majority has answered a round of heartbeats begun since that was asked");
+            "PROOF n2 tells n3 that its read 8 has to see entry 6, although no majority has answered a heartbeat sent after that request");
   }
 
   @Test
@@ -118,8 +117,8 @@ class RaftStepsTest {
                 new RaftEvent.Appended(2, "n1", new LogEntry(9, 1, "n2/1/2", "lease 7", null)),
                 new RaftEvent.Appended(3, "n1", new LogEntry(10, 1, "n2/1/3", "other/4", null))))
         .containsExactly(
-            "BACKGROUND n1 puts entry 8 of term 1 (deletes k/4) into its log",
-            "BACKGROUND n1 puts entry 9 of term 1 (deletes lease 7) into its log");
+            "BACKGROUND n1 appends entry 8 of term 1 (deletes k/4) to its log",
+            "BACKGROUND n1 appends entry 9 of term 1 (deletes lease 7) to its log");
   }
 
   @Test
@@ -132,8 +131,7 @@ class RaftStepsTest {
                 new LifeEvent.Applied(3, "n1", SAME_LATER, false),
                 new LifeEvent.Applied(4, "n2", SAME_LATER, true)))
         .containsExactly(
-            "PROOF n1 applies entry 9 of term 2 (k = 1), which had taken effect as entry 7"
-                + " already");
+            "PROOF n1 applies entry 9 of term 2 (k = 1), which was already applied as entry 7");
   }
 
   @Test
@@ -143,8 +141,7 @@ class RaftStepsTest {
                 About.NOTHING,
                 new RaftEvent.Voted(1, "n1", 2, "n2", new LogEnd(1, 7), new LogEnd(1, 6))))
         .containsExactly(
-            "PROOF n1 votes for n2 in term 2, whose log ends with entry 6 of term 1; its own ends"
-                + " with entry 7 of term 1");
+            "PROOF n1 votes for n2 in term 2, whose log ends with entry 6 of term 1; its own ends with entry 7 of term 1");
   }
 
   @Test
@@ -158,14 +155,10 @@ class RaftStepsTest {
                 new LifeEvent.SentSnapshot(4, "n1", "n2", 9),
                 new LifeEvent.RefusedSnapshot(5, "n2", 9, 9)))
         .containsExactly(
-            "BACKGROUND n1 sends n2 a snapshot up to entry 5, in place of entries that its log"
-                + " has no more",
-            "PROOF n2 takes a snapshot up to entry 5 in place of its log, though it had committed"
-                + " entry 8",
-            "BACKGROUND n1 sends n2 a snapshot up to entry 9, in place of entries that its log"
-                + " has no more",
-            "BACKGROUND n2 gets a snapshot up to entry 9 and leaves it, for it has committed entry"
-                + " 9");
+            "BACKGROUND n1 sends n2 a snapshot up to entry 5, because it has compacted the entries that the follower needs",
+            "PROOF n2 installs a snapshot up to entry 5, replacing its log, though it had committed entry 8",
+            "BACKGROUND n1 sends n2 a snapshot up to entry 9, because it has compacted the entries that the follower needs",
+            "BACKGROUND n2 ignores a snapshot up to entry 9, because it has committed entry 9");
   }
 
   @Test
@@ -179,9 +172,8 @@ class RaftStepsTest {
                 new LifeEvent.WantedPart(4, "n2", "n1", 7, 1),
                 new LifeEvent.SentPart(5, "n1", "n2", 7, 5, 1, 222)))
         .containsExactly(
-            "BACKGROUND n2 wants the snapshot of n1 from part 1 on, and had wanted part 2",
-            "PROOF n1 sends n2 part 1 of the snapshot up to entry 5 again, with other contents"
-                + " than before");
+            "BACKGROUND n2 requests the snapshot of n1 from part 1 on, after it had requested part 2",
+            "PROOF n1 resends n2 part 1 of the snapshot up to entry 5, with different contents");
   }
 
   @Test
@@ -197,10 +189,8 @@ class RaftStepsTest {
                 new NodeEvent.Began(3, "n1", 2, false),
                 new LifeEvent.Applied(4, "n1", other, true)))
         .containsExactly(
-            "PROOF n1 begins anew after a loss of power, and takes this life for its number 1"
-                + " again",
-            "PROOF n1 leaves entry 9 of term 2 (k = 2) out, and takes it for the proposal of entry"
-                + " 7 of term 1 (k = 1), for both have the number n1/1/1");
+            "PROOF n1 restarts after a power loss, and reuses incarnation number 1",
+            "PROOF n1 skips entry 9 of term 2 (k = 2) as a duplicate of entry 7 of term 1 (k = 1), because both have the proposal number n1/1/1");
   }
 
   @Test
@@ -216,7 +206,7 @@ class RaftStepsTest {
                 vote,
                 found(ServerPromise.PRE_VOTE, would, vote)))
         .containsExactly(
-            "PROOF n2 gives n1 its pre-vote: it would vote for it in term 2",
+            "PROOF n2 grants n1 a pre-vote for term 2",
             "PROOF n2 votes for n1 in term 2");
   }
 
@@ -236,9 +226,9 @@ class RaftStepsTest {
                 found(ServerPromise.PERSISTENT_STATE, vote)))
         .containsExactly(
             "PROOF n1 votes for n3 in term 2",
-            "PROOF n1 has removed wal-1.log, which it wrote that vote to, and goes on with later files",
-            "TURN n1 goes on in a new file, wal-3.log",
-            "TURN n1 goes on in a new file, wal-4.log");
+            "PROOF n1 has deleted wal-1.log, the file that held that vote, and continues with later files",
+            "TURN n1 continues in a new file, wal-3.log",
+            "TURN n1 continues in a new file, wal-4.log");
   }
 
   @Test
@@ -254,8 +244,7 @@ class RaftStepsTest {
 
     assertThat(nodes.whoWaitedLonger("n1", "lock/2", 3, 5))
         .contains(
-            "n1 says that it is the turn of lock/2, which waits since entry 3, but lock/4 does"
-                + " since entry 2");
+            "n1 grants the turn to lock/2, waiting since entry 3, although lock/4 has been waiting since entry 2");
     assertThat(nodes.whoWaitedLonger("n1", "lock/4", 3, 5)).isEmpty();
     assertThat(nodes.whoWaitedLonger("n1", "lock/9", 1, 5)).isEmpty();
   }
@@ -266,7 +255,7 @@ class RaftStepsTest {
         new LifeEvent.Forwarded(1, "n1", "n2", new LogEntry(0, 1, "n1/1/1", "k", "1"));
     assertThat(told(ObjectAnomaly.ABORTED_READ, About.NOTHING, handed, handed))
         .containsExactly(
-            "PROOF n1 hands a proposal (k = 1) on to n2, which it takes for the leader");
+            "PROOF n1 forwards a proposal (k = 1) to n2, which it believes to be the leader");
   }
 
   @Test
@@ -281,8 +270,7 @@ class RaftStepsTest {
                 new LifeEvent.KeptSnapshot(2, "n2", 10)))
         .last()
         .isEqualTo(
-            "PROOF n2 has written its own snapshot, which it had begun before it took that up to"
-                + " entry 20");
+            "PROOF n2 finishes writing its own snapshot, which it started before it installed the one up to entry 20");
   }
 
   @Test
@@ -308,9 +296,8 @@ class RaftStepsTest {
         .hasSize(3)
         .startsWith(
             "BACKGROUND n1 is cut off",
-            "PROOF n1 loses its power, and what was not synced; left are wal-1.log with 9 of"
-                + " 20 bytes");
-    assertThat(told.getLast()).startsWith("PROOF n1 begins anew, and throws ");
+            "PROOF n1 loses power and its unsynced writes; remaining: wal-1.log with 9 of 20 bytes");
+    assertThat(told.getLast()).startsWith("PROOF n1 restarts and throws ");
   }
 
   @Test
@@ -327,8 +314,7 @@ class RaftStepsTest {
     assertThat(told(About.NOTHING.withWhich(ServerPromise.CHECK_QUORUM.word()), heard)).isEmpty();
     assertThat(told(About.NOTHING.withWhich(ServerPromise.VOTES_IF_IT_CAN.word()), heard))
         .containsExactly(
-            "PROOF n1 gets from n2 a request for a pre-vote in term 3, with a log that ends with"
-                + " entry 5 of term 2; it sends back yes as its pre-vote, in the name of term 2");
+            "PROOF n1 receives from n2 a request for a pre-vote in term 3, with a log that ends with entry 5 of term 2; it replies with yes as its pre-vote for term 2");
   }
 
   @Test
@@ -350,7 +336,7 @@ class RaftStepsTest {
         .extracting(step -> step.nanos() + " " + step.text().split(" a request| in ", -1)[0])
         .containsExactly(
             "1 n2 sends n1",
-            "2000000000 n1 gets from n2",
+            "2000000000 n1 receives from n2",
             "2000000000 n1 throws IllegalStateException");
   }
 
@@ -364,9 +350,9 @@ class RaftStepsTest {
     assertThat(told(About.NOTHING, events)).isEmpty();
     assertThat(told(About.NOTHING.withWhich(ServerPromise.TAKES_PROPOSALS.word()), events))
         .containsExactly(
-            "TURN n1 is asked to remove itself, and has to hand over its office first");
+            "TURN n1 is asked to remove itself, and must transfer its leadership first");
     assertThat(told(About.NOTHING.withWhich(ServerPromise.LEASES_END.word()), events))
-        .containsExactly("TURN n1 proposes the end of lease 7");
+        .containsExactly("TURN n1 proposes to expire lease 7");
   }
 
   @Test
@@ -379,8 +365,8 @@ class RaftStepsTest {
                 new RaftEvent.Appended(2, "n2", change),
                 new RaftEvent.Committed(3, "n1", List.of(change), List.of("n1", "n2"))))
         .containsExactly(
-            "TURN n1 puts entry 8 of term 1 (members = n1, n2) into its log",
-            "TURN n1 commits the members of entry 8");
+            "TURN n1 appends entry 8 of term 1 (members = n1, n2) to its log",
+            "TURN n1 commits the membership change in entry 8");
   }
 
   @Test
@@ -394,8 +380,8 @@ class RaftStepsTest {
                 new NodeEvent.Began(4, "n2", 2, false),
                 new RaftEvent.AskedRead(5, "n2", "n1", 7)))
         .containsExactly(
-            "TURN n2 begins anew after a loss of power",
-            "PROOF n2 asks n1 about a read by the number 7, as an earlier life of its own did");
+            "TURN n2 restarts after a power loss",
+            "PROOF n2 asks n1 for a read index with request number 7, which it also used before its restart");
   }
 
   @Test
@@ -408,7 +394,7 @@ class RaftStepsTest {
     assertThat(told(About.NOTHING, events)).isEmpty();
     assertThat(told(About.NOTHING.withRevisions(6), events))
         .containsExactly(
-            "PROOF n1 applies entry 9 of term 1 (oldest revision = 6), and forgets what is older");
+            "PROOF n1 applies entry 9 of term 1 (oldest revision = 6) and discards older revisions");
   }
 
   private static LogEntry compaction(long index, String revision) {

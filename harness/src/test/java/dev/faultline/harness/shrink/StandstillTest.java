@@ -45,9 +45,8 @@ class StandstillTest {
                 said(8, "n2", "n1", new RaftMessage.AppendResponse(3, false, 0, 0, 1, 8)),
                 said(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8))))
         .containsExactly(
-            "7 n1 last sends n2 a heartbeat to follow entry 45 of term 3, with all up to entry 45"
-                + " committed",
-            "8 n2 last sends n1 a refusal that asks for entries from 1 on");
+            "7 n1 last sends n2 a heartbeat to follow entry 45 of term 3, with commit index 45",
+            "8 n2 last sends n1 a rejection that asks for entries from 1 on");
   }
 
   @Test
@@ -62,7 +61,7 @@ class StandstillTest {
                 said(8, "n2", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8)),
                 said(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 46, 0, 0, 8))))
         .hasSize(2)
-        .endsWith("8 n2 last sends n1 word that it has all up to entry 45");
+        .endsWith("8 n2 last sends n1 an acknowledgment of all entries up to 45");
   }
 
   @Test
@@ -79,9 +78,8 @@ class StandstillTest {
                 said(150, "n1", "n2", asks),
                 said(151, "n2", "n1", new RaftMessage.VoteResponse(3, false, true))))
         .containsExactly(
-            "100 n1 last sends n2 and n3 a request for a pre-vote in term 4, with a log that ends"
-                + " with entry 12 of term 3",
-            "100 n2 last sends n1 no as its pre-vote, in the name of term 3",
+            "100 n1 last sends n2 and n3 a request for a pre-vote in term 4, with a log that ends with entry 12 of term 3",
+            "100 n2 last sends n1 no as its pre-vote for term 3",
             "100 in the log of n1 and n3 the members are n1, n2, n3, by entry 12",
             "100 in the log of n2 the members are n1, n2 without a vote, n3, by entry 9");
   }

@@ -34,7 +34,7 @@ class StoryTest {
         {"index":2,"time":1100000000,"process":0,"type":"ok","f":"write","key":"k0","value":7,"node":"n2"}
         """);
 
-    assertThat(firstStep(file)).contains("n2 is seen to lead");
+    assertThat(firstStep(file)).contains("n2 is observed as the leader");
   }
 
   @Test
@@ -73,23 +73,22 @@ class StoryTest {
   void goesOnBeneathItselfWhateverTheWidth() {
     List<StoryStep> story =
         List.of(
-            new StoryStep(16_000_000, Weight.TURN, "n1 begins anew after a loss of power"),
+            new StoryStep(16_000_000, Weight.TURN, "n1 restarts after a power loss"),
             new StoryStep(
                 663_000_000,
                 Weight.PROOF,
-                "n1 answers as the leader of term 2, though no majority has followed it since the"
-                    + " client asked"));
+                "n1 answers as the leader of term 2, although no majority has confirmed its leadership since the request"));
     assertThat(Story.lines(story, 100))
         .containsExactly(
-            "    0.016 s  n1 begins anew after a loss of power",
-            "    0.663 s  n1 answers as the leader of term 2, though no majority has followed it"
-                + " since the client",
-            "             asked");
+            "    0.016 s  n1 restarts after a power loss",
+            "    0.663 s  n1 answers as the leader of term 2, although no majority has confirmed its leadership",
+            "             since the request");
     assertThat(Story.lines(story, 60))
         .containsExactly(
-            "    0.016 s  n1 begins anew after a loss of power",
-            "    0.663 s  n1 answers as the leader of term 2, though no",
-            "             majority has followed it since the client asked");
+            "    0.016 s  n1 restarts after a power loss",
+            "    0.663 s  n1 answers as the leader of term 2, although no",
+            "             majority has confirmed its leadership since the",
+            "             request");
   }
 
   @Test

@@ -30,11 +30,11 @@ final class Arguments {
       """
 
       Exit codes:
-        0    ended after SIGTERM, or at the end of standard input with --exit-with-stdin
-        4    something around the server keeps it from starting: a port, the data directory
+        0    stopped by SIGTERM, or at the end of standard input with --exit-with-stdin
+        4    could not start, for example because a port or the data directory is unavailable
         5    the log is corrupt
         254  bad arguments or configuration
-        255  a fault of the server's own, or a disk that failed under it
+        255  internal error or disk failure
       """;
 
   private final ServerOptions options = new ServerOptions();

@@ -103,13 +103,12 @@ public final class Main {
     }
     if (config.fsyncDelay().isPositive()) {
       out.println(
-          "slower on purpose: each fsync of the log takes %d ms longer (--fsync-delay)"
+          "deliberately slow: each fsync of the log takes %d ms longer (--fsync-delay)"
               .formatted(config.fsyncDelay().toMillis()));
     }
     if (config.settableClock()) {
       out.println(
-          "for tests only: the clock of this node can be put wrong beside its metrics"
-              + " (--settable-clock)");
+          "for tests only: the clock rate of this node can be changed at /clock on its metrics" + " port (--settable-clock)");
     }
     NodeServer started = new NodeServer(config, this::fail);
     server = started;
@@ -127,10 +126,10 @@ public final class Main {
   private void warn(Deviation deviation) {
     String line = "*".repeat(78);
     out.println(line);
-    out.println("*  THIS SERVER IS BROKEN ON PURPOSE: deviation " + deviation.flag());
+    out.println("*  THIS SERVER HAS AN INJECTED BUG: deviation " + deviation.flag());
     out.println("*  " + deviation.summary());
-    out.println("*  After a bug of real systems: " + deviation.evidence());
-    out.println("*  It serves to test a test harness. Trust it with nothing.");
+    out.println("*  Based on: " + deviation.evidence());
+    out.println("*  It exists to test a testing tool. Do not store real data in it.");
     out.println(line);
     Logger log = LoggerFactory.getLogger(Main.class);
     log.warn("deviation {} is active: {}", deviation.flag(), deviation.summary());

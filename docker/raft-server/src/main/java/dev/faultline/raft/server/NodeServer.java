@@ -66,7 +66,7 @@ final class NodeServer implements AutoCloseable {
     if (!deviation.isEmpty()) {
       metrics.gauge(
           "faultline_deviation_active",
-          "The known bug that this server shows on purpose.",
+          "The injected bug that is active in this server.",
           Map.of("name", deviation),
           () -> 1);
     }
@@ -151,7 +151,7 @@ final class NodeServer implements AutoCloseable {
       try {
         parts.pop().close();
       } catch (Exception e) {
-        LOG.warn("a part of the server did not close", e);
+        LOG.warn("a component of the server failed to close", e);
       }
     }
   }
@@ -166,7 +166,7 @@ final class NodeServer implements AutoCloseable {
     try {
       while (!followsAnother(ending.status())) {
         if (System.nanoTime() - endNanos > 0) {
-          LOG.info("no other node has taken over in time"); // They may be ending, too.
+          LOG.info("no other node took over the leadership in time"); // They may be ending, too.
           return;
         }
         Thread.sleep(MOMENT_MILLIS);

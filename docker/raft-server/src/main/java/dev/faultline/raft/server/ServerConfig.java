@@ -57,7 +57,7 @@ record ServerConfig(
     }
     require(
         Collections.disjoint(members.keySet(), laterMembers.keySet()),
-        "--later-members names a node that is in --initial-cluster too");
+        "--later-members names a node that is also in --initial-cluster");
     // Not Duration.multipliedBy: it loads BigDecimal, whose tables take 50 ms of every start.
     long heartbeatMillis = consensus.heartbeat().toMillis();
     long timeoutMillis = consensus.electionTimeout().toMillis();
@@ -80,11 +80,11 @@ record ServerConfig(
         "--max-batch-bytes and --max-inflight must be at least 1");
     require(
         !consensus.heartbeatsHaveEntries() || protocol == ServerProtocol.RAFT,
-        "--entries-in-heartbeats is for --protocol raft alone");
+        "--entries-in-heartbeats requires --protocol raft");
     require(!fsyncDelay.isNegative(), "--fsync-delay must be at least 0 ms");
     require(
         !settableClock || listenMetrics != null,
-        "--settable-clock is served beside --listen-metrics; give that too");
+        "--settable-clock requires --listen-metrics, on whose port it is served");
     return this;
   }
 

@@ -17,72 +17,72 @@ import org.jspecify.annotations.Nullable;
  */
 enum ServerOption {
   NAME("NAME", "n1", "This node's name."),
-  DATA_DIR("DIR", null, "Where term, vote and log are kept. Must be given."),
-  LISTEN_CLIENT("HOST:PORT", "127.0.0.1:2379", "Where clients are served."),
-  LISTEN_PEER("HOST:PORT", "127.0.0.1:2380", "Where peers are listened to."),
+  DATA_DIR("DIR", null, "Directory for the term, the vote and the log. Required."),
+  LISTEN_CLIENT("HOST:PORT", "127.0.0.1:2379", "Address to listen on for clients."),
+  LISTEN_PEER("HOST:PORT", "127.0.0.1:2380", "Address to listen on for peers."),
   LISTEN_METRICS(
       "HOST:PORT",
       null,
-      "Where /health and /metrics are served; nowhere unless given. With https:// in front, as",
-      "clients are."),
+      "Address to serve /health and /metrics on. Disabled by default. With https://, it uses the",
+      "same TLS settings as the client port."),
   INITIAL_CLUSTER(
       "NAME=HOST:PORT,...",
       null,
-      "Every member and where this node reaches it; this node alone unless given.",
-      "Addresses may be those of proxies, and differ from node to node; names may not."),
+      "All members, with the address at which this node reaches each. Default: only this node.",
+      "Addresses may be proxies and may differ from node to node. Names must be the same."),
   LATER_MEMBERS(
       "NAME=HOST:PORT,...",
       null,
-      "Nodes that clients may add to the cluster later, and where this node reaches them."),
+      "Nodes that may be added to the cluster later, with the address at which to reach each."),
   INITIAL_CLUSTER_STATE(
       "new|existing",
       "new",
-      "Whether this node begins a cluster with the others, or has been added to one that exists.",
-      "Counts as long as its data directory is empty."),
+      "Whether this node bootstraps a new cluster or joins an existing one.",
+      "Ignored unless the data directory is empty."),
   STRICT_RECONFIG_CHECK(
       "true|false",
       "true",
-      "Refuse to add a member while another one is missing: that one is to be removed first."),
+      "Refuse to add a member while another one is unreachable. Remove that one first."),
   CLIENT_ADDRESSES(
       "NAME=HOST:PORT,...",
       null,
-      "Where clients reach the other members, for the list of members; not told unless given."),
+      "Client addresses of the other members, reported in the member list. Default: none."),
   CLUSTER_TOKEN(
       "TOKEN",
       "etcd-cluster",
-      "Tells this cluster from others; nodes of another token are refused."),
+      "Identifies the cluster. Peers with a different token are rejected."),
   CERT_FILE(
-      "FILE", null, "This node's certificate for clients, in PEM; they are served over TLS then."),
+      "FILE", null, "Server certificate for clients, in PEM. Enables TLS for clients."),
   KEY_FILE("FILE", null, "The private key of --cert-file, in PEM."),
   TRUSTED_CA_FILE(
-      "FILE", null, "Clients have to show a certificate that one of these authorities signed."),
+      "FILE", null, "Require a client certificate signed by one of these CAs."),
   CLIENT_CERT_AUTH(
       "",
       null,
-      "Clients have to show a certificate, also without --trusted-ca-file: one that an authority",
-      "known to the JDK signed."),
+      "Require a client certificate. Without --trusted-ca-file, it must be signed by a CA",
+      "that the JDK trusts."),
   PEER_CERT_FILE(
-      "FILE", null, "This node's certificate for its peers, in both directions, in PEM."),
+      "FILE", null, "Certificate for incoming and outgoing peer connections, in PEM."),
   PEER_KEY_FILE("FILE", null, "The private key of --peer-cert-file, in PEM."),
   PEER_TRUSTED_CA_FILE(
-      "FILE", null, "Peers have to show a certificate that one of these authorities signed."),
-  PEER_CLIENT_CERT_AUTH("", null, "As --client-cert-auth, for peers."),
+      "FILE", null, "Require a peer certificate signed by one of these CAs."),
+  PEER_CLIENT_CERT_AUTH("", null, "Like --client-cert-auth, for peers."),
   PROTOCOL(
       "raft|paxos",
       "raft",
-      "How the nodes agree; the same for all members, and for a node's life."),
-  HEARTBEAT_INTERVAL("MS", "100", "How often a leader speaks up, in milliseconds."),
-  ELECTION_TIMEOUT("MS", "1000", "After how long without a leader a node stands, in milliseconds."),
+      "Consensus protocol. Must be the same on all members and cannot be changed later."),
+  HEARTBEAT_INTERVAL("MS", "100", "Leader heartbeat interval, in milliseconds."),
+  ELECTION_TIMEOUT("MS", "1000", "Time without a leader after which a node starts an election, in milliseconds."),
   SNAPSHOT_COUNT(
       "N",
       Long.toString(SnapshotConfig.COUNT),
-      "After how many applied entries a snapshot takes the place of the log before it; later, if",
-      "the log has not grown to a good part of the data's size by then."),
+      "Number of applied entries that triggers a snapshot and log compaction. The snapshot is",
+      "postponed while the log is small compared with the data."),
   SNAPSHOT_CATCHUP_ENTRIES(
       "N",
       Long.toString(SnapshotConfig.CATCH_UP_ENTRIES),
-      "How many entries before a snapshot are kept for peers that lag behind; fewer if they take",
-      "more than 16 MB, and more than the data do."),
+      "Number of entries kept before a snapshot for lagging peers. Fewer are kept if they are",
+      "larger than both 16 MB and the data."),
   AUTO_COMPACTION_MODE(
       "periodic|revision",
       "periodic",
@@ -90,54 +90,54 @@ enum ServerOption {
   AUTO_COMPACTION_RETENTION(
       "TIME|N",
       "0",
-      "For how long old revisions can be read, such as 30m (a number alone is hours), or how many;",
-      "0 keeps all until a client compacts them."),
+      "How long old revisions are kept, such as 30m (a plain number means hours), or how many.",
+      "0 keeps all of them until a client compacts."),
   MAX_BATCH_BYTES(
       "BYTES",
       Integer.toString(ProtocolConfig.MAX_BATCH_BYTES),
-      "The most bytes of entries in one request to a peer, unless it has only one."),
+      "Maximum bytes of entries per request to a peer. A single entry may exceed it."),
   MAX_INFLIGHT(
       "N",
       Integer.toString(ProtocolConfig.MAX_INFLIGHT),
-      "The most requests with entries under way to one peer."),
+      "Maximum number of in-flight append requests per peer."),
   ENTRIES_IN_HEARTBEATS(
-      "", null, "Let heartbeats repeat the entries that a peer has not acknowledged."),
+      "", null, "Resend unacknowledged entries with each heartbeat."),
   MAX_PART_BYTES(
       "BYTES",
       null,
-      "For tests: cut files of the log, parts of snapshots and what watchers are told at so many",
-      "bytes, and not only where large data make them long."),
+      "For tests: split log files, snapshot chunks and watch responses at this size, so that",
+      "splitting also happens with little data."),
   MAX_STEP_ENTRIES(
       "N",
       Integer.toString(ProtocolConfig.MAX_STEP_ENTRIES),
-      "For tests: apply at most so many entries before messages are heard again."),
+      "For tests: maximum number of entries to apply before handling messages again."),
   MAX_HELD_BYTES(
       "BYTES",
       null,
-      "For tests: let at most so many bytes of clients' writes wait, of requests that came before",
-      "their turn, and of the log for peers that lag behind; not as many as memory has room for."),
+      "For tests: maximum bytes to buffer for client writes, for out-of-order requests and for",
+      "the log of lagging peers. Default: depends on the available memory."),
   FSYNC_DELAY(
       "MS",
       "0",
-      "For tests: make each fsync of the log take so many milliseconds longer, as a slower disk",
-      "would."),
+      "For tests: add this many milliseconds to each fsync of the log, to emulate a slower",
+      "disk."),
   SETTABLE_CLOCK(
       "",
       null,
-      "For tests: let whoever reaches /clock, beside /metrics, make this node's clock go too fast",
-      "or too slowly."),
-  DEVIATION("BUG", null, "Show a known bug of real systems, on purpose."),
+      "For tests: serve /clock on the metrics port, where anyone who reaches it can change this",
+      "node's clock rate."),
+  DEVIATION("BUG", null, "Inject a known bug of real systems."),
   EXIT_WITH_STDIN(
       "",
       null,
-      "End when standard input ends, and not by SIGINT; on Linux, be killed when the thread that",
-      "started this process ends."),
+      "Exit when standard input closes, and ignore SIGINT. On Linux, also die when the thread",
+      "that started this process exits."),
   LOG_LEVEL("LEVEL", "info", "error, warn, info, debug or trace."),
   CONFIG_FILE(
       "FILE",
       null,
-      "A file of these options, one 'key: value' a line; the command line outranks it."),
-  HELP("", null, "Print this and exit.");
+      "File with these options, one 'key: value' per line. The command line overrides it."),
+  HELP("", null, "Print this help and exit.");
 
   final String argument;
   final @Nullable String defaultValue;

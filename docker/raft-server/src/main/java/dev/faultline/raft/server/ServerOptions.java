@@ -98,7 +98,7 @@ final class ServerOptions {
   private <T> T required(ServerOption option, Function<String, T> reader) throws ConfigException {
     T value = value(option, reader);
     if (value == null) {
-      throw new ConfigException(option.flag() + " must be given");
+      throw new ConfigException(option.flag() + " is required");
     }
     return value;
   }

@@ -87,7 +87,7 @@ record TlsOptions(
     }
     if (tls != null && text.contains(PLAIN)) {
       throw new ConfigException(
-          "%s says http://, but %s is given; write https://, or leave the certificate out"
+          "%s uses http://, but %s is set; use https://, or remove the certificate"
               .formatted(addresses.flag(), certificate.flag()));
     }
   }

@@ -143,7 +143,7 @@ class ArgumentsTest {
       value = {
         "--data-dri=/d | unknown option '--data-dri=/d'; did you mean --data-dir?",
         "--data-dir=/d --qwertyuiop | unknown option '--qwertyuiop'",
-        "--name=n1 | --data-dir must be given",
+        "--name=n1 | --data-dir is required",
         "--name n1 --data-dir | --data-dir needs a value: DIR",
         "--data-dir --name n1 | --data-dir needs a value: DIR",
         "--data-dir=/d --data-dir=/e | --data-dir is given twice",
@@ -156,8 +156,7 @@ class ArgumentsTest {
         "--data-dir=/d --initial-cluster=n2=h:1 | --name n1 is not in --initial-cluster, which has"
             + " [n2]",
         "--data-dir=/d --protocol=zab | --protocol: 'zab' is neither raft nor paxos",
-        "--data-dir=/d --protocol=paxos --entries-in-heartbeats | --entries-in-heartbeats is for"
-            + " --protocol raft alone",
+        "--data-dir=/d --protocol=paxos --entries-in-heartbeats | --entries-in-heartbeats requires --protocol raft",
         "--data-dir=/d --heartbeat-interval=x | --heartbeat-interval: 'x' is not a number of"
             + " milliseconds",
         "--data-dir=/d --heartbeat-interval=0 | --heartbeat-interval must be at least 1 ms",

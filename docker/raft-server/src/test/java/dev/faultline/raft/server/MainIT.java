@@ -45,7 +45,7 @@ class MainIT {
         start("--data-dir=" + dir, "--deviation=leader-local-read", "--exit-with-stdin");
     server.awaitReady();
     assertThat(server.output())
-        .contains("THIS SERVER IS BROKEN ON PURPOSE: deviation leader-local-read")
+        .contains("THIS SERVER HAS AN INJECTED BUG: deviation leader-local-read")
         .contains("WARN");
     server.closeInput();
     assertThat(server.awaitExit()).isZero();

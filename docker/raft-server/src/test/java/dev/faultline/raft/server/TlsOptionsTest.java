@@ -79,7 +79,7 @@ class TlsOptionsTest {
         "--listen-metrics says https://, which needs --cert-file",
         "--listen-metrics=https://127.0.0.1:1");
     refuses(
-        "--initial-cluster says http://, but --peer-cert-file is given; write https://",
+        "--initial-cluster uses http://, but --peer-cert-file is set; use https://",
         "--peer-cert-file=p.crt",
         "--peer-key-file=p.key",
         "--initial-cluster=n1=http://127.0.0.1:3");

@@ -15,12 +15,12 @@ class LabCommandsTest {
       delimiter = '|',
       textBlock =
           """
-          --help                        | 0   | bench     Measure Faultline itself.
-          bench check --help            | 0   | The linearizability checker, on generated or given histories.
+          --help                        | 0   | bench     Benchmark Faultline itself.
+          bench check --help            | 0   | Benchmark the linearizability checker
           bench                         | 254 | server, endurance or generate
-          bench server --rounds 0       | 254 | a round at least
+          bench server --rounds 0       | 254 | one round are required
           evidence                      | 254 | soundness, detection or planted
-          evidence detection no-such    | 254 | there is no such bug to look for
+          evidence detection no-such    | 254 | unknown deviation
           evidence planted no-such      | 254 | no such bug
           evidence soundness --at-once 0 | 254 | --at-once must be at least 1
           """)

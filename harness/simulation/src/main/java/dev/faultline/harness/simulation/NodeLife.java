@@ -119,7 +119,7 @@ final class NodeLife implements SimulatedMachine {
     BrokenPromiseException endless =
         new BrokenPromiseException(
             ClusterPromise.ALWAYS_DONE,
-            "%s never comes back from %s, in %s"
+            "%s never returns from handling %s, in %s"
                 .formatted(host.name, Objects.requireNonNull(doing).what(), StackText.of(trace)),
             About.NOTHING.withNodes(host.name));
     endless.setStackTrace(trace);

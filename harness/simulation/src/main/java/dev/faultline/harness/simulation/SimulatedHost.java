@@ -106,7 +106,7 @@ final class SimulatedHost {
       if (disk.isDamaged()) {
         throw new BrokenPromiseException(
             ClusterPromise.DAMAGE_NOTICED,
-            name + " has begun with a bit that its disk has changed",
+            name + " started although a bit on its disk was corrupted",
             About.NOTHING.withNodes(name));
       }
     });
@@ -230,7 +230,7 @@ final class SimulatedHost {
 
     /** Says what it is, for people. */
     default String what() {
-      return "its start, a client's request or work of its own";
+      return "its startup, a client request or a background task";
     }
   }
 

@@ -59,6 +59,6 @@ class BranchTest {
     assertThat(Branch.parse(branch.toString())).isEqualTo(branch);
     assertThatThrownBy(() -> Branch.parse("6250ms"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("'6250ms' is no branch; write a time and a seed");
+        .hasMessageContaining("'6250ms' is not a valid branch; use a time and a seed");
   }
 }

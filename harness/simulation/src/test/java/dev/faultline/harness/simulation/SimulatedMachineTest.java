@@ -127,7 +127,7 @@ class SimulatedMachineTest {
     assertThat(deaths)
         .singleElement()
         .asString()
-        .startsWith("n2 a node is done at some time with whatever it begins, but n2 never comes")
+        .startsWith("n2 a node is done at some time with whatever it begins, but n2 never returns")
         .contains("the message loop of n1", "theWorldGoesOnWithoutANodeThatNeverComesBack");
   }
 

@@ -177,7 +177,7 @@ abstract class BundledServer extends EtcdServer {
       }
       return String.join(File.pathSeparator, brought);
     } catch (IOException | URISyntaxException e) {
-      throw new IllegalStateException("the server's own files cannot be found", e);
+      throw new IllegalStateException("cannot locate the files of the bundled server", e);
     }
   }
 
@@ -191,9 +191,8 @@ abstract class BundledServer extends EtcdServer {
       // Told below, in the same words: there is none.
     }
     throw new EnvironmentException(
-        "there are no jars of the bundled server in " + directory,
-        "Name the directory of another release's jars with --program; a build leaves them in"
-            + " harness/target/dist/lib.");
+        "no JAR files of the bundled server were found in " + directory,
+        "Set --program to a directory with the JAR files of another version; a build writes them" + " to harness/target/dist/lib.");
   }
 
   @Override

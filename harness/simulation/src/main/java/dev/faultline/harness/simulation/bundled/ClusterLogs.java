@@ -57,7 +57,7 @@ final class ClusterLogs {
     if (index > committed.lastIndex()) {
       throw new BrokenPromiseException(
           ServerPromise.COMMITTED_SNAPSHOT,
-          "%s has a snapshot up to entry %d, and entry %d was committed last"
+          "%s has a snapshot up to entry %d, while the last committed entry is %d"
               .formatted(node, index, committed.lastIndex()),
           About.NOTHING.withNodes(node).withEntries(index, committed.lastIndex()));
     }
@@ -78,7 +78,7 @@ final class ClusterLogs {
     if (known != null && known != hash) {
       throw new BrokenPromiseException(
           ServerPromise.LOG_MATCHING,
-          "%s has entry %d of term %d, and other entries before it than another node"
+          "%s has entry %d of term %d, and the entries before it differ from another node's"
               .formatted(node, index, term),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
     }
@@ -104,7 +104,7 @@ final class ClusterLogs {
           if (log.lastIndex() < answer.index() || log.hash(answer.index()) != answer.hash()) {
             throw new BrokenPromiseException(
                 ServerPromise.ANSWERED_WRITES_STAY,
-                "%s leads term %d without entry %d, answered in term %d"
+                "%s leads term %d without entry %d, which was acknowledged to a client in term %d"
                     .formatted(node, term, answer.index(), in),
                 About.NOTHING.withNodes(node).withTerms(term, in).withEntries(answer.index()));
           }
@@ -139,7 +139,7 @@ final class ClusterLogs {
     if (index < copy(node).termBegins(term)) {
       throw new BrokenPromiseException(
           ServerPromise.COMMITS_OWN_TERM,
-          "%s commits entry %d in term %d, whose own entries come after it"
+          "%s commits entry %d in term %d, and that entry is from an earlier term"
               .formatted(node, index, term),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
     }
@@ -179,7 +179,7 @@ final class ClusterLogs {
     if (!copy(node).entries.agreesWith(committed, index)) {
       throw new BrokenPromiseException(
           ServerPromise.MAJORITY_COMMITS,
-          "%s takes its entry %d for committed, and no leader has committed that one"
+          "%s considers its entry %d committed, although no leader committed that entry"
               .formatted(node, index),
           About.NOTHING.withNodes(node).withEntries(index));
     }

@@ -79,7 +79,7 @@ final class ComparedStores {
       Difference difference =
           difference(earlier, store, oldest)
               .or(() -> difference(store, earlier, oldest))
-              .orElse(new Difference("the same is remembered in another way", Map.of()));
+              .orElse(new Difference("the same contents are represented differently", Map.of()));
       throw new BrokenPromiseException(
           promise,
           "after entry %d %s".formatted(index, difference.words()),

@@ -75,7 +75,7 @@ final class FollowerDuties {
     if (request.term() < step.before().term() && !answers(step, leader)) {
       throw new BrokenPromiseException(
           ServerPromise.ANSWERS_LEADERS,
-          "%s is in term %d, and does not tell that to %s, which has spoken to it as the leader of term %d"
+          "%s is in term %d and does not report that to %s, which contacted it as the leader of term %d"
               .formatted(node, term, leader, request.term()),
           About.NOTHING.withNodes(node, leader.name()).withTerms(term, request.term()));
     }
@@ -109,7 +109,7 @@ final class FollowerDuties {
         && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
       throw new BrokenPromiseException(
           ServerPromise.KEEPS_LATER_ENTRIES,
-          "%s has all of a snapshot up to entry %d in its log, and throws away what follows, up to entry %d"
+          "%s already has all entries of a snapshot up to entry %d, and discards the later ones," + " up to entry %d"
               .formatted(node, snapshot.index(), log.lastIndex()),
           About.NOTHING.withNodes(node).withEntries(snapshot.index(), log.lastIndex()));
     }
@@ -135,8 +135,7 @@ final class FollowerDuties {
                 && !hasVoted(step, log.state(), candidate, request.term()))) {
       throw new BrokenPromiseException(
           ServerPromise.VOTES_IF_IT_CAN,
-          ("%s does not give %s its %s for term %d, though it hears no leader and has voted for no other;"
-                  + " its log ends with %s, that of %s with %s%s")
+          ("%s does not grant %s its %s for term %d, although it knows no leader and has not voted" + " for another candidate; its log ends with %s, that of %s with %s%s")
               .formatted(
                   node,
                   candidate,
@@ -147,7 +146,7 @@ final class FollowerDuties {
                   LogEnd.of(request),
                   members.voters().contains(new NodeId(node))
                       ? ""
-                      : "; it takes the members to be " + LogEntry.words(members.members())),
+                      : "; its membership is " + LogEntry.words(members.members())),
           About.NOTHING.withNodes(node, candidate.name()).withTerms(request.term()));
     }
   }

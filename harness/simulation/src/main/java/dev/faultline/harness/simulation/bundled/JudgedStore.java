@@ -119,7 +119,7 @@ final class JudgedStore implements StateMachine<CommandResult> {
       if (result.refusal() == null && renewedIndex > renewalIndex) {
         throw new BrokenPromiseException(
             ServerPromise.LEASES_LAST,
-            "%s ends lease %d for a time that began with entry %d, and entry %d has renewed it"
+            "%s expires lease %d for a period that started with entry %d, although entry %d renewed it"
                 .formatted(machine.node(), lease, renewalIndex, renewedIndex),
             About.NOTHING.withNodes(machine.node()).withEntries(renewedIndex, index));
       }
@@ -195,7 +195,7 @@ final class JudgedStore implements StateMachine<CommandResult> {
     if (cameWithSnapshot && missingBytes < 0 && appliedIndex - snapshotIndex > 2 * snapshotCount) {
       throw new BrokenPromiseException(
           ServerPromise.REGULAR_SNAPSHOTS,
-          "%s goes on from a snapshot up to entry %d, has applied entry %d, and makes none"
+          "%s has a snapshot up to entry %d and has applied entry %d, without taking a new snapshot"
               .formatted(machine.node(), snapshotIndex, appliedIndex),
           About.NOTHING.withNodes(machine.node()).withEntries(snapshotIndex, appliedIndex));
     }
@@ -213,7 +213,7 @@ final class JudgedStore implements StateMachine<CommandResult> {
       if (seconds != null && seconds.getValue() < 0 && status.get().role() == Role.LEADER) {
         throw new BrokenPromiseException(
             ServerPromise.LEASES_END,
-            "%s leads, and does not end lease %d, whose time has been over for %d s; it %s"
+            "%s leads and does not revoke lease %d, which expired %d s ago; it %s"
                 .formatted(
                     machine.node(), seconds.getKey(), -seconds.getValue(), nextLook(nowNanos)),
             About.NOTHING.withNodes(machine.node()));
@@ -237,7 +237,7 @@ final class JudgedStore implements StateMachine<CommandResult> {
         && List.copyOf(watches).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
       throw new BrokenPromiseException(
           ServerPromise.WATCHERS_ARE_TOLD,
-          "%s has come from revision %d to revision %d with entry %d, and leaves a watcher waiting"
+          "%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting" + " watcher"
               .formatted(machine.node(), before, watchedRevision, appliedIndex),
           About.NOTHING.withNodes(machine.node()));
     }
@@ -246,8 +246,8 @@ final class JudgedStore implements StateMachine<CommandResult> {
   private String nextLook(long nowNanos) {
     long nextNanos = store.nextDeadlineNanos();
     return nextNanos == Long.MAX_VALUE
-        ? "does not mean to look at its leases again"
-        : "means to look at its leases again in %d ms"
+        ? "has not scheduled another check of its leases"
+        : "has scheduled its next check of leases in %d ms"
             .formatted(TimeUnit.NANOSECONDS.toMillis(nextNanos - nowNanos));
   }
 

@@ -183,7 +183,7 @@ final class RaftDuties {
       long silenceNanos = nowNanos - heardUntilNanos + UNHEARD * timeoutNanos;
       throw new BrokenPromiseException(
           ServerPromise.CHECK_QUORUM,
-          "%s still leads term %d, %d ms after a majority was heard last"
+          "%s still leads term %d, %d ms after it last heard from a majority"
               .formatted(node, term, Duration.ofNanos(silenceNanos).toMillis()),
           about());
     }
@@ -225,7 +225,7 @@ final class RaftDuties {
     if (idleLooks > IDLE_LOOKS) {
       throw new BrokenPromiseException(
           ServerPromise.TAKES_PROPOSALS,
-          "%s leads term %d, has applied all of its log, and leaves %d proposals of its clients alone"
+          "%s leads term %d and has applied its whole log, and still has not appended %d client" + " proposals"
               .formatted(node, term, now.pendingProposals()),
           about());
     }
@@ -278,8 +278,8 @@ final class RaftDuties {
     if (follower.looksWithoutNews >= LOOKS_WITHOUT_NEWS) {
       String missing =
           lacksEntries
-              ? "it has got no entry after entry "
-              : "it has not learnt what is committed up to entry ";
+              ? "it has received no entry after entry "
+              : "it has not learned the commit index up to entry ";
       throw new BrokenPromiseException(
           ServerPromise.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"

@@ -105,7 +105,7 @@ final class RaftPromises extends WatchedLife {
     if (boot.snapshot() != null && !log.entries.agreesWith(committed, boot.snapshot().index())) {
       throw new BrokenPromiseException(
           ServerPromise.COMMITTED_SNAPSHOT,
-          "%s begins with a %s, and its log leads elsewhere".formatted(node, boot.snapshot()),
+          "%s starts with a %s that does not match its log".formatted(node, boot.snapshot()),
           About.NOTHING.withNodes(node).withEntries(boot.snapshot().index()));
     }
     LogCopy before = cluster.begin(node, log);
@@ -123,7 +123,7 @@ final class RaftPromises extends WatchedLife {
         || !before.mayHaveLeft(log)) {
       throw new BrokenPromiseException(
           ServerPromise.PERSISTENT_STATE,
-          "%s begins with %s and %d entries, and had %s and %d on its disk"
+          "%s starts with %s and %d entries, although it had %s and %d on its disk"
               .formatted(
                   node,
                   words(log.durableState()),
@@ -136,7 +136,7 @@ final class RaftPromises extends WatchedLife {
     if (!boot.log().isEmpty() && boot.log().getFirst().index() <= before.forgotten()) {
       throw new BrokenPromiseException(
           ServerPromise.LOG_COMPACTION,
-          "%s begins with entry %d, and had given up all up to entry %d"
+          "%s starts with entry %d, although it had compacted its log up to entry %d"
               .formatted(node, boot.log().getFirst().index(), before.forgotten()),
           About.NOTHING
               .withNodes(node)
@@ -213,7 +213,7 @@ final class RaftPromises extends WatchedLife {
     if (status.commitIndex() < step.before().commitIndex()) {
       throw new BrokenPromiseException(
           ServerPromise.COMMITTED_STAYS,
-          "%s knew that entry %d is committed, and now takes entry %d for the last one"
+          "%s knew that entry %d was committed, and now its commit index is %d"
               .formatted(node, step.before().commitIndex(), status.commitIndex()),
           About.NOTHING
               .withNodes(node)
@@ -244,7 +244,7 @@ final class RaftPromises extends WatchedLife {
     if (read.confirmed() && index < read.committedIndex()) {
       throw new BrokenPromiseException(
           ServerPromise.READS_ARE_CURRENT,
-          "%s answers a read after entry %d, and entry %d was committed before that was asked for"
+          "%s answers a read as of entry %d, although entry %d was committed before the read was" + " requested"
               .formatted(node, index, read.committedIndex()),
           About.NOTHING.withNodes(node).withEntries(index, read.committedIndex()));
     }
@@ -258,7 +258,7 @@ final class RaftPromises extends WatchedLife {
             && !List.copyOf(status.members().members()).equals(List.copyOf(members.members())))) {
       throw new BrokenPromiseException(
           ServerPromise.MEMBERS_OF_LOG,
-          "%s has applied entry %d, by which the members are %s, and goes by %s: %s"
+          "%s has applied entry %d, which makes the members %s, and still uses %s: %s"
               .formatted(
                   node,
                   members.index(),
@@ -271,7 +271,7 @@ final class RaftPromises extends WatchedLife {
 
   private static String origin(Configuration members) {
     return members.index() == 0
-        ? "those that the cluster began with"
+        ? "the initial members"
         : "those of entry " + members.index();
   }
 
@@ -471,7 +471,7 @@ final class RaftPromises extends WatchedLife {
     if (votes.size() > 1) {
       throw new BrokenPromiseException(
           ServerPromise.ONE_VOTE,
-          "%s votes for %s in term %d, and has voted for another one"
+          "%s votes for %s in term %d, although it already voted for another candidate"
               .formatted(node, candidate, message.term()),
           new Ballot(node, message.term()).about(),
           votes);
@@ -498,7 +498,7 @@ final class RaftPromises extends WatchedLife {
                   words(log.durableState()),
                   log.durableIndex(),
                   log.hadAnother(answer.matchIndex())
-                      ? ", beside those that others have taken the place of"
+                      ? ", not counting entries that were overwritten since"
                       : ""),
           About.NOTHING.withNodes(node).withEntries(answer.matchIndex()));
     }

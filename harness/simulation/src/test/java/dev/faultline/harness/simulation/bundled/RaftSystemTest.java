@@ -68,7 +68,7 @@ class RaftSystemTest {
     for (Path wrong : List.of(directory, directory.resolve("none"))) {
       assertThatThrownBy(() -> words(options(Optional.of(wrong.toString()))))
           .isInstanceOf(EnvironmentException.class)
-          .hasMessageContaining("there are no jars of the bundled server in " + wrong)
+          .hasMessageContaining("no JAR files of the bundled server were found in " + wrong)
           .hasMessageContaining("--program");
     }
   }

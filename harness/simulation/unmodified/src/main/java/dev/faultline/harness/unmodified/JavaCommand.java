@@ -57,7 +57,7 @@ record JavaCommand(
           "--source");
 
   private static final String REMEDY =
-      "Name 'java' and a main class in 'program' and 'arguments', or use --cluster process.";
+      "Set 'program' to java and put the main class in 'arguments', or use --cluster process.";
 
   private static final String PREVIEW = "--enable-preview";
 
@@ -100,7 +100,7 @@ record JavaCommand(
     List<String> words = launch.words();
     if (!isJava(launch)) {
       throw new OtherProgramException(
-          "nodes are started by '" + program(launch) + "', which is no 'java …' command");
+          "nodes are started by '" + program(launch) + "', which is not a java command");
     }
     Map<String, String> properties = new LinkedHashMap<>();
     @Nullable String places = launch.environment().get("CLASSPATH");
@@ -120,7 +120,7 @@ record JavaCommand(
         properties.put(pair[0], pair.length == 1 ? "" : pair[1]);
       } else if (word.equals("-m") || word.equals("--module") || word.startsWith("-javaagent")) {
         throw new OtherProgramException(
-            "nodes are started with '" + word + "', which is not known there");
+            "nodes are started with '" + word + "', which the Java simulator does not support");
       } else {
         options.add(WITH_VALUE.contains(word) ? word + "=" + value(words, ++next) : word);
       }
@@ -137,10 +137,10 @@ record JavaCommand(
     }
     if (next < words.size() && words.get(next).startsWith("@")) {
       throw new OtherProgramException(
-          "nodes are started with the words of a file, " + words.get(next));
+          "nodes are started with the argument file " + words.get(next) + ", which the Java simulator does not support");
     }
     if (next >= words.size()) {
-      throw refusal("the command that starts nodes names no class: " + String.join(" ", words));
+      throw refusal("the command that starts the nodes has no main class: " + String.join(" ", words));
     }
     List<String> classPath = placesIn(places == null ? "." : places);
     String main = words.get(next);
@@ -183,10 +183,10 @@ record JavaCommand(
   List<String> differences() {
     List<String> differences = new ArrayList<>();
     release.ifPresent(other ->
-        differences.add("Java " + Runtime.version().feature() + " runs this, not Java " + other));
+        differences.add("running on Java " + Runtime.version().feature() + " instead of Java " + other));
     List<String> passedOver = options.stream().filter(PASSED_OVER.asMatchPredicate()).toList();
     if (!passedOver.isEmpty()) {
-      differences.add("these options are passed over: " + String.join(" ", passedOver));
+      differences.add("these JVM options are ignored: " + String.join(" ", passedOver));
     }
     return differences;
   }
@@ -234,7 +234,7 @@ record JavaCommand(
           file.getManifest() == null ? new Attributes() : file.getManifest().getMainAttributes();
       String main = attributes.getValue(Attributes.Name.MAIN_CLASS);
       if (main == null) {
-        throw refusal(jar + " names no main class");
+        throw refusal(jar + " has no Main-Class in its manifest");
       }
       return new JavaCommand(
           List.of(jar),
@@ -266,7 +266,7 @@ record JavaCommand(
 
   private static String value(List<String> words, int index) throws EnvironmentException {
     if (index >= words.size()) {
-      throw refusal("the command that starts nodes ends in an option");
+      throw refusal("the command that starts the nodes ends with an option that needs a value");
     }
     return words.get(index);
   }

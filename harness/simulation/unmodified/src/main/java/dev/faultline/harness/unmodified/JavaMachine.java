@@ -115,7 +115,7 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public void setDisk(DiskState state) {
-    throw new UnsupportedOperationException("the disk of a Java program takes no plan");
+    throw new UnsupportedOperationException("planned disk faults are not supported for simulated Java programs");
   }
 
   @Override
@@ -135,7 +135,7 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public @Nullable String missed() {
-    return hadNoMemory() ? "memory; give it more with FAULTLINE_HEAP" : missed;
+    return hadNoMemory() ? "memory; raise the heap size with FAULTLINE_HEAP" : missed;
   }
 
   /** All nodes share what this JVM has. */

@@ -287,7 +287,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   private void checkEnd(int status) {
     if (disk == null) {
-      lacks("the right to end: it is Faultline's client, and wanted exit code " + status);
+      lacks("System.exit for a client, which runs inside Faultline (requested exit code " + status + ")");
       throw new IllegalStateException("a client called System.exit, which would end Faultline");
     }
   }
@@ -435,7 +435,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   /** Writes into the log what the process wanted and cannot have. */
   void lacks(String what) {
     missed = what;
-    output.println("[simulation: this process has not " + what + "]");
+    output.println("[simulation: the simulator does not provide " + what + "]");
   }
 
   /** Returns what the process wanted last and could not have; null if it got all. */

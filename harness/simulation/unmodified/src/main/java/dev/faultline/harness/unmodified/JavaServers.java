@@ -89,11 +89,8 @@ public final class JavaServers implements UnmodifiedServers {
       throws EnvironmentException {
     if (Runtime.version().feature() != FEATURE) {
       throw new EnvironmentException(
-          "unmodified servers are simulated with Java "
-              + FEATURE
-              + " only, and this is Java "
-              + Runtime.version(),
-          "Name a JDK " + FEATURE + " with JAVA_HOME, or use --cluster process.");
+          "simulating unmodified servers requires Java " + FEATURE + ", but this is Java " + Runtime.version(),
+          "Set JAVA_HOME to a JDK " + FEATURE + ", or use --cluster process.");
     }
     Path patch = patch();
     List<String> command = new ArrayList<>();
@@ -170,10 +167,7 @@ public final class JavaServers implements UnmodifiedServers {
       return JavaPatch.in(FileTree.cache());
     } catch (JavaPatch.UnknownJavaException e) {
       throw new EnvironmentException(
-          "this Java cannot simulate unmodified servers: "
-              + Runtime.version()
-              + " has no "
-              + e.getMessage(),
+          "this JDK cannot simulate unmodified servers: " + Runtime.version() + " has no " + e.getMessage(),
           "Use another release of Java " + FEATURE + ", or --cluster process.",
           e);
     } catch (IOException e) {
@@ -183,8 +177,8 @@ public final class JavaServers implements UnmodifiedServers {
 
   private static EnvironmentException unwritten(IOException e) {
     return new EnvironmentException(
-        "the JDK's classes cannot be rewritten in " + FileTree.cache() + ": " + e,
-        "Make the directory writable, or name another one with XDG_CACHE_HOME.",
+        "cannot write the instrumented JDK classes to " + FileTree.cache() + ": " + e,
+        "Make the directory writable, or set XDG_CACHE_HOME to another one.",
         e);
   }
 
@@ -261,7 +255,7 @@ public final class JavaServers implements UnmodifiedServers {
       throws EnvironmentException, IOException {
     if (!isReady()) {
       throw new EnvironmentException(
-          "this command cannot simulate " + system.name() + ", whose nodes are no part of this JVM",
+          "this command cannot simulate " + system.name() + ", because it is an unmodified server",
           "Use 'run', 'hunt' or 'shrink', or --cluster process.");
     }
     return JavaCluster.create(system, options, nodes, around);

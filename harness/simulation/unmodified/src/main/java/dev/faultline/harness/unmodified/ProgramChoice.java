@@ -25,7 +25,7 @@ import java.util.Set;
 record ProgramChoice(ProgramKind kind, String remark) {
 
   private static final ProgramChoice JAVA =
-      new ProgramChoice(ProgramKind.JAVA, "nodes run as Java programs, in the simulation's JVM");
+      new ProgramChoice(ProgramKind.JAVA, "nodes run as Java programs inside Faultline's JVM");
 
   /**
    * Chooses.
@@ -74,7 +74,7 @@ record ProgramChoice(ProgramKind kind, String remark) {
     return NodePrograms.find()
         .orElseThrow(() ->
             new EnvironmentException(
-                why + "Linux programs take Java 25, and faultline-linux on the class path",
+                why + "simulating Linux programs requires Java 25 and faultline-linux on the class path",
                 "Use the 'faultline' command with a JDK 25, or --cluster process."));
   }
 }

@@ -431,7 +431,7 @@ class IsolationIT {
   void aProgramSeesNothingOfTheJvmThatSimulatesIt() throws Exception {
     assertThat(SimulatedProgram.run(Observer.class, 1, directory))
         .containsExactly(
-            "[simulation: nothing is collected here that only weak references name]",
+            "[simulation: System.gc() does nothing here, so weak references are not cleared]",
             "true 1",
             "1002 1002 1002@localhost []",
             "0 true",

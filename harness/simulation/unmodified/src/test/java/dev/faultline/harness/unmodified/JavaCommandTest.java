@@ -36,9 +36,9 @@ class JavaCommandTest {
     int own = Runtime.version().feature();
 
     assertThat(differences(java("17.0.15")))
-        .containsExactly("Java " + own + " runs this, not Java 17.0.15");
+        .containsExactly("running on Java " + own + " instead of Java 17.0.15");
     assertThat(differences(java("1.8.0_412")))
-        .containsExactly("Java " + own + " runs this, not Java 1.8.0_412");
+        .containsExactly("running on Java " + own + " instead of Java 1.8.0_412");
     assertThat(differences(java(own + ".0.9"))).isEmpty();
     assertThat(differences("/none/java")).isEmpty();
   }
@@ -57,7 +57,7 @@ class JavaCommandTest {
                 "jdk.incubator.vector",
                 "-Xbootclasspath/a:more.jar"))
         .containsExactly(
-            "these options are passed over: --add-modules=jdk.incubator.vector"
+            "these JVM options are ignored: --add-modules=jdk.incubator.vector"
                 + " -Xbootclasspath/a:more.jar");
   }
 

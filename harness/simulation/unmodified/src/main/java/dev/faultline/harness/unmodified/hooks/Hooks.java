@@ -655,7 +655,7 @@ public final class Hooks {
     if (process == null) {
       System.gc();
     } else {
-      process.tell("nothing is collected here that only weak references name");
+      process.tell("System.gc() does nothing here, so weak references are not cleared");
     }
   }
 
