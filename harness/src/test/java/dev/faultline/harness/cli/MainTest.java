@@ -186,7 +186,7 @@ class MainTest {
       textBlock =
           """
           --systems raft,raft                | two systems are named 'raft'; give them different names, such as old=raft,new=raft
-          --systems a=raft,a=etcd            | two systems are called 'a'
+          --systems a=raft,a=etcd            | two systems are named 'a'
           --systems raft,b=etcd@/none/such   | there is no program /none/such for b
           --fail-if-slower 50%               | '50%' is not a valid limit
           --fail-if-slower wrte=2            | 'wrte' is not an operation of this workload; choose from: read, write, cas, throughput

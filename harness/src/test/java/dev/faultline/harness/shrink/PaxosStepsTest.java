@@ -41,8 +41,8 @@ class PaxosStepsTest {
         .containsExactly(
             "PROOF n1 proposes under number 3, without a promise from any other node",
             "BACKGROUND n1 proposes k = 1 for slot 7",
-            "BACKGROUND n1 applies k = 1 for slot 7, which n3 accepted beside it",
-            "BACKGROUND n2 asks for promises under number 9, for slots from 7 on",
+            "BACKGROUND n1 applies k = 1 for slot 7, which n3 also accepted",
+            "BACKGROUND n2 asks for promises under number 9, for slots 7 and up",
             "BACKGROUND n3 promises n2 to accept nothing below 9, and reports that it has accepted k = 1 for slot 7 under 3",
             "TURN n2 proposes under number 9, with the promises of n3",
             "PROOF n2 proposes k = 2 for slot 7 under 9, where n1 had proposed k = 1 under 3");
@@ -63,9 +63,9 @@ class PaxosStepsTest {
                 new NodeEvent.Began(4, "n3", 2, false),
                 RaftStepsTest.found(ServerPromise.PROMISE_KEPT, first, second, promised)))
         .containsExactly(
-            "PROOF n1 asks for promises under number 3, for slots from 7 on",
+            "PROOF n1 asks for promises under number 3, for slots 7 and up",
             "PROOF n1 proposes under number 3, without a promise from any other node",
-            "PROOF n2 asks for promises under number 9, for slots from 7 on",
+            "PROOF n2 asks for promises under number 9, for slots 7 and up",
             "PROOF n3 promises n2 to accept nothing below 9",
             "TURN n3 restarts after a power loss");
   }

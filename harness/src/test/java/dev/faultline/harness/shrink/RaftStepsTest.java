@@ -103,7 +103,7 @@ class RaftStepsTest {
                 found(ServerPromise.READS_ARE_CURRENT)))
         .containsExactly(
             "PROOF n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
-            "PROOF n1 asks n2 about its read 5",
+            "PROOF n1 asks n2 for the read index of its read 5",
             "PROOF n2 tells n1 that its read 5 has to see entry 6",
             "PROOF n2 tells n3 that its read 8 has to see entry 6, although no majority has answered a heartbeat sent after that request");
   }

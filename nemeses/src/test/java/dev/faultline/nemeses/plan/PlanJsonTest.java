@@ -183,11 +183,11 @@ class PlanJsonTest {
       quoteCharacter = '`',
       value = {
         "kill:one | \"nodes\":[\"n9\"], | step a: kill:one names node 'n9'",
-        "kill:one | \"nodes\":[\"n1\",\"n2\"], | takes 1 nodes",
-        "kill:minority | \"nodes\":[\"n1\",\"n2\",\"n3\"], | takes 1 to 2 nodes",
+        "kill:one | \"nodes\":[\"n1\",\"n2\"], | requires 1 nodes",
+        "kill:minority | \"nodes\":[\"n1\",\"n2\",\"n3\"], | requires 1 to 2 nodes",
         "partition:bridge | \"nodes\":[\"n1\",\"n1\",\"n3\",\"n4\",\"n5\"], | names node 'n1'"
             + " twice",
-        "partition:halves | `` | takes 2 nodes"
+        "partition:halves | `` | requires 2 nodes"
       })
   void aPlanThatDoesNotSuitTheClusterIsRefused(String fault, String nodes, String reason) {
     String text =
