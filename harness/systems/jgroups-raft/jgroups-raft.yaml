@@ -1,7 +1,7 @@
 name: jgroups-raft
 description: the replicated map of jgroups-raft behind HTTP; its jars are downloaded from Maven Central
 version: 1.1.4.Final
-options: {fsync: "true"}  # whether a server's log is on the disk before it says so
+options: {fsync: "true"}  # whether a server syncs its log before it acknowledges an entry
 run: {nodes: 3, faults: [kill, pause], cas: 0}
 
 libraries:
@@ -11,7 +11,7 @@ arguments:
   - -Xmx160m
   - -XX:+UseSerialGC
   - -XX:TieredStopAtLevel=1
-  - -Dnode={node}  # raft.xml has these
+  - -Dnode={node}  # raft.xml refers to these properties
   - -Ddata={data}
   - -Dhost={peer.host}
   - -Dport={peer.port}

@@ -3,8 +3,8 @@ description: Apache Kafka with KRaft; its jars are downloaded from Maven Central
 version: 4.4.0
 options:
   acks: all  # which replicas a producer waits for: all, 1 or 0
-  idempotence: yes  # whether a message that a producer sends again is written once
-  transactions: 2  # the version of transactions; 0 is that of clusters which began before Kafka 4
+  idempotence: yes  # whether the broker deduplicates a producer's retries
+  transactions: 2  # transaction protocol version; clusters created before Kafka 4 use 0
 run: {nodes: 3, faults: [kill, pause, partition], workload: log, concurrency: 9, rate: 60, timeout: 4s}
 
 libraries:
@@ -17,7 +17,7 @@ arguments:
   - -XX:TieredStopAtLevel=1
   - -Dorg.slf4j.simpleLogger.showDateTime=true
   - -Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS
-  - -Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.network.Selector=error  # links are probed in HTTP
+  - -Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.network.Selector=error  # hides warnings about HTTP link probes
   - -cp
   - "{libraries}/*:{driver}"
   - KafkaDriver$Node
@@ -32,13 +32,13 @@ arguments:
   - inter.broker.listener.name=PEER
   - controller.listener.names=CONTROLLER
   - controller.quorum.voters={cluster:INDEX@HOST:CONTROLLER}
-  # A log is a topic that is made when it is first named.
+  # Each log of the workload is a topic, created on first use.
   - num.partitions=1
   - default.replication.factor=3
   - min.insync.replicas=2
   - transaction.state.log.num.partitions=1
   - offsets.topic.num.partitions=1
-  # Failures are noticed within seconds, so that a short run sees what follows.
+  # Detect failures within seconds, so that a short run includes the failover.
   - broker.heartbeat.interval.ms=500
   - broker.session.timeout.ms=3000
   - replica.lag.time.max.ms=3000

@@ -1,7 +1,7 @@
 name: ratis
 description: a small store on Apache Ratis; its jars are downloaded from Maven Central
 version: 3.3.0
-options: {reads: LINEARIZABLE}  # or DEFAULT: what a server knows that takes itself for the leader
+options: {reads: LINEARIZABLE}  # or DEFAULT: local reads on any server that believes it is the leader
 run: {nodes: 3, faults: [kill, pause]}
 
 libraries:

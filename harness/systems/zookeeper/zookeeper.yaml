@@ -8,10 +8,10 @@ run: {nodes: 3, faults: [kill, pause, partition]}
 
 libraries:
   - org.apache.zookeeper:zookeeper:{version}
-  - io.dropwizard.metrics:metrics-core:4.1.12.1  # it needs these two, and does not say so
+  - io.dropwizard.metrics:metrics-core:4.1.12.1  # ZooKeeper needs this and the next without declaring them
   - org.xerial.snappy:snappy-java:1.1.10.5
-  - org.slf4j:slf4j-api:2.0.17  # for all versions, as the next one needs it
-  - org.slf4j:slf4j-simple:2.0.17  # makes nodes log
+  - org.slf4j:slf4j-api:2.0.17  # pinned for every ZooKeeper version, because slf4j-simple needs it
+  - org.slf4j:slf4j-simple:2.0.17  # enables logging
 program: "{java}"
 arguments:
   - -Xmx160m
@@ -24,7 +24,7 @@ arguments:
   - org.apache.zookeeper.server.quorum.QuorumPeerMain
   - "{data}/zoo.cfg"
 peers: java
-ports: {peer: 3888, quorum: 2888}  # only the leader listens at the second
+ports: {peer: 3888, quorum: 2888}  # only the leader listens on the quorum port
 files:
   myid: "{index}"
   zoo.cfg: |
@@ -41,5 +41,5 @@ files:
     skipACL=yes
     4lw.commands.whitelist=srvr
     {cluster:server.INDEX=HOST:QUORUM:PORT}
-members: {}  # the driver knows how they are replaced
+members: {}  # the driver implements membership changes
 client: ZooKeeperDriver.java

@@ -38,7 +38,8 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "missing benchmark; choose check, elle, simulation, unmodified, linux, server, endurance" + " or generate");
+        "missing benchmark; choose check, elle, simulation, unmodified, linux, server, endurance"
+            + " or generate");
   }
 
   @Command(
@@ -67,7 +68,9 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
         description = "number of distinct values to write; 0 makes each unique. Default: 0")
     int values;
 
-    @Option(names = "--infos", description = "fraction of operations with an unknown outcome. Default: 0.01")
+    @Option(
+        names = "--infos",
+        description = "fraction of operations with an unknown outcome. Default: 0.01")
     double infos = 0.01;
 
     @Option(
@@ -82,7 +85,8 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
     public Integer call() throws IOException {
       require(
           operations > 0 && processes > 0 && keys > 0 && values >= 0 && infos >= 0 && infos <= 1,
-          "at least one operation, one process and one key are required, and the fraction of" + " unknown outcomes must be between 0 and 1");
+          "at least one operation, one process and one key are required, and the fraction of"
+              + " unknown outcomes must be between 0 and 1");
       int events =
           ObjectHistories.write(
               new ObjectHistories.Settings(

@@ -56,7 +56,10 @@ final class CheckBenchmark extends LabCommand {
   /** Reads of the whole make the history of a set grow with the square of its operations. */
   private static final int MOST_OF_A_SET = 1_000_000;
 
-  @Parameters(paramLabel = "FILE", arity = "0..*", description = "history files to check instead of generated ones")
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..*",
+      description = "history files to check instead of generated ones")
   List<Path> files = List.of();
 
   @Option(names = "--rounds", description = "number of times to check each FILE. Default: 200")

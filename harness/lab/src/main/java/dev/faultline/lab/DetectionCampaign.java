@@ -67,7 +67,8 @@ final class DetectionCampaign extends Evidence {
       names = "--scenarios",
       paramLabel = "DIR",
       description =
-          "directory with a scenario file for each bug, used instead of the default options, such" + " as harness/scenarios/deviations")
+          "directory with a scenario file for each bug, used instead of the default options, such"
+              + " as harness/scenarios/deviations")
   @Nullable Path scenarios;
 
   @Option(
@@ -145,8 +146,7 @@ final class DetectionCampaign extends Evidence {
     }
     for (String name : only) {
       if (!all.containsKey(name)) {
-        throw new UserError(
-            name, "unknown deviation" + NearestName.choice(name, all.keySet()));
+        throw new UserError(name, "unknown deviation" + NearestName.choice(name, all.keySet()));
       }
     }
     all.keySet().removeIf(bug -> only.isEmpty() ? bug.equals(SIMULATED_ONLY) : !only.contains(bug));

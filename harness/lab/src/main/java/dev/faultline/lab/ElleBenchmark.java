@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "elle",
     mixinStandardHelpOptions = true,
-    description = "Benchmark the transaction checker: transactions read and checked per CPU second.")
+    description =
+        "Benchmark the transaction checker: transactions read and checked per CPU second.")
 final class ElleBenchmark extends LabCommand {
 
   private static final long SEED = 0x656c6c65L;
@@ -40,7 +41,9 @@ final class ElleBenchmark extends LabCommand {
   @Option(names = "--workload", description = "append or wr. Default: append")
   Workload workload = Workload.APPEND;
 
-  @Option(names = "--isolation", description = "valid, si, or huge (one large strongly connected component). Default: valid")
+  @Option(
+      names = "--isolation",
+      description = "valid, si, or huge (one large strongly connected component). Default: valid")
   Isolation isolation = Isolation.VALID;
 
   @Option(names = "--transactions", description = "number of transactions. Default: 100000")

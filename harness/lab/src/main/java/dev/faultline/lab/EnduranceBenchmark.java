@@ -62,7 +62,9 @@ final class EnduranceBenchmark extends LabCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException, InterruptedException {
-    require(minutes > 0 && every > 0, "the duration must be at least one minute, and the interval at least one second");
+    require(
+        minutes > 0 && every > 0,
+        "the duration must be at least one minute, and the interval at least one second");
     Scenario scenario =
         Scenario.resolve(
             GivenOptions.NONE

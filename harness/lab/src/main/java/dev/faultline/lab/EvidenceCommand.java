@@ -9,7 +9,9 @@ import picocli.CommandLine.Spec;
 /** {@code faultline evidence}: long campaigns that show what the harness is worth. */
 @Command(
     name = "evidence",
-    description = "Run long campaigns that measure false alarms and detection rates. Not part of the test" + " suite.",
+    description =
+        "Run long campaigns that measure false alarms and detection rates. Not part of the test"
+            + " suite.",
     subcommands = {SoundnessCampaign.class, DetectionCampaign.class, PlantedCampaign.class})
 public final class EvidenceCommand implements Runnable, MaintainersCommand {
 

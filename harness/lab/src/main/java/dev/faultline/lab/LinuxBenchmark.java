@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Measure how much faster than real time Linux programs are simulated.",
-      "Counts the CPU time of the programs and of Faultline. No faults are injected, not even" + " background faults."
+      "Counts the CPU time of the programs and of Faultline. No faults are injected, not even"
+          + " background faults."
     })
 public final class LinuxBenchmark extends LabCommand {
 

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "planted",
     mixinStandardHelpOptions = true,
     description = {
-      "Plant bugs of other Raft servers in the bundled server, and measure how soon hunts find" + " them.",
+      "Plant bugs of other Raft servers in the bundled server, and measure how soon hunts find"
+          + " them.",
       "The bugs are defined in harness/lab/planted.yaml."
     })
 final class PlantedCampaign extends LabCommand {
@@ -42,8 +43,7 @@ final class PlantedCampaign extends LabCommand {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description =
-          "maximum CPU time per bug; a hunt also stops after ten minutes. Default: 300")
+      description = "maximum CPU time per bug; a hunt also stops after ten minutes. Default: 300")
   long seconds = 300;
 
   @Option(names = "--seed", description = "seed of the hunts. Default: 1")

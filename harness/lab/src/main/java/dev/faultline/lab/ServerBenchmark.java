@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
     description = {
       "Compare the throughput of puts and linearizable gets of the bundled server and etcd.",
       "Both are measured cold and warm, with 1 and 64 clients. etcd must be installed.",
-      "The table also shows latencies and the CPU time per operation, of all nodes and of the" + " clients."
+      "The table also shows latencies and the CPU time per operation, of all nodes and of the"
+          + " clients."
     })
 final class ServerBenchmark extends LabCommand {
 
@@ -78,7 +79,8 @@ final class ServerBenchmark extends LabCommand {
 
   @Option(
       names = "--warm-up",
-      description = "seconds between the cold and the warm measurement; 0 measures only cold. Default: 10")
+      description =
+          "seconds between the cold and the warm measurement; 0 measures only cold. Default: 10")
   int warmUp = 10;
 
   @Option(

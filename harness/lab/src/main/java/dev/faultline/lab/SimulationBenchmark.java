@@ -42,7 +42,8 @@ final class SimulationBenchmark extends LabCommand {
 
   @Option(
       names = "--seconds",
-      description = "CPU time to measure each length, after a warm-up four times as long. Default: 10")
+      description =
+          "CPU time to measure each length, after a warm-up four times as long. Default: 10")
   int seconds = 10;
 
   @Option(

@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "soundness",
     mixinStandardHelpOptions = true,
-    description = "Check for false alarms: a correct system must stay VALID under every kind of fault.")
+    description =
+        "Check for false alarms: a correct system must stay VALID under every kind of fault.")
 final class SoundnessCampaign extends Evidence {
 
   @Option(names = "--runs", description = "number of runs. Default: 50")

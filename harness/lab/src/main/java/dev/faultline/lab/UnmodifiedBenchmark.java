@@ -40,7 +40,10 @@ public final class UnmodifiedBenchmark extends LabCommand {
   @Option(names = "--runs", description = "number of runs. Default: 40")
   int runs = 40;
 
-  @Option(names = "--compilers", description = "JIT compilers: FIRST (C1 only), or BOTH (C1 and C2) as in long hunts. Default: FIRST")
+  @Option(
+      names = "--compilers",
+      description =
+          "JIT compilers: FIRST (C1 only), or BOTH (C1 and C2) as in long hunts. Default: FIRST")
   Compilers compilers = Compilers.FIRST;
 
   /** Measures in a JVM that can simulate them; returns its exit code. */

@@ -121,7 +121,9 @@ final class DiskSteps {
     teller.tell(
         lost,
         Weight.PROOF,
-        "loses power and its unsynced writes; remaining: " + (shown.isEmpty() ? "no files" : ScreenText.listed(shown)) + (shown.size() < left.size() ? ", among others" : ""));
+        "loses power and its unsynced writes; remaining: "
+            + (shown.isEmpty() ? "no files" : ScreenText.listed(shown))
+            + (shown.size() < left.size() ? ", among others" : ""));
   }
 
   /** A node that does not start may stumble over what an earlier life of its own had to mend. */

@@ -137,7 +137,11 @@ abstract class NodeSteps {
       tell(
           began,
           again || gone.stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
-          "restarts after " + (began.repaired() ? "its disk was repaired" : "a power loss") + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot) + (again ? ", and reuses incarnation number " + before : "") + (gone.isEmpty() ? "" : "; not on its disk: " + list(gone)));
+          "restarts after "
+              + (began.repaired() ? "its disk was repaired" : "a power loss")
+              + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot)
+              + (again ? ", and reuses incarnation number " + before : "")
+              + (gone.isEmpty() ? "" : "; not on its disk: " + list(gone)));
     }
   }
 

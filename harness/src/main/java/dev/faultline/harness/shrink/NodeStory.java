@@ -158,7 +158,9 @@ final class NodeStory implements NodeWatch {
         .ifPresent(read ->
             reasons.add(
                 read.leads()
-                    ? "answers as the leader of term " + read.term() + ", although no majority has confirmed its leadership since the request"
+                    ? "answers as the leader of term "
+                        + read.term()
+                        + ", although no majority has confirmed its leadership since the request"
                     : "answers without contacting a leader"));
     // The last entry that the finding is about and that any node had applied when it was asked.
     until(askedNanos, LifeEvent.Applied.class)
@@ -226,7 +228,8 @@ final class NodeStory implements NodeWatch {
     return since == null
         ? Optional.empty()
         : Optional.of(
-            "%s grants the turn to %s, waiting since entry %d, although %s has been waiting since" + " entry %d"
+            ("%s grants the turn to %s, waiting since entry %d, although %s has been waiting since"
+                    + " entry %d")
                 .formatted(
                     node,
                     place,

@@ -83,7 +83,8 @@ final class PaxosSteps extends NodeSteps {
             .toList();
     if (!untold.isEmpty()) {
       prove(
-          promised, word + ", and does not report that it has accepted " + ScreenText.listed(untold));
+          promised,
+          word + ", and does not report that it has accepted " + ScreenText.listed(untold));
     } else if (!found.isEmpty()) {
       tell(
           promised,

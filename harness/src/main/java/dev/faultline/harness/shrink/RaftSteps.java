@@ -58,9 +58,7 @@ final class RaftSteps extends NodeSteps {
       case RaftEvent.PreVoted would -> {
         if (isProof(would)) {
           prove(
-              would,
-              "grants %s a pre-vote for term %d"
-                  .formatted(would.candidate(), would.term()));
+              would, "grants %s a pre-vote for term %d".formatted(would.candidate(), would.term()));
         }
       }
       case RaftEvent.Led led -> {
@@ -80,7 +78,9 @@ final class RaftSteps extends NodeSteps {
           tell(
               cut,
               cut.lost().stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
-              (cut.leader() == null ? "" : "follows " + cut.leader() + " and ") + "discards " + list(cut.lost()));
+              (cut.leader() == null ? "" : "follows " + cut.leader() + " and ")
+                  + "discards "
+                  + list(cut.lost()));
       case RaftEvent.Committed commits -> commit(commits);
       case RaftEvent.AllowedRead allowed -> allowRead(allowed);
       case RaftEvent.AnsweredEarly early -> {
@@ -212,7 +212,10 @@ final class RaftSteps extends NodeSteps {
     for (LogEntry entry : commits.entries()) {
       if (LogEntry.MEMBERS.equals(entry.key())) {
         if (isNew("committed " + entry)) {
-          tell(commits, weightOfMembers(entry), "commits the membership change in entry " + entry.index());
+          tell(
+              commits,
+              weightOfMembers(entry),
+              "commits the membership change in entry " + entry.index());
         }
       } else if (subject.includes(entry) && isNew("committed " + what(entry))) {
         committed = entry;
@@ -229,7 +232,9 @@ final class RaftSteps extends NodeSteps {
   private void tellRead(RaftEvent.AllowedRead allowed) {
     RaftEvent.AskedRead asked = questions.get(allowed.reader() + " " + allowed.token());
     if (asked != null) {
-      prove(asked, "asks %s for the read index of its read %d".formatted(asked.leader(), asked.token()));
+      prove(
+          asked,
+          "asks %s for the read index of its read %d".formatted(asked.leader(), asked.token()));
     }
     prove(
         allowed,

@@ -37,8 +37,7 @@ final class RaftWords {
           case RaftMessage.AppendResponse answer when !answer.isToEarlierTerm() ->
               "a rejection that asks for entries from %d on".formatted(answer.conflictIndex());
           case RaftMessage.ReadIndexResponse answer ->
-              "a reply that read %d must see entry %d"
-                  .formatted(answer.token(), answer.index());
+              "a reply that read %d must see entry %d".formatted(answer.token(), answer.index());
           case SnapshotMessage.Part part ->
               "part %d of a snapshot up to entry %d".formatted(part.number(), part.index());
           case SnapshotMessage.Wanted wanted ->

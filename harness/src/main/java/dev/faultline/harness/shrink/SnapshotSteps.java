@@ -53,7 +53,8 @@ final class SnapshotSteps {
           teller.tell(
               sent,
               weight,
-              "sends %s a snapshot up to entry %d, because it has compacted the entries that the" + " follower needs"
+              ("sends %s a snapshot up to entry %d, because it has compacted the entries that the"
+                      + " follower needs")
                   .formatted(sent.peer(), sent.index()));
         }
       }
@@ -102,7 +103,8 @@ final class SnapshotSteps {
       teller.tell(
           kept,
           Weight.PROOF,
-          "finishes writing its own snapshot, which it started before it installed the one up to entry " + about.entries().getFirst());
+          "finishes writing its own snapshot, which it started before it installed the one up to entry "
+              + about.entries().getFirst());
     } else if (weight == Weight.PROOF && keptIndexes.add(kept.index())) {
       teller.tell( // Others do the same later.
           kept,
@@ -117,6 +119,9 @@ final class SnapshotSteps {
     teller.tell(
         took,
         older ? Weight.PROOF : Weight.TURN,
-        "installs a snapshot up to entry " + took.index() + ", replacing its log" + (older ? ", though it had committed entry " + took.committed() : ""));
+        "installs a snapshot up to entry "
+            + took.index()
+            + ", replacing its log"
+            + (older ? ", though it had committed entry " + took.committed() : ""));
   }
 }

@@ -70,7 +70,8 @@ final class Story {
           .terms()
           .forEach(term ->
               steps.add(
-                  new StoryStep(term.fromNanos(), Weight.TURN, term.node() + " is observed as the leader")));
+                  new StoryStep(
+                      term.fromNanos(), Weight.TURN, term.node() + " is observed as the leader")));
     }
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));

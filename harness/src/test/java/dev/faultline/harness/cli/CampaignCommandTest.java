@@ -193,11 +193,12 @@ class CampaignCommandTest {
     Ran first = start("first");
     assertThat(first.status()).as(first.err()).isEqualTo(1);
     assertThat(first.out()).containsIgnoringWhitespaces(accepted.getFileName().toString());
-    List<String> lines = first.err().lines().filter(line -> line.matches("F-.*")).toList();
+    List<String> lines = first.out().lines().filter(line -> line.matches("F-.*")).toList();
 
     Files.write(accepted, lines);
     assertThat(refused(Files.readString(file)))
-        .contains("accepted.yaml:1:1: give a reason for accepting " + lines.getFirst().substring(0, 10));
+        .contains(
+            "accepted.yaml:1:1: give a reason for accepting " + lines.getFirst().substring(0, 10));
     Files.write(
         accepted, lines.stream().map(line -> line.replace(": #", ": a known bug #")).toList());
     Ran second = start("second");
@@ -205,7 +206,8 @@ class CampaignCommandTest {
     assertThat(second.out()).contains("accepted: a known bug\n");
 
     Files.writeString(accepted, "G-1: no finding");
-    assertThat(refused(Files.readString(file))).contains("accepted.yaml:1:1: 'G-1' is not a finding identifier");
+    assertThat(refused(Files.readString(file)))
+        .contains("accepted.yaml:1:1: 'G-1' is not a finding identifier");
   }
 
   @Test

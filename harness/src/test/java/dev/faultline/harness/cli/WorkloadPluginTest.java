@@ -31,7 +31,7 @@ class WorkloadPluginTest {
     assertThat(run("list", "workloads", "--plugin", jar).out())
         .contains("tickets", "no seat is sold twice", "register");
     assertThat(run("run", "--plugin", jar, "--help").out())
-        .contains("--seats=N", "how many seats a show has (100)");
+        .contains("--seats N", "how many seats a show has. Default: 100.");
   }
 
   @Test
@@ -51,7 +51,8 @@ class WorkloadPluginTest {
     Path moved = Files.move(jar, directory.resolve("moved.jar"));
     Ran without = run("analyze", kept);
     assertThat(without.status()).as(without.err()).isZero();
-    assertThat(without.err()).contains("'tickets' is missing", "JAR file not found", "--plugin");
+    assertThat(without.err())
+        .contains("'tickets' is not available", "JAR file not found", "--plugin");
     Ran with = run("analyze", "--plugin", moved.toString(), kept);
     assertThat(with.err()).isEmpty();
     assertThat(with.out()).startsWith("VALID");
@@ -105,7 +106,7 @@ class WorkloadPluginTest {
 
   @Test
   void aWorkloadThatTakesTheNameOfOursIsRefused() throws IOException {
-    Ran ran = tickets(jar(source.replaceFirst("\"tickets\"", "\"register\"")));
+    Ran ran = tickets(jar(source.replace("\"tickets\",", "\"register\",")));
     assertThat(ran.status()).isEqualTo(254);
     assertThat(ran.err())
         .contains("'register' is defined by both", "Faultline itself", "shop.Tickets")

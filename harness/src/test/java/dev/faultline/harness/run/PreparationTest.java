@@ -62,8 +62,7 @@ class PreparationTest {
     options.put(FaultSettings.FAULTS, "kill");
     assertThat(prepared(options).workload().functions()).containsExactly("pay", "expect");
     options.put(Scenario.key("workload").orElseThrow(), "register");
-    assertThatThrownBy(() -> prepared(options))
-        .hasMessageContaining("Supported workloads: rules");
+    assertThatThrownBy(() -> prepared(options)).hasMessageContaining("Supported workloads: rules");
     options.put(ClusterSettings.SYSTEM, "raft");
     options.put(Scenario.key("workload").orElseThrow(), "rules");
     assertThatThrownBy(() -> prepared(options)).hasMessageContaining("that defines 'rules'");

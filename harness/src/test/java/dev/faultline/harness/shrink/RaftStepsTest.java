@@ -206,8 +206,7 @@ class RaftStepsTest {
                 vote,
                 found(ServerPromise.PRE_VOTE, would, vote)))
         .containsExactly(
-            "PROOF n2 grants n1 a pre-vote for term 2",
-            "PROOF n2 votes for n1 in term 2");
+            "PROOF n2 grants n1 a pre-vote for term 2", "PROOF n2 votes for n1 in term 2");
   }
 
   @Test

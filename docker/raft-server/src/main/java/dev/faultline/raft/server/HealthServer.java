@@ -82,7 +82,11 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
     String query = exchange.getRequestURI().getQuery();
     if (query != null) {
       if (!exchange.getRequestMethod().equals("POST") || !query.matches(RATE)) {
-        respond(exchange, BAD_REQUEST, TEXT, "usage: POST /clock?rate=1.5; the rate must be positive, and 1 is normal speed\n");
+        respond(
+            exchange,
+            BAD_REQUEST,
+            TEXT,
+            "usage: POST /clock?rate=1.5; the rate must be positive, and 1 is normal speed\n");
         return;
       }
       clock.go(Double.parseDouble(query.substring(query.indexOf('=') + 1)));

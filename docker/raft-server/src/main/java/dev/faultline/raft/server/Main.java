@@ -108,7 +108,8 @@ public final class Main {
     }
     if (config.settableClock()) {
       out.println(
-          "for tests only: the clock rate of this node can be changed at /clock on its metrics" + " port (--settable-clock)");
+          "for tests only: the clock rate of this node can be changed at /clock on its metrics"
+              + " port (--settable-clock)");
     }
     NodeServer started = new NodeServer(config, this::fail);
     server = started;

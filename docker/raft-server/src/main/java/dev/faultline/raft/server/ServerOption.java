@@ -51,28 +51,27 @@ enum ServerOption {
       "TOKEN",
       "etcd-cluster",
       "Identifies the cluster. Peers with a different token are rejected."),
-  CERT_FILE(
-      "FILE", null, "Server certificate for clients, in PEM. Enables TLS for clients."),
+  CERT_FILE("FILE", null, "Server certificate for clients, in PEM. Enables TLS for clients."),
   KEY_FILE("FILE", null, "The private key of --cert-file, in PEM."),
-  TRUSTED_CA_FILE(
-      "FILE", null, "Require a client certificate signed by one of these CAs."),
+  TRUSTED_CA_FILE("FILE", null, "Require a client certificate signed by one of these CAs."),
   CLIENT_CERT_AUTH(
       "",
       null,
       "Require a client certificate. Without --trusted-ca-file, it must be signed by a CA",
       "that the JDK trusts."),
-  PEER_CERT_FILE(
-      "FILE", null, "Certificate for incoming and outgoing peer connections, in PEM."),
+  PEER_CERT_FILE("FILE", null, "Certificate for incoming and outgoing peer connections, in PEM."),
   PEER_KEY_FILE("FILE", null, "The private key of --peer-cert-file, in PEM."),
-  PEER_TRUSTED_CA_FILE(
-      "FILE", null, "Require a peer certificate signed by one of these CAs."),
+  PEER_TRUSTED_CA_FILE("FILE", null, "Require a peer certificate signed by one of these CAs."),
   PEER_CLIENT_CERT_AUTH("", null, "Like --client-cert-auth, for peers."),
   PROTOCOL(
       "raft|paxos",
       "raft",
       "Consensus protocol. Must be the same on all members and cannot be changed later."),
   HEARTBEAT_INTERVAL("MS", "100", "Leader heartbeat interval, in milliseconds."),
-  ELECTION_TIMEOUT("MS", "1000", "Time without a leader after which a node starts an election, in milliseconds."),
+  ELECTION_TIMEOUT(
+      "MS",
+      "1000",
+      "Time without a leader after which a node starts an election, in milliseconds."),
   SNAPSHOT_COUNT(
       "N",
       Long.toString(SnapshotConfig.COUNT),
@@ -100,8 +99,7 @@ enum ServerOption {
       "N",
       Integer.toString(ProtocolConfig.MAX_INFLIGHT),
       "Maximum number of in-flight append requests per peer."),
-  ENTRIES_IN_HEARTBEATS(
-      "", null, "Resend unacknowledged entries with each heartbeat."),
+  ENTRIES_IN_HEARTBEATS("", null, "Resend unacknowledged entries with each heartbeat."),
   MAX_PART_BYTES(
       "BYTES",
       null,

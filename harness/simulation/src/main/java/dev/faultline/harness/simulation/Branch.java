@@ -31,7 +31,9 @@ public record Branch(Duration at, Seed seed) {
     int joint = text.indexOf(JOINT);
     if (joint < 0) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not a valid branch; use a time and a seed, such as 6250ms@0x9e3779b97f4a7c15");
+          "'"
+              + text
+              + "' is not a valid branch; use a time and a seed, such as 6250ms@0x9e3779b97f4a7c15");
     }
     return new Branch(
         HumanDuration.parse(text.substring(0, joint)), Seed.parse(text.substring(joint + 1)));

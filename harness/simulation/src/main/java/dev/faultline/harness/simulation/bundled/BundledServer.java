@@ -192,7 +192,8 @@ abstract class BundledServer extends EtcdServer {
     }
     throw new EnvironmentException(
         "no JAR files of the bundled server were found in " + directory,
-        "Set --program to a directory with the JAR files of another version; a build writes them" + " to harness/target/dist/lib.");
+        "Set --program to a directory with the JAR files of another version; a build writes them"
+            + " to harness/target/dist/lib.");
   }
 
   @Override

@@ -109,7 +109,8 @@ final class FollowerDuties {
         && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
       throw new BrokenPromiseException(
           ServerPromise.KEEPS_LATER_ENTRIES,
-          "%s already has all entries of a snapshot up to entry %d, and discards the later ones," + " up to entry %d"
+          ("%s already has all entries of a snapshot up to entry %d, and discards the later ones,"
+                  + " up to entry %d")
               .formatted(node, snapshot.index(), log.lastIndex()),
           About.NOTHING.withNodes(node).withEntries(snapshot.index(), log.lastIndex()));
     }
@@ -135,7 +136,8 @@ final class FollowerDuties {
                 && !hasVoted(step, log.state(), candidate, request.term()))) {
       throw new BrokenPromiseException(
           ServerPromise.VOTES_IF_IT_CAN,
-          ("%s does not grant %s its %s for term %d, although it knows no leader and has not voted" + " for another candidate; its log ends with %s, that of %s with %s%s")
+          ("%s does not grant %s its %s for term %d, although it knows no leader and has not voted"
+                  + " for another candidate; its log ends with %s, that of %s with %s%s")
               .formatted(
                   node,
                   candidate,

@@ -237,7 +237,8 @@ final class JudgedStore implements StateMachine<CommandResult> {
         && List.copyOf(watches).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
       throw new BrokenPromiseException(
           ServerPromise.WATCHERS_ARE_TOLD,
-          "%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting" + " watcher"
+          ("%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting"
+                  + " watcher")
               .formatted(machine.node(), before, watchedRevision, appliedIndex),
           About.NOTHING.withNodes(machine.node()));
     }

@@ -51,7 +51,8 @@ final class PaxosPromises extends WatchedLife {
         || !before.state().accepted().stream().allMatch(this::has)) {
       throw new BrokenPromiseException(
           ServerPromise.STABLE_STORAGE,
-          "%s starts with %s, although it had %s on its disk".formatted(node, words(latest), words(before)),
+          "%s starts with %s, although it had %s on its disk"
+              .formatted(node, words(latest), words(before)),
           About.NOTHING
               .withNodes(node)
               .withTerms(latest.state().promised(), before.state().promised()),

@@ -225,7 +225,8 @@ final class RaftDuties {
     if (idleLooks > IDLE_LOOKS) {
       throw new BrokenPromiseException(
           ServerPromise.TAKES_PROPOSALS,
-          "%s leads term %d and has applied its whole log, and still has not appended %d client" + " proposals"
+          ("%s leads term %d and has applied its whole log, and still has not appended %d client"
+                  + " proposals")
               .formatted(node, term, now.pendingProposals()),
           about());
     }

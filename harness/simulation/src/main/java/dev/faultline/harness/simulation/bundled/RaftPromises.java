@@ -244,7 +244,8 @@ final class RaftPromises extends WatchedLife {
     if (read.confirmed() && index < read.committedIndex()) {
       throw new BrokenPromiseException(
           ServerPromise.READS_ARE_CURRENT,
-          "%s answers a read as of entry %d, although entry %d was committed before the read was" + " requested"
+          ("%s answers a read as of entry %d, although entry %d was committed before the read was"
+                  + " requested")
               .formatted(node, index, read.committedIndex()),
           About.NOTHING.withNodes(node).withEntries(index, read.committedIndex()));
     }
@@ -270,9 +271,7 @@ final class RaftPromises extends WatchedLife {
   }
 
   private static String origin(Configuration members) {
-    return members.index() == 0
-        ? "the initial members"
-        : "those of entry " + members.index();
+    return members.index() == 0 ? "the initial members" : "those of entry " + members.index();
   }
 
   private static String words(Configuration members) {

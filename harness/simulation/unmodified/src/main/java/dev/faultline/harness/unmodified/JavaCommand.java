@@ -137,10 +137,13 @@ record JavaCommand(
     }
     if (next < words.size() && words.get(next).startsWith("@")) {
       throw new OtherProgramException(
-          "nodes are started with the argument file " + words.get(next) + ", which the Java simulator does not support");
+          "nodes are started with the argument file "
+              + words.get(next)
+              + ", which the Java simulator does not support");
     }
     if (next >= words.size()) {
-      throw refusal("the command that starts the nodes has no main class: " + String.join(" ", words));
+      throw refusal(
+          "the command that starts the nodes has no main class: " + String.join(" ", words));
     }
     List<String> classPath = placesIn(places == null ? "." : places);
     String main = words.get(next);
@@ -183,7 +186,8 @@ record JavaCommand(
   List<String> differences() {
     List<String> differences = new ArrayList<>();
     release.ifPresent(other ->
-        differences.add("running on Java " + Runtime.version().feature() + " instead of Java " + other));
+        differences.add(
+            "running on Java " + Runtime.version().feature() + " instead of Java " + other));
     List<String> passedOver = options.stream().filter(PASSED_OVER.asMatchPredicate()).toList();
     if (!passedOver.isEmpty()) {
       differences.add("these JVM options are ignored: " + String.join(" ", passedOver));

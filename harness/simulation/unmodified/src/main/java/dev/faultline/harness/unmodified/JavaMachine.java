@@ -115,7 +115,8 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public void setDisk(DiskState state) {
-    throw new UnsupportedOperationException("planned disk faults are not supported for simulated Java programs");
+    throw new UnsupportedOperationException(
+        "planned disk faults are not supported for simulated Java programs");
   }
 
   @Override

@@ -287,7 +287,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   private void checkEnd(int status) {
     if (disk == null) {
-      lacks("System.exit for a client, which runs inside Faultline (requested exit code " + status + ")");
+      lacks(
+          "System.exit for a client, which runs inside Faultline (requested exit code "
+              + status
+              + ")");
       throw new IllegalStateException("a client called System.exit, which would end Faultline");
     }
   }

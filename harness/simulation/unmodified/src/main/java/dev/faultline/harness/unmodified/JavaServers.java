@@ -89,7 +89,10 @@ public final class JavaServers implements UnmodifiedServers {
       throws EnvironmentException {
     if (Runtime.version().feature() != FEATURE) {
       throw new EnvironmentException(
-          "simulating unmodified servers requires Java " + FEATURE + ", but this is Java " + Runtime.version(),
+          "simulating unmodified servers requires Java "
+              + FEATURE
+              + ", but this is Java "
+              + Runtime.version(),
           "Set JAVA_HOME to a JDK " + FEATURE + ", or use --cluster process.");
     }
     Path patch = patch();
@@ -167,7 +170,10 @@ public final class JavaServers implements UnmodifiedServers {
       return JavaPatch.in(FileTree.cache());
     } catch (JavaPatch.UnknownJavaException e) {
       throw new EnvironmentException(
-          "this JDK cannot simulate unmodified servers: " + Runtime.version() + " has no " + e.getMessage(),
+          "this JDK cannot simulate unmodified servers: "
+              + Runtime.version()
+              + " has no "
+              + e.getMessage(),
           "Use another release of Java " + FEATURE + ", or --cluster process.",
           e);
     } catch (IOException e) {

@@ -134,7 +134,8 @@ final class Loop implements Runnable {
           return;
         }
         if (!scheduler.runNext()) {
-          throw new IllegalStateException("the simulated run is deadlocked: it is waiting, but no events are scheduled");
+          throw new IllegalStateException(
+              "the simulated run is deadlocked: it is waiting, but no events are scheduled");
         }
         if (!self.hasLeft) {
           tasks = ++done;
@@ -159,8 +160,14 @@ final class Loop implements Runnable {
             LockSupport.getBlocker(now) instanceof Deputy deputy ? deputy.usedNanos() : 0);
     if (state != Standstill.State.GETS_ON) {
       throw new UnmodifiedServers.StandstillException(
-          "the simulation hangs: " + JavaWorld.nameOfRunning() + (state == Standstill.State.IS_BUSY ? " is busy without yielding in " : " is blocked in ") + place(now.getStackTrace()),
-          "The simulator switches threads only when they wait, yield or sleep. Use --cluster" + " process for this system.");
+          "the simulation hangs: "
+              + JavaWorld.nameOfRunning()
+              + (state == Standstill.State.IS_BUSY
+                  ? " is busy without yielding in "
+                  : " is blocked in ")
+              + place(now.getStackTrace()),
+          "The simulator switches threads only when they wait, yield or sleep. Use --cluster"
+              + " process for this system.");
     }
   }
 }

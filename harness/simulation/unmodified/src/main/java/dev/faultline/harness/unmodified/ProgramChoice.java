@@ -74,7 +74,8 @@ record ProgramChoice(ProgramKind kind, String remark) {
     return NodePrograms.find()
         .orElseThrow(() ->
             new EnvironmentException(
-                why + "simulating Linux programs requires Java 25 and faultline-linux on the class path",
+                why
+                    + "simulating Linux programs requires Java 25 and faultline-linux on the class path",
                 "Use the 'faultline' command with a JDK 25, or --cluster process."));
   }
 }

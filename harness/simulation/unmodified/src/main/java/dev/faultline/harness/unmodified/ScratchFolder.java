@@ -129,7 +129,8 @@ final class ScratchFolder implements AutoCloseable {
       if (latest != null && Files.exists(latest) && room(latest) < FULL_BYTES) {
         boolean isInMemory = latest.toRealPath().startsWith(MEMORY);
         throw new EnvironmentException(
-            "the files of the simulated nodes have filled " + (isInMemory ? MEMORY : System.getProperty("java.io.tmpdir")),
+            "the files of the simulated nodes have filled "
+                + (isInMemory ? MEMORY : System.getProperty("java.io.tmpdir")),
             isInMemory
                 ? "Enlarge it, for example with 'docker run --shm-size=2g'."
                 : "Free some space, or make " + MEMORY + " larger than 1 GB.");

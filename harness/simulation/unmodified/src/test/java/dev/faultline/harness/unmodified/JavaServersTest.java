@@ -18,7 +18,8 @@ class JavaServersTest {
   /** Which ports nodes have beside the usual ones is known before there are any nodes. */
   @Test
   void onlyJavaProgramsCanBeSimulatedWhateverTheirPorts() throws Exception {
-    assertThat(refusal("sh")).hasValueSatisfying(why -> assertThat(why).contains("not a java command"));
+    assertThat(refusal("sh"))
+        .hasValueSatisfying(why -> assertThat(why).contains("not a java command"));
     assertThat(refusal("'{java}'")).isEmpty();
   }
 
