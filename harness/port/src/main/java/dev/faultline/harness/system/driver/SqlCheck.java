@@ -177,11 +177,17 @@ final class SqlCheck {
     frames.push(inner);
   }
 
-  /** Matches an alias as in {@code (...) AS t(a, b)}, and MySQL's {@code KEY name (a, b)}. */
+  /**
+   * Matches an alias as in {@code (...) [AS] t(a, b)} or {@code INTO kv AS t (a, b)}, and MySQL's
+   * {@code KEY name (a, b)}.
+   */
   private boolean namesColumnList(int i, Frame frame) {
-    return isDefinition
-        ? at(i - 1).is("key", "index", "unique")
-        : frame.inTableList && at(i - 1).is("as") && at(i - 2).is(")");
+    if (isDefinition) {
+      return at(i - 1).is("key", "index", "unique");
+    }
+    int source = at(i - 1).is("as") ? i - 2 : i - 1;
+    return (frame.inTableList && at(source).is(")", "ordinality"))
+        || (at(i - 1).is("as") && objects.contains(source) && at(source - 1).is("into"));
   }
 
   private static void requireBuiltIn(SqlToken function, boolean isQualified) {
@@ -203,7 +209,8 @@ final class SqlCheck {
         "%s.%s is a qualified name; use the name without a schema or database",
         token.text(),
         at(i + 2).text());
-    boolean isSource = at(i - 1).is("from", "join", ",", "lateral") && !at(i - 2).is("delete");
+    boolean isSource =
+        at(i - 1).is("from", "join", ",", "lateral", "using") && !at(i - 2).is("delete");
     if (token.isName() && (names.contains(token.name()) || expressions.contains(token.name()))) {
       objects.add(i);
     } else if (token.is("on") && at(i - 1).is("index")) {
@@ -280,7 +287,7 @@ final class SqlCheck {
       case "into", "references" -> frame.expectsObject = true;
       case "like" -> frame.expectsObject = isDefinition && next.kind() != Kind.STRING;
       case "on" -> frame.expectsObject = isDefinition && !next.is("delete", "update", "conflict");
-      case "for" -> frame.expectsObject = previous.is("value"); // NEXT VALUE FOR sequence
+      case "for" -> frame.expectsObject = previous.is("value") && at(i - 2).is("next", "previous");
       case "," -> {
         require(!at(0).is("alter") || frames.size() > 1, "use one ALTER TABLE for each change");
         frame.expectsObject = frame.inTableList;

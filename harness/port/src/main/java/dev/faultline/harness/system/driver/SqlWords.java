@@ -13,6 +13,7 @@ final class SqlWords {
           filter from group having identity in include intersect join key lateral like limit
           materialized not offset on or over row select set some then union unique using value
           values when where with returning index btree hash
+          cube div gin ilike insert interval rollup top xor zone
           bigint binary bit char character datetime dec decimal double enum float int integer
           mediumint nchar number numeric nvarchar smallint time timestamp timestamptz tinyint
           varbinary varchar varchar2 varying
@@ -37,6 +38,17 @@ final class SqlWords {
           reverse right round row_count row_number rpad rtrim sign sleep split_part sqrt
           string_agg string_to_array strpos substr substring substring_index sum system_range
           to_char to_json to_jsonb to_number trim trunc unnest upper uuid version
+          age any_value array_lower array_prepend array_replace array_upper bit_xor charindex
+          connection_id convert crc32 curdate current_database current_schema date_add date_format
+          date_sub dateadd datediff decode encode from_unixtime getdate hashtext hex initcap
+          json_array_elements json_array_elements_text json_array_insert json_contains
+          json_object_agg json_objectagg json_typeof jsonb_array_elements jsonb_array_elements_text
+          jsonb_extract_path jsonb_extract_path_text jsonb_object_agg jsonb_typeof lcase
+          make_interval newid nth_value ntile percentile_cont percentile_disc pg_backend_pid
+          pg_current_xact_id regexp_like regexp_match regexp_split_to_array regexp_split_to_table
+          regexp_substr row_to_json sha1 sha2 sha256 starts_with statement_timestamp stddev
+          string_to_table sysdate timestampadd timestampdiff to_date to_timestamp
+          transaction_timestamp translate txid_current ucase unhex unix_timestamp variance
           """);
 
   /** Functions whose argument names a sequence. */
@@ -46,7 +58,12 @@ final class SqlWords {
   static final Set<String> FUNCTIONS_WITH_FROM = words("extract overlay substr substring trim");
 
   /** Functions that may stand where a table is expected. */
-  static final Set<String> TABLE_FUNCTIONS = words("generate_series system_range unnest");
+  static final Set<String> TABLE_FUNCTIONS =
+      words(
+          """
+          generate_series json_array_elements json_array_elements_text jsonb_array_elements
+          jsonb_array_elements_text regexp_split_to_table string_to_table system_range unnest
+          """);
 
   /**
    * Words that may not occur inside a statement. Most of them start another statement, which SQL

@@ -35,6 +35,13 @@ class SqlCheckTest {
     insert into §value value (1)
     merge into §kv key (k) values (?, ?)
     merge into §kv t using (values (?)) as n(k) on t.k = n.k when not matched then insert values (1)
+    merge into §kv using dual on (k = ?) when not matched then insert (k, v) values (?, ?)
+    insert into §kv as t (k, v) values (?, ?) on conflict (k) do update set v = t.v || excluded.v
+    insert into §account select n, 100 from generate_series(1, 5) g(n)
+    select n from §kv, unnest(string_to_array(v, ' ')) with ordinality as e(x, n)
+    select e from §kv, jsonb_array_elements_text(v::jsonb) e
+    select k from §kv order by value for update
+    update §kv set v = convert(v, signed) + 1, t = unix_timestamp() where k = ?
     replace into §kv values (?, replace(?, 'a', 'b'))
     update §account set b = b - .5, c = 1.5e3 where id in (select k from §w)
     create table if not exists §kv (k varchar(9) primary key, key j (k)) engine = InnoDB
@@ -113,6 +120,10 @@ class SqlCheckTest {
     select next value for other
     select other.nextval from kv other
     select * from csvread('f')
+    select * from kv join kv b on (1 = 1) and cleanup(1)
+    select * from (select 1) t(a), cleanup(1)
+    select distinct on (k) cleanup(k) from kv
+    select previous value for other
     select 'a\\' from kv -- ', (select 1 from other)
     select $$ ' $$ from other -- '
     select 1 # '
