@@ -18,10 +18,13 @@ import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.FaultCommands;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.workloads.Workload;
@@ -118,6 +121,7 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
     scenario.load().commands().ifPresent(folder -> checkCommands(folder, scenario, system));
     ChaosSource.check(scenario);
+    checkFaultCommands(cluster, plan, runs);
     RunRequest request =
         new RunRequest(
             scenario,
@@ -135,6 +139,20 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
       LoadedSystem.refuseWhatIsMissing(request);
     }
     return new Preparation(request, remarks, loaded);
+  }
+
+  /** Refuses a planned fault whose commands cannot be given their values safely. */
+  private static void checkFaultCommands(BreakableCluster cluster, FaultPlan plan, Path runs) {
+    ClusterKind kind = cluster.scenario().cluster().kind();
+    // Only local processes keep their data below the results, and validation has no such directory.
+    boolean isBelowRuns = kind == ClusterKind.PROCESS && !runs.toString().isEmpty();
+    String data = isBelowRuns ? runs.toAbsolutePath().normalize() + "/RUN/data/n1" : "/data";
+    cluster.faults().stream()
+        .filter(fault -> plan.kinds().contains(new OwnFault(fault.name())))
+        .forEach(fault -> FaultCommands.validate(fault, data));
+    if (plan.kinds().contains(StandardFault.MEMBER)) {
+      FaultCommands.validateMembers(cluster.system(), data, kind == ClusterKind.DOCKER);
+    }
   }
 
   /** Returns the workload that the system's file describes, if that is the one which was chosen. */

@@ -90,9 +90,11 @@ sealed interface FaultAct {
 
     @Override
     public List<String> handles() {
-      return HANDLES.stream()
-          .filter(handle -> words.stream().anyMatch(word -> word.uses(handle)))
-          .toList();
+      return HANDLES.stream().filter(this::uses).toList();
+    }
+
+    boolean uses(String variable) {
+      return words.stream().anyMatch(word -> word.uses(variable));
     }
 
     @Override

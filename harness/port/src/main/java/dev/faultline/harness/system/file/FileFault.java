@@ -125,8 +125,13 @@ record FileFault(
 
   @Override
   public void begin(FaultedNode node) throws Exception {
-    acts().forEach(act -> act.validate(node)); // Never begin a fault that could not be ended.
+    validate(node); // Never begin a fault that could not be ended.
     perform(beginning, node);
+  }
+
+  /** Applies {@link FaultAct#validate} to every action. */
+  void validate(FaultedNode node) {
+    acts().forEach(act -> act.validate(node));
   }
 
   /** Carries out an act; a node that was just started listens soon. */
@@ -186,15 +191,38 @@ record FileFault(
     List<String> handles = acts.stream().flatMap(act -> act.handles().stream()).toList();
     return switch (cluster) {
       case "process" -> named(handles, "pid", cluster);
-      case "docker" -> named(handles, "container", cluster);
+      case "docker" -> named(handles, "container", cluster).or(this::dataOutsideContainer);
       case "ssh" -> named(handles, "host", cluster);
-      case "existing" -> named(handles, "node", cluster);
+      case "existing" -> named(handles, "node", cluster).or(this::unknownData);
       default ->
           acts.stream().anyMatch(FaultAct.OfCommand.class::isInstance)
               ? Optional.of(
                   "it runs a command, which cannot reach simulated nodes; use an HTTP request instead")
               : Optional.empty();
     };
+  }
+
+  private Stream<FaultAct.OfCommand> commandsWithData() {
+    return acts().stream()
+        .filter(FaultAct.OfCommand.class::isInstance)
+        .map(FaultAct.OfCommand.class::cast)
+        .filter(command -> command.uses("data"));
+  }
+
+  /** On this machine, a container's path such as {@code /var/lib/etcd} may hold real data. */
+  private Optional<String> dataOutsideContainer() {
+    return commandsWithData().allMatch(command -> command.uses("container"))
+        ? Optional.empty()
+        : Optional.of(
+            "its command runs on this machine, but {data} is a path inside the container; use 'docker exec {container} ...'");
+  }
+
+  /** The variable would be empty, so <code>rm -rf {data}/*</code> would start at the root. */
+  private Optional<String> unknownData() {
+    return commandsWithData()
+        .findAny()
+        .map(unused ->
+            "it uses {data}, which --cluster existing does not provide; write the path itself");
   }
 
   /** Returns what is wrong if a node is named by anything but what such nodes are known by. */

@@ -69,7 +69,11 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
       for (MatchResult variable : IN_PROGRAM.matcher(word.value()).results().toList()) {
         String name = variable.group(1);
         boolean isLater = later.contains(name);
-        if (isLater ? variable.group(2) != null : word.value().startsWith("}", variable.end())) {
+        boolean hasForm = variable.group(2) != null;
+        boolean isVariable =
+            !hasForm && (known.containsKey(name) || Template.names().contains(name));
+        // Nested braces, as in {a:{b:1}}, are the program's own, unless they enclose a variable.
+        if (isLater ? hasForm : !isVariable && word.value().startsWith("}", variable.end())) {
           continue;
         }
         String meant = isLater ? "" : NearestName.hint(name, later);

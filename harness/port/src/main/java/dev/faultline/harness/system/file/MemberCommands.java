@@ -112,11 +112,16 @@ record MemberCommands(
     }
     NodeAddresses about = Objects.requireNonNull(nodes.get(node), node);
     String asked = NodeAddresses.text(Objects.requireNonNull(endpoints.get(through), through));
+    return new LocalCommand(arguments(command, asked, about), Path.of(".")).run();
+  }
+
+  /** Fills in {@code command} for the node {@code about}, sent to the address {@code asked}. */
+  static List<String> arguments(List<Template> command, String asked, NodeAddresses about) {
     List<ShellWord> filled = new ArrayList<>();
     for (Template word : command) {
       filled.add(word.with(Map.of(THROUGH, asked)).word(about, SystemOptions.STANDARD));
     }
-    return new LocalCommand(ShellCommands.arguments(filled), Path.of(".")).run();
+    return ShellCommands.arguments(filled);
   }
 
   @Override

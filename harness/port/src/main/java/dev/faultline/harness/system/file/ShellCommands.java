@@ -39,7 +39,7 @@ final class ShellCommands {
   private static final Set<String> WRAPPERS =
       Set.of(
           "command", "doas", "env", "exec", "nice", "nohup", "setsid", "sshpass", "sudo", "time",
-          "timeout");
+          "timeout", "xargs");
 
   private static final Pattern SSH_OPTION_WITH_ARGUMENT =
       Pattern.compile("-[46AaCfGgKkMNnqsTtVvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]");

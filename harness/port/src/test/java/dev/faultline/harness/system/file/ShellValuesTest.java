@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.Nodes;
@@ -91,6 +92,7 @@ class ShellValuesTest {
         "printf %s \"<`printf %s \\\"{v}\\\"`>\"",
         "printf %s ${unset:-\\<{v}\\>}",
         "printf %s \"${unset:-<{v}>}\"",
+        "printf '<%s>' \"${unset:-{v}}\"",
         "a={v}.; printf %s \"<${a%.}${a#{v}.}>\"",
         "cat <<END\n<{v}>\nEND",
         "cat <<END\n<$(printf %s {v})>\nEND",
@@ -106,6 +108,7 @@ class ShellValuesTest {
         "trap 'printf \"<%s>\" {v}' EXIT",
         "if true; then ./ssh -p 22 n2 printf \"'<%s>'\" {v}; fi",
         "./ssh -p 22 n2 'printf %s \"<{v}>\"'",
+        "echo n2 | xargs -I@ ./ssh -p 22 @ printf \"'<%s>'\" {v}",
         "./ssh -p 22 n2 <<END\nprintf '<%s>' {v}\nEND",
         "sh <<'END'\nprintf %s \"<{v}>\"\nEND");
   }
@@ -199,6 +202,19 @@ class ShellValuesTest {
   }
 
   @Test
+  void membershipCommandsAreCheckedBeforeTheRun() throws Exception {
+    SystemUnderTest system =
+        system(
+            "program: sh\nmembers: {list: ['true'], listed: '{node}', remove: [sh, -c, 'echo ls {data} | sh']}",
+            "");
+    FaultCommands.validateMembers(system, "/runs/n1", false);
+    assertThatThrownBy(() -> FaultCommands.validateMembers(system, "/my runs/n1", false))
+        .hasMessageContaining("piped into a shell");
+    assertThatThrownBy(() -> FaultCommands.validateMembers(system, "/var/lib/db", true))
+        .hasMessageContaining("inside the container");
+  }
+
+  @Test
   void theCommandThatEndsAFaultAfterACrash() throws Exception {
     for (String end : List.of("'touch {here}/ended'", "[touch, ended]")) {
       SystemUnderTest system =
@@ -206,6 +222,24 @@ class ShellValuesTest {
       new LocalCommand(system.faults().getFirst().endAfterCrash(RUNNING), here.resolve("..")).run();
       assertThat(Files.deleteIfExists(here.resolve("ended"))).isTrue();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'rm -rf {data}/wal'", "[rm, -rf, '{data}/wal']"})
+  void dataIsRefusedWhereItWouldNameOtherFilesOfThisMachine(String end) throws Exception {
+    FaultProvider fault =
+        system("program: sh\nfaults: {f: {begin: 'true', end: " + end + "}}", "")
+            .faults()
+            .getFirst();
+    assertThat(fault.refusal("process")).isEmpty();
+    assertThat(fault.refusal("existing")).get().asString().contains("{data}");
+    assertThat(fault.refusal("docker")).get().asString().contains("docker exec {container}");
+  }
+
+  @Test
+  void dataMayBeUsedInsideAContainer() throws Exception {
+    String keys = "program: sh\nfaults: {f: {begin: 'docker exec {container} ls {data}'}}";
+    assertThat(system(keys, "").faults().getFirst().refusal("docker")).isEmpty();
   }
 
   @Test

@@ -1,0 +1,65 @@
+package dev.faultline.harness.system.file;
+
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.TlsFiles;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks a system file's custom faults and membership commands before any node exists. */
+public final class FaultCommands {
+
+  private FaultCommands() {}
+
+  /**
+   * Checks that the values which are known before the run can be passed to the commands of {@code
+   * fault}: options, {@code {here}} and {@code {data}}. Does nothing for a fault written in Java.
+   *
+   * @param data a path with the same special characters as the nodes' data directories will have
+   * @throws UserError if a value cannot be passed to a shell safely
+   */
+  public static void validate(FaultProvider fault, String data) {
+    if (!(fault instanceof FileFault described)) {
+      return;
+    }
+    try {
+      described.validate(new FaultedNode(anyNode(data), Map.of(), true, Optional.empty()));
+    } catch (UserError e) {
+      throw new UserError("faults", "cannot use '%s': %s".formatted(fault.name(), e.getMessage()));
+    }
+  }
+
+  /**
+   * Like {@link #validate}, for the {@code members} commands of {@code system}, if it has any.
+   *
+   * @param inContainers whether {@code {data}} is a path inside a container. The commands run on
+   *     this machine, where the same path may hold real data, so they must not use it.
+   */
+  public static void validateMembers(SystemUnderTest system, String data, boolean inContainers) {
+    if (!(system instanceof DescribedSystem described) || described.members().isEmpty()) {
+      return;
+    }
+    MemberCommands.Words words = described.members().get();
+    for (List<Template> command :
+        List.of(words.list(), words.remove(), words.add(), words.promote())) {
+      if (inContainers && command.stream().anyMatch(word -> word.uses("data"))) {
+        throw new UserError(
+            "faults",
+            "a 'members' command uses {data}, which is a path inside the container, but the command runs on this machine; remove {data}, or use --cluster process");
+      }
+      List<String> unused = MemberCommands.arguments(command, "127.0.0.1:1", anyNode(data));
+    }
+  }
+
+  private static NodeAddresses anyNode(String data) {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    return new NodeAddresses("n1", any, any, any, any, Map.of("n1", any), Optional.empty(), data)
+        .withTls(TlsFiles.in(data));
+  }
+}
