@@ -187,7 +187,7 @@ class MainTest {
           """
           --systems raft,raft                | two systems are named 'raft'; give them different names, such as old=raft,new=raft
           --systems a=raft,a=etcd            | two systems are named 'a'
-          --systems raft,b=etcd@/none/such   | there is no program /none/such for b
+          --systems raft,b=etcd@/none/such   | the program /none/such for b was not found
           --fail-if-slower 50%               | '50%' is not a valid limit
           --fail-if-slower wrte=2            | 'wrte' is not an operation of this workload; choose from: read, write, cas, throughput
           --fail-if-slower read=2 --workload append | choose from: txn, throughput

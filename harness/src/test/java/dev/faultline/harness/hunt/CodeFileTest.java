@@ -22,8 +22,8 @@ class CodeFileTest {
     assertThat(directory.resolve("code.txt"))
         .hasContent("never a.A.fail\nnever b.B.late\nran   a.A.begin\nran   a.A.end");
     assertThat(code.summary().orElseThrow())
-        .startsWith("2 of 4 methods that the server has loaded never ran; ")
-        .endsWith("code.txt names them");
+        .startsWith("2 of 4 methods in the server's loaded classes never ran; ")
+        .endsWith("code.txt");
   }
 
   @Test
