@@ -139,10 +139,10 @@ class ChaosHistoryTest {
   @CsvSource(
       quoteCharacter = '"',
       value = {
-        "yesterday loss n1 begin, 'yesterday' is no time",
+        "yesterday loss n1 begin, 'yesterday' is not a valid time",
         "1795448707000 loss n1 begin, not a valid Unix time in seconds",
         "2026-11-23T15:45:05 loss n1 begin, use a form such as 2026-11-23T15:45:21.5Z",
-        "1795448707 loss n3 begin, there is no node 'n3'; there are n1",
+        "1795448707 loss n3 begin, unknown node 'n3'; the nodes are n1",
         "1795448707 loss n1 started, expected 'begin' or 'end'",
         "1795448707 begin, \"expected a time, a fault name, the nodes\""
       })

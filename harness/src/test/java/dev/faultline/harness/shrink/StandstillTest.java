@@ -80,7 +80,7 @@ class StandstillTest {
         .containsExactly(
             "100 n1 last sends n2 and n3 a request for a pre-vote in term 4, with a log that ends with entry 12 of term 3",
             "100 n2 last sends n1 no as its pre-vote for term 3",
-            "100 in the log of n1 and n3 the members are n1, n2, n3, by entry 12",
-            "100 in the log of n2 the members are n1, n2 without a vote, n3, by entry 9");
+            "100 in the log of n1 and n3 the members are n1, n2, n3, as of entry 12",
+            "100 in the log of n2 the members are n1, n2 without a vote, n3, as of entry 9");
   }
 }

@@ -48,7 +48,7 @@ class StoryTest {
         {"index":2,"time":1100000000,"process":0,"type":"ok","f":"write","key":"k0","value":7,"node":"n2"}
         """);
 
-    assertThat(firstStep(file)).startsWith("the power of n1 and n3 fails");
+    assertThat(firstStep(file)).startsWith("brief power loss on n1 and n3");
   }
 
   private static String firstStep(Path file) throws Exception {

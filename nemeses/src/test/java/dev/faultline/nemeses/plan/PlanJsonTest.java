@@ -211,6 +211,6 @@ class PlanJsonTest {
     assertThatThrownBy(() -> plan.check(NODES, new SupportedFaults(5, Set.of(Capability.KILL))))
         .hasMessage("step f1: it waits for step 'f2', which does not exist; did you mean 'f1'?");
     assertThatThrownBy(() -> plan.check(NODES, new SupportedFaults(5, Set.of())))
-        .hasMessageContaining("kill:all needs a cluster that can kill nodes");
+        .hasMessageContaining("kill:all needs a cluster that can kill and restart nodes");
   }
 }

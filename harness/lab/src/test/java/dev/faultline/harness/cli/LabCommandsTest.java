@@ -15,7 +15,7 @@ class LabCommandsTest {
       delimiter = '|',
       textBlock =
           """
-          --help                        | 0   | bench     Benchmark Faultline itself.
+          --help                        | 0   | Benchmark Faultline itself.
           bench check --help            | 0   | Benchmark the linearizability checker
           bench                         | 254 | server, endurance or generate
           bench server --rounds 0       | 254 | one round are required
