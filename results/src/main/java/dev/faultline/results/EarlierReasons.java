@@ -106,6 +106,14 @@ final class EarlierReasons {
         what was asserted cannot be read
       a history that a test command recorded cannot be read
         what test commands recorded cannot be read
+      exited during startup with code
+        ended at once, exit code
+      Its log in * is empty.
+        It wrote nothing to its log in $1.
+      The same seed reproduces this failure.
+        The same seed does the same again.
+      If the cluster needs more time to start, raise --start-timeout.
+        If it only needs longer, give it more with --start-timeout.
       """;
 
   private record Rewording(Pattern today, String earlier) {}

@@ -193,4 +193,16 @@ class FindingKindTest {
     return new CheckResult(
         checker, Verdict.invalid(), "wrong", Arrays.asList(findings), details, 0, 0);
   }
+
+  @Test
+  void aFailedStartKeepsTheKindThatEarlierHuntsStored() {
+    assertThat(
+            EarlierReasons.of("node n1 exited during startup with code 7: Its log in x is empty."))
+        .isEqualTo("node n1 ended at once, exit code 7: It wrote nothing to its log in x.");
+    assertThat(
+            EarlierReasons.of(
+                "The same seed reproduces this failure. If the cluster needs more time to start, raise --start-timeout."))
+        .isEqualTo(
+            "The same seed does the same again. If it only needs longer, give it more with --start-timeout.");
+  }
 }

@@ -247,7 +247,7 @@ class SimulatedGalleryIT {
         .contains(
             "the system file disables faults",
             "UNKNOWN  the cluster did not come up",
-            "exit code 7")
+            "exited during startup with code 7")
         .doesNotContain("INVALID");
   }
 
