@@ -123,7 +123,7 @@ final class FaultsPage {
         "Variants that target the leader", "The system must report which node is the leader.");
     requirements.put(
         "`member`",
-        "The system must define how to [change its membership](system-files.md#members).");
+        "The system must define how to [change its membership](system-files.md#membership-changes).");
     requirements.put(
         "Network faults through proxies",
         "The system must not have `peers: direct`. Such a system needs Docker's packet filter, SSH or simulation.");
