@@ -39,7 +39,7 @@ record TimeScale(long origin, long nanos) {
 
   private static final BigDecimal LATEST_SECOND = BigDecimal.valueOf(LATEST);
 
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,19}(\\.\\d+)?");
+  private static final Pattern NUMBER = Pattern.compile("(0|[1-9]\\d{0,18})(\\.\\d+)?");
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:");
   private static final DateTimeFormatter ISO =
       new DateTimeFormatterBuilder()

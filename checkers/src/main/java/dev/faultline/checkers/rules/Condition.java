@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Condition(String text) {
 
-  private static final Pattern FORM = Pattern.compile("\\s*(<=|>=|!=|<|>|=)?\\s*(.*?)\\s*");
+  private static final Pattern FORM =
+      Pattern.compile("\\s*(<=|>=|!=|<|>|=)?\\s*(.*?)\\s*", Pattern.DOTALL);
 
   /**
    * Makes a condition.
