@@ -34,16 +34,16 @@ final class CampaignOutput {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Afterwards, delete the run directories of all but the last N campaigns with this name"
-              + " in --out. Runs that show a finding are kept.")
+          "Keep the run directories of only the last N executions of this campaign in --out, and"
+              + " delete older ones. Runs that show a finding are kept.")
   @Nullable Integer keep;
 
   @Option(
       names = "--keep-size",
       paramLabel = "SIZE",
       description =
-          "Afterwards, delete old run directories until the campaigns with this name use at most"
-              + " SIZE, such as 5GB. The runs of the latest campaign are kept.")
+          "Delete old run directories until all executions of this campaign in --out use at most"
+              + " SIZE, such as 5GB. The runs of the latest execution are kept.")
   @Nullable String keepSize;
 
   @Option(names = "--json", description = "Print campaign.json instead of the summary.")
