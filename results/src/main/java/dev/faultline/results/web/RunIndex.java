@@ -189,7 +189,7 @@ final class RunIndex {
       return known != null && known.changed().equals(changed)
           ? known
           : new Read(changed, Optional.of(RunSummary.read(file)));
-    } catch (IOException unused) {
+    } catch (IOException | StoredResultsException unused) {
       return new Read(FileTime.fromMillis(0), Optional.empty());
     }
   }

@@ -82,6 +82,14 @@ class RunServerTest {
     assertThat(get("/").text()).contains("it cannot be read");
   }
 
+  @Test
+  void aMalformedRunDoesNotBreakTheIndex() throws IOException {
+    Path path = Files.createDirectories(directory.resolve("results/runs/malformed"));
+    Files.writeString(path.resolve("run.json"), "{\"version\": 99}");
+
+    assertThat(get("/").text()).contains("report.html");
+  }
+
   private static void run(Path root, String name, RunSummary summary) throws IOException {
     RunDirectory run = new RunDirectory(Files.createDirectories(root.resolve("runs/" + name)));
     summary.write(run.runJson());
