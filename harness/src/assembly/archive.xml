@@ -14,6 +14,7 @@
       <directory>${project.basedir}/..</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
+        <include>.github/actions/**</include>
         <include>.mvn/jdk.sh</include>
         <include>ARCHITECTURE.md</include>
         <include>CONTRIBUTING.md</include>

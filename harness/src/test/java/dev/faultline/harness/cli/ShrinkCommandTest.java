@@ -44,7 +44,7 @@ class ShrinkCommandTest {
     String plan = Files.readString(small.planJson());
     assertThat(new PlanJson().read(plan, "plan").steps()).hasSizeLessThanOrEqualTo(2);
     String story = Files.readString(small.path().resolve("story.txt"));
-    assertThat(shrunk.out()).contains(story);
+    assertThat(shrunk.out()).containsIgnoringWhitespaces(story); // The screen wraps long lines.
     assertThat(story).contains(step, "=> ");
     assertThat(lines(story)).isBetween(4, 30);
 

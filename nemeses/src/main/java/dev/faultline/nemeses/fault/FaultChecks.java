@@ -83,7 +83,7 @@ final class FaultChecks {
       throw new PlanException(
           "rate must be between %s and %s and must not be 1, but is %s"
               .formatted(SLOWEST, FASTEST, rate),
-          "For example, 1.5 makes a clock run 50% faster.");
+          "For example, a rate of 1.5 makes a clock run 1.5 times as fast.");
     }
     Duration ahead = clock.ahead();
     if (shape != ClockShape.RATE && (ahead.isZero() || ahead.abs().compareTo(FURTHEST) > 0)) {

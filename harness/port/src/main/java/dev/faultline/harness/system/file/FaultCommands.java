@@ -1,12 +1,12 @@
 package dev.faultline.harness.system.file;
 
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.TlsFiles;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class FaultCommands {
   }
 
   private static NodeAddresses anyNode(String data) {
-    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    InetSocketAddress any = Loopback.at(1);
     return new NodeAddresses("n1", any, any, any, any, Map.of("n1", any), Optional.empty(), data)
         .withTls(TlsFiles.in(data));
   }
