@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.collect.ImmutableMap;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +31,7 @@ record CommandHelp(CommandSpec command) {
 
   /** The options that most users of a command need, in the order in which they are shown. */
   private static final Map<String, List<String>> COMMON =
-      Map.of(
+      ImmutableMap.of(
           "faultline run", options("system cluster workload faults nodes duration seed file"),
           "faultline hunt",
               options("system time-limit runs until-found workload faults deviation seed file"),
@@ -53,7 +54,7 @@ record CommandHelp(CommandSpec command) {
   static void install(CommandLine root) {
     root.setHelpSectionKeys(List.of("all"));
     root.setHelpSectionMap(
-        Map.of("all", help -> new CommandHelp(help.commandSpec()).text(width())));
+        ImmutableMap.of("all", help -> new CommandHelp(help.commandSpec()).text(width())));
   }
 
   private static int width() {

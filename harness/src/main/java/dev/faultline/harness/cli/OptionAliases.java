@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ final class OptionAliases {
 
   /** Options that are not scenario keys, with their aliases. */
   private static final Map<String, String> ALIASES =
-      Map.of("--time-limit", "--for", "--baseline", "--beside");
+      ImmutableMap.of("--time-limit", "--for", "--baseline", "--beside");
 
   private OptionAliases() {}
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.hunt.ScenarioDrawer;
@@ -34,7 +35,7 @@ final class ScenarioOptions {
 
   /** The commands that start runs, each with the scenario keys that it does not accept. */
   private static final Map<String, List<ScenarioKey<?>>> LEFT_OUT =
-      Map.of(
+      ImmutableMap.of(
           "run", List.of(),
           "hunt", List.of(ClusterSettings.LINKS, ClusterSettings.TLS),
           "compare", List.of(ClusterSettings.SYSTEM, ClusterSettings.DEVIATION),

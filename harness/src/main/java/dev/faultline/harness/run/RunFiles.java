@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,8 @@ record RunFiles(RunRequest request, RunListener listener) {
     String plugins = String.join(",", source.plugins().stream().map(Path::toString).toList());
     GivenOptions options =
         GivenOptions.ofOptions(
-            Map.of(ClusterSettings.SYSTEM, source.system(), ClusterSettings.PLUGIN, plugins));
+            ImmutableMap.of(
+                ClusterSettings.SYSTEM, source.system(), ClusterSettings.PLUGIN, plugins));
     return Preparation.ask(Scenario.resolve(options), action);
   }
 

@@ -1,6 +1,8 @@
 package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.EnvironmentException;
@@ -149,7 +151,7 @@ final class HostFacts {
     if (localKernel.isEmpty()) {
       throw unsafeClocks("the boot id of this machine is unknown, so a host may share its clock");
     }
-    Map<String, String> kernels = new LinkedHashMap<>(Map.of(localKernel, "this machine"));
+    Map<String, String> kernels = new LinkedHashMap<>(ImmutableMap.of(localKernel, "this machine"));
     for (String node : facts.keySet()) {
       String name = Objects.requireNonNull(names.get(node));
       if (fact(node, "boot").isEmpty()) {
@@ -214,6 +216,6 @@ final class HostFacts {
 
   /** Returns all ports assigned so far. */
   Set<Integer> assignedPorts() {
-    return Set.copyOf(assigned);
+    return ImmutableSet.copyOf(assigned);
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSet;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
@@ -41,7 +42,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
 
   /** The options of {@code java} whose value lists jars to execute. */
   private static final Set<String> JAR_OPTIONS =
-      Set.of("-jar", "-cp", "-classpath", "--class-path");
+      ImmutableSet.of("-jar", "-cp", "-classpath", "--class-path");
 
   private static final Splitter CLASS_PATH = Splitter.on(File.pathSeparatorChar).omitEmptyStrings();
 
@@ -62,7 +63,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     if (folder.isPresent()) {
       // Results are often stored below the system's folder. They contain the run's TLS keys.
       Path run = layout.dataDirectory().toRealPath().resolve("..").normalize();
-      Set<Path> results = Set.copyOf(List.of(run, run.resolve("..").normalize()));
+      Set<Path> results = ImmutableSet.copyOf(List.of(run, run.resolve("..").normalize()));
       files.allow(folder.get(), file -> !results.contains(file) && !file.endsWith(".git"));
     }
     List<Path> code = new ArrayList<>(settings.plugins());

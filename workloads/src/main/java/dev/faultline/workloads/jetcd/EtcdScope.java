@@ -1,5 +1,6 @@
 package dev.faultline.workloads.jetcd;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CampaignRequest;
@@ -82,7 +83,7 @@ public final class EtcdScope {
 
   /** Returns the leases that this process has requested and not seen revoked. */
   public Set<Long> openLeases() {
-    return Set.copyOf(requestedLeases);
+    return ImmutableSet.copyOf(requestedLeases);
   }
 
   /** Returns {@code request} with the run's next lease ID. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.faultline.harness.system.driver.SqlToken.Kind;
 import java.util.ArrayDeque;
@@ -239,7 +240,7 @@ final class SqlCheck {
         isKnown
             && !isDefinition
             && !at(dot + 2).is(".")
-            && !Set.of("nextval", "currval").contains(at(dot + 1).name()),
+            && !ImmutableSet.of("nextval", "currval").contains(at(dot + 1).name()),
         "%s.%s is a qualified name; use the name without a schema or database",
         qualifier.text(),
         at(dot + 1).text());

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.ImmutableSet;
 import java.util.Set;
 
 /** The vocabulary that {@link SqlCheck} allows or forbids on an existing cluster. */
@@ -102,6 +103,6 @@ final class SqlWords {
   }
 
   private static Set<String> words(String text) {
-    return Set.of(text.strip().split("\\s+"));
+    return ImmutableSet.copyOf(text.strip().split("\\s+"));
   }
 }

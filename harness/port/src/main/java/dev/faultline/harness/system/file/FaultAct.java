@@ -1,7 +1,6 @@
 package dev.faultline.harness.system.file;
 
-import static java.util.stream.Collectors.toMap;
-
+import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.FaultedNode;
@@ -99,7 +98,7 @@ sealed interface FaultAct {
 
     @Override
     public void validate(FaultedNode node) {
-      List<String> unused = arguments(node, HANDLES.stream().collect(toMap(h -> h, h -> h)));
+      List<String> unused = arguments(node, Maps.toMap(HANDLES, handle -> handle));
     }
 
     /** Returns the arguments of the process, which for a shell command begin with the shell. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.ImmutableSet;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.file.ShellParser.Command;
 import dev.faultline.harness.system.file.ShellParser.Context;
@@ -33,11 +34,12 @@ final class ShellCommands {
   private static final Pattern SHEBANG = Pattern.compile("#!.*[/ ]" + SHELL + "( .*)?\n");
 
   /** Programs that pass the argument of their option {@code -c} to a shell. */
-  private static final Set<String> WITH_COMMAND_OPTION = Set.of("su", "runuser", "flock", "script");
+  private static final Set<String> WITH_COMMAND_OPTION =
+      ImmutableSet.of("su", "runuser", "flock", "script");
 
   /** Programs whose arguments are another command. */
   private static final Set<String> WRAPPERS =
-      Set.of(
+      ImmutableSet.of(
           "command", "doas", "env", "exec", "nice", "nohup", "setsid", "sshpass", "sudo", "time",
           "timeout", "xargs");
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.ImmutableSet;
 import dev.faultline.harness.system.file.ShellWord.Value;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ final class ShellParser {
 
   /** The reserved words that may precede a command. */
   private static final Set<String> RESERVED =
-      Set.of("!", "{", "if", "then", "elif", "else", "while", "until", "do");
+      ImmutableSet.of("!", "{", "if", "then", "elif", "else", "while", "until", "do");
 
   final Map<Value, Context> contexts = new LinkedHashMap<>();
   final List<Command> commands = new ArrayList<>();

@@ -29,8 +29,8 @@ final class FileSystemView {
   private static final int MAXSYMLINKS = 40;
 
   private static final Path ROOT = Path.of("/");
-  private static final Set<Path> PROC_SELF =
-      Set.of(Path.of("/proc/self"), Path.of("/proc/thread-self"));
+  private static final List<Path> PROC_SELF =
+      List.of(Path.of("/proc/self"), Path.of("/proc/thread-self"));
 
   /**
    * A resolved path.
