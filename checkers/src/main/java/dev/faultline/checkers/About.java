@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What a {@link Finding} is about beside its key and its operations. Most of it is empty; what is
- * there comes in the order in which the claim names it.
+ * The subject of a {@link Finding}, in addition to its key and its operations. Most components are
+ * usually empty. Elements are in the order in which the finding's claim mentions them.
  *
- * @param which tells findings of one kind apart: the promise that was broken, what an answer must
- *     be, or what a node said of its end
- * @param nodes nodes that had a part in it
- * @param terms terms of leaders; of Paxos, the numbers of proposals
- * @param entries places in the replicated log, which Paxos calls slots
- * @param revisions revisions of the store
- * @param values what keys held, as clients were told; JSON's null for those that were not there
+ * @param which distinguishes findings of the same kind: the violated invariant, the rule that a
+ *     response must satisfy, or the message with which a node exited
+ * @param nodes the nodes involved
+ * @param terms Raft terms, or Paxos proposal numbers
+ * @param entries indexes in the replicated log, which Paxos calls slots
+ * @param revisions revisions of the key-value store
+ * @param values the values that clients observed, by key; JSON null for an absent key
  */
 public record About(
     String which,
@@ -29,7 +29,7 @@ public record About(
     List<Long> revisions,
     Map<String, Json> values) {
 
-  /** Nothing beside the key and the operations. */
+  /** The empty subject, for a finding that involves only its key and its operations. */
   public static final About NOTHING =
       new About("", List.of(), List.of(), List.of(), List.of(), Map.of());
 
@@ -65,7 +65,7 @@ public record About(
     return new About(which, nodes, terms, entries, revisions, others);
   }
 
-  /** Returns this with one more value. */
+  /** Returns a copy that also records {@code value} for {@code key}. */
   public About withValue(String key, Json value) {
     Map<String, Json> more = new LinkedHashMap<>(values);
     more.put(key, value);
@@ -76,7 +76,7 @@ public record About(
     return Arrays.stream(numbers).boxed().toList();
   }
 
-  /** Returns this as it is stored: an object with the members that are not empty. */
+  /** Returns the stored form: a JSON object with only the non-empty components. */
   public Json.Obj json() {
     Map<String, Json> members = new LinkedHashMap<>();
     members.put("which", Json.of(which));
@@ -93,7 +93,7 @@ public record About(
     return new Json.Array(values.stream().map(json).toList());
   }
 
-  /** Reads what {@link #json} returned. What is not there is empty. */
+  /** Parses the result of {@link #json}. Missing members become empty components. */
   public static About of(Json stored) {
     return new About(
         Members.text(stored, "which"),

@@ -3,20 +3,23 @@ package dev.faultline.checkers;
 import java.time.Duration;
 
 /**
- * The time and memory that a checker may spend before it has to answer UNKNOWN.
+ * The time and memory limits of a check. A checker that exceeds them returns UNKNOWN.
  *
- * @param time wall-clock time; more than a year is taken for a year
- * @param memoryBytes heap for the search itself, in bytes
+ * @param time the wall-clock time limit, capped at one year
+ * @param memoryBytes the heap limit for the search itself, in bytes
  */
 public record Budget(Duration time, long memoryBytes) {
 
-  /** Longer than users wait; what is much longer cannot be counted in nanoseconds. */
+  /**
+   * The cap on the time limit. Much longer durations would overflow when converted to nanoseconds.
+   */
   private static final Duration LONGEST = Duration.ofDays(365);
 
   /**
-   * Sets a limit.
+   * Creates a budget.
    *
-   * @throws IllegalArgumentException if the time is negative, or there is no memory
+   * @throws IllegalArgumentException if {@code time} is negative or {@code memoryBytes} is not
+   *     positive
    */
   public Budget {
     if (time.isNegative()) {
@@ -28,7 +31,7 @@ public record Budget(Duration time, long memoryBytes) {
     time = time.compareTo(LONGEST) > 0 ? LONGEST : time;
   }
 
-  /** A minute, and half of the heap. */
+  /** Returns the default budget: one minute and half of the maximum heap size. */
   public static Budget standard() {
     return new Budget(Duration.ofMinutes(1), Runtime.getRuntime().maxMemory() / 2);
   }

@@ -5,15 +5,15 @@ import dev.faultline.checkers.json.Json;
 import java.util.List;
 
 /**
- * The result of one checker on one recording.
+ * The result of running one checker on one recording.
  *
  * @param checker the checker's name
- * @param verdict what it found
- * @param summary one sentence, for people
- * @param findings what it has to show, worst first
- * @param details figures for machines, by name
- * @param elapsedNanos how long it took
- * @param peakBytes the most memory that it accounted for, in bytes
+ * @param verdict VALID, INVALID or UNKNOWN
+ * @param summary a human-readable summary in one sentence
+ * @param findings the violations and warnings, most severe first
+ * @param details machine-readable statistics, by name
+ * @param elapsedNanos the duration of the check, in nanoseconds
+ * @param peakBytes the peak memory use that the checker accounted for, in bytes
  */
 public record CheckResult(
     String checker,
@@ -24,10 +24,13 @@ public record CheckResult(
     long elapsedNanos,
     long peakBytes) {
 
-  /** The detail that counts violations of the simulator's invariants; absent if there are none. */
+  /**
+   * The key in {@code details} for the number of violations of the simulator's invariants. Absent
+   * if there are none.
+   */
   public static final String INVARIANT_VIOLATIONS = "invariantViolations";
 
-  /** The name under which people see those violations. */
+  /** The display name of a result that reports violations of the simulator's invariants. */
   public static final String INVARIANTS = "invariants";
 
   public CheckResult {
@@ -35,14 +38,17 @@ public record CheckResult(
   }
 
   /**
-   * Returns the checker's name for people. This is {@link #checker}, except that violations of the
+   * Returns the checker's display name. This is {@link #checker}, except that violations of the
    * simulator's invariants, which are stored under {@code logs}, are shown as {@code invariants}.
    */
   public String displayName() {
     return details.members().containsKey(INVARIANT_VIOLATIONS) ? INVARIANTS : checker;
   }
 
-  /** Returns the same result, or UNKNOWN if it depends on what {@code doubt} says. */
+  /**
+   * Returns an UNKNOWN result without findings if the ambiguity {@code doubt} could change the
+   * verdict. Otherwise returns this result.
+   */
   public CheckResult doubted(Doubt doubt) {
     if (verdict instanceof Verdict.Valid && !doubt.ofValid()) {
       return this;
@@ -59,7 +65,7 @@ public record CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
   }
 
-  /** Returns the findings that are violations, worst first. */
+  /** Returns the findings that are violations, most severe first. */
   public List<Finding> violations() {
     return findings.stream()
         .filter(finding -> finding.severity() == Finding.Severity.VIOLATION)

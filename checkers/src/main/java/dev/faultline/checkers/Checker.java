@@ -8,25 +8,27 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Proves or refutes one promise from a recording.
+ * Checks whether a recorded run satisfies one guarantee, such as linearizability.
  *
- * <p>Implementations are immutable and may be used by several threads at once. A checker never
- * throws for what a history contains: what it cannot judge is UNKNOWN. It honours the budget inside
- * its innermost loop.
+ * <p>Implementations are immutable and thread-safe. A checker never throws because of the content
+ * of a history: it returns UNKNOWN if it cannot decide. It must check the budget in its innermost
+ * loop.
  */
 public interface Checker {
 
-  /** Returns the name by which users choose this checker, such as {@code linearizable}. */
+  /** Returns the name by which users select this checker, such as {@code linearizable}. */
   String name();
 
   /** Checks {@code recording} within {@code budget}. */
   CheckResult check(Recording recording, Budget budget);
 
   /**
-   * Checks {@code history}, of which there are no logs, within {@code budget}. If its times tell
-   * {@linkplain History#otherOrder another order} than its file, both are checked, and UNKNOWN says
-   * so where they disagree. So it does where {@linkplain History#doubt something is not told} on
-   * which the verdict depends.
+   * Checks {@code history}, without node logs, within {@code budget}.
+   *
+   * <p>If the timestamps imply {@linkplain History#otherOrder a different order} than the file,
+   * both orders are checked, and the result is UNKNOWN if their verdicts differ. The result is also
+   * UNKNOWN if the verdict may depend on {@linkplain History#doubt information that the history
+   * lacks}.
    */
   default CheckResult check(History history, Budget budget) {
     CheckResult result = checkOrders(history, budget);

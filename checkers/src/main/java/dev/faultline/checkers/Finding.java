@@ -32,7 +32,7 @@ public record Finding(
     List<String> lines,
     @Nullable Integer impossibleEvent) {
 
-  /** How bad a finding is. */
+  /** The severity of a finding. */
   public enum Severity {
     /** The system violated a guarantee. */
     VIOLATION,
@@ -55,8 +55,8 @@ public record Finding(
     }
 
     /**
-     * Returns the anomaly's usual name for people, such as {@code Stale read}. It is never stored
-     * as an identifier. The default is derived from {@link #word}.
+     * Returns the anomaly's display name, such as {@code Stale read}. It is never stored as an
+     * identifier. The default is derived from {@link #word}.
      */
     default String title() {
       String words = word().replace('-', ' ');
@@ -96,7 +96,7 @@ public record Finding(
     this(severity, "", claim, key, About.NOTHING, events, lines);
   }
 
-  /** Creates a finding that is only about its key and its events. */
+  /** Creates a finding whose subject is only its key and its events. */
   public Finding(
       Severity severity,
       Kind kind,
@@ -107,12 +107,12 @@ public record Finding(
     this(severity, kind.word(), claim, key, About.NOTHING, events, lines);
   }
 
-  /** Returns a copy that is about {@code more}. */
+  /** Returns a copy whose subject, {@code about}, is replaced by {@code more}. */
   public Finding with(About more) {
     return new Finding(severity, kind, claim, key, more, events, lines, impossibleEvent);
   }
 
-  /** Returns a copy with {@code evidence} as its further lines. */
+  /** Returns a copy whose {@code lines} are replaced by {@code evidence}. */
   public Finding withLines(List<String> evidence) {
     return new Finding(severity, kind, claim, key, about, events, evidence, impossibleEvent);
   }
@@ -122,7 +122,7 @@ public record Finding(
     return new Finding(severity, kind, claim, key, about, events, lines, event);
   }
 
-  /** Returns whether it is of this kind. */
+  /** Returns whether this finding is of the given kind. */
   public boolean is(Kind one) {
     return kind.equals(one.word());
   }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A history for people who have only a file.
+ * A history loaded from a file. This is the simplest way to check an existing history:
  *
  * <pre>{@code
  * Model<?> model = Models.named("cas-register").orElseThrow();
@@ -15,27 +15,28 @@ import java.util.Optional;
  *     HistoryFile.open(Path.of("history.edn")).check(new LinearizabilityChecker(model));
  * }</pre>
  *
- * @param path where it was read from
- * @param history what it holds
+ * @param path the file that was read
+ * @param history the parsed history
  */
 public record HistoryFile(Path path, History history) {
 
   /**
-   * Reads a history file of any format that {@link HistoryImport} knows, plain or gzipped.
+   * Reads a history file in any format that {@link HistoryImport} supports, plain or gzipped.
    *
-   * @throws dev.faultline.checkers.history.HistoryFormatException if it is malformed: where and why
-   * @throws IOException if it cannot be read
+   * @throws dev.faultline.checkers.history.HistoryFormatException if the file is malformed; the
+   *     message gives the position and the cause
+   * @throws IOException if the file cannot be read
    */
   public static HistoryFile open(Path path) throws IOException {
     return new HistoryFile(path, HistoryImport.read(path, Optional.empty()));
   }
 
-  /** Checks it within the standard budget. */
+  /** Runs {@code checker} on the history with the default budget. */
   public CheckResult check(Checker checker) {
     return check(checker, Budget.standard());
   }
 
-  /** Checks it within {@code budget}. */
+  /** Runs {@code checker} on the history within {@code budget}. */
   public CheckResult check(Checker checker, Budget budget) {
     return checker.check(history, budget);
   }

@@ -6,22 +6,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a check.
+ * The outcome of a check, from which a checker builds its {@code CheckResult}. The verdict is
+ * INVALID if there are findings, otherwise UNKNOWN if {@code missing} is set, and otherwise VALID.
  *
- * @param findings what is wrong, the first of which is told first
- * @param praise what is said of a history in which nothing is
- * @param missing what should have happened and did not, so that nothing was tested; null if it did
- * @param details numbers for programs
+ * @param findings the violations; the first one supplies the summary
+ * @param praise the summary to use if the history is valid
+ * @param missing why the history did not exercise the guarantee, or null if it did
+ * @param details machine-readable statistics
  */
 public record Judgement(
     List<Finding> findings, String praise, @Nullable String missing, Json.Obj details) {
 
-  /** Creates one without numbers. */
+  /** Creates an outcome without details. */
   public Judgement(List<Finding> findings, String praise, @Nullable String missing) {
     this(findings, praise, missing, new Json.Obj(Map.of()));
   }
 
-  /** Returns the same with one more number for programs. */
+  /** Returns a copy with one more numeric detail. */
   public Judgement with(String name, long number) {
     return with(name, Json.of(number));
   }
@@ -30,12 +31,18 @@ public record Judgement(
     return new Judgement(findings, praise, missing, details.with(name, detail));
   }
 
-  /** Returns this as the result of {@code checker}, which began at {@code startNanos}. */
+  /**
+   * Converts this to the result of the named checker, which started when {@code System.nanoTime()}
+   * was {@code startNanos}.
+   */
   public CheckResult by(String checker, long startNanos) {
     return by(checker, startNanos, 0);
   }
 
-  /** Does the same where {@code more} was found than the summary tells. */
+  /**
+   * Converts this to the result of the named checker. If there are findings and {@code more} is
+   * positive, the summary ends with "and N more".
+   */
   public CheckResult by(String checker, long startNanos, int more) {
     Verdict verdict = Verdict.valid();
     String summary = praise;

@@ -8,7 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * How operations of clients ended. One that never did counts as {@code info}, where it was invoked.
+ * The numbers of client operations that completed with {@code ok}, {@code fail} and {@code info}.
+ * An operation that never completed counts as {@code info} at the index of its invocation.
  */
 public record OutcomeCounts(long ok, long fail, long info) {
 
@@ -33,12 +34,15 @@ public record OutcomeCounts(long ok, long fail, long info) {
   private static final OutcomeCounts FAIL = new OutcomeCounts(0, 1, 0);
   private static final OutcomeCounts INFO = new OutcomeCounts(0, 0, 1);
 
-  /** Returns how all operations in {@code history} ended. */
+  /** Counts the outcomes of all client operations in {@code history}. */
   public static OutcomeCounts of(History history) {
     return of(history, 0, history.size());
   }
 
-  /** Returns how those ended that did so at the events from {@code from} to before {@code to}. */
+  /**
+   * Counts the outcomes of the operations that complete between the event indexes {@code from}
+   * (inclusive) and {@code to} (exclusive).
+   */
   public static OutcomeCounts of(History history, int from, int to) {
     OutcomeCounts sum = NONE;
     for (int i = from; i < to; i++) {
@@ -48,9 +52,9 @@ public record OutcomeCounts(long ok, long fail, long info) {
   }
 
   /**
-   * Returns how writes ended, by the events from {@code from} to before {@code to}. A working
-   * system carries out a write in any state. Compare-and-sets do not count, because it may refuse
-   * them all.
+   * Counts the outcomes of writes between the event indexes {@code from} (inclusive) and {@code to}
+   * (exclusive). A healthy system accepts a write in any state. Compare-and-set is excluded because
+   * a healthy system may reject every attempt.
    */
   public static OutcomeCounts ofWrites(History history, int from, int to) {
     OutcomeCounts sum = NONE;
@@ -60,12 +64,12 @@ public record OutcomeCounts(long ok, long fail, long info) {
     return sum;
   }
 
-  /** Tells whether the event at {@code index} is of a write. */
+  /** Returns whether the event at {@code index} belongs to a client's write. */
   public static boolean isWrite(History history, int index) {
     return history.process(index) >= 0 && WRITES.contains(history.f(index));
   }
 
-  /** Returns how the operations of each function ended, in the order of first appearance. */
+  /** Counts the outcomes for each function, in order of first appearance. */
   public static Map<String, OutcomeCounts> byFunction(History history) {
     Map<String, OutcomeCounts> byFunction = new LinkedHashMap<>();
     for (int i = 0; i < history.size(); i++) {
@@ -93,12 +97,12 @@ public record OutcomeCounts(long ok, long fail, long info) {
     return ok + fail + info;
   }
 
-  /** Returns, for people: {@code ok 3,507 fail 1,137 unknown 41}. */
+  /** Formats the counts for display: {@code ok 3,507 fail 1,137 unknown 41}. */
   public String words() {
     return String.format(Locale.ROOT, "ok %,d  fail %,d  unknown %,d", ok, fail, info);
   }
 
-  /** Returns {@code {"ok": 3507, "fail": 1137, "info": 41}}. */
+  /** Returns the counts as JSON: {@code {"ok": 3507, "fail": 1137, "info": 41}}. */
   public Json.Obj json() {
     return new Json.Obj(Map.of("ok", Json.of(ok)))
         .with("fail", Json.of(fail))

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a run, to be checked.
+ * The input of a checker: the history of a run and, optionally, the logs of its nodes.
  *
- * @param history what clients and nemesis did
- * @param logDirectory a directory with one sub-directory of log files for each node, or null
+ * @param history the events of the clients and the nemesis (the fault injector)
+ * @param logDirectory a directory with one subdirectory of log files per node, or null
  */
 public record Recording(History history, @Nullable Path logDirectory) {}

@@ -2,7 +2,7 @@ package dev.faultline.checkers;
 
 import java.util.Locale;
 
-/** Puts times of a run into words: {@code 12.402 s} for a moment, {@code 14 ms} for a span. */
+/** Formats times for display: {@code 12.402 s} for an instant, {@code 14 ms} for a duration. */
 public final class Times {
 
   private static final long MICRO = 1_000;
@@ -12,12 +12,15 @@ public final class Times {
 
   private Times() {}
 
-  /** Returns a moment, in nanoseconds since the run began, as seconds to the millisecond. */
+  /**
+   * Formats an instant, given in nanoseconds since the start of the run, as seconds with three
+   * decimals.
+   */
   public static String moment(long nanos) {
     return String.format(Locale.ROOT, "%.3f s", nanos / SECOND);
   }
 
-  /** Returns a span of nanoseconds in the unit that suits its length. */
+  /** Formats a duration, given in nanoseconds, in a unit that suits its length. */
   public static String span(long nanos) {
     if (nanos < LARGEST_IN_SMALL_UNIT * MICRO) {
       return nanos + " ns";

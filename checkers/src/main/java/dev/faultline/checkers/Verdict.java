@@ -1,6 +1,6 @@
 package dev.faultline.checkers;
 
-/** The answer of a checker: VALID, INVALID, or UNKNOWN with the reason. */
+/** The conclusion of a checker: VALID, INVALID, or UNKNOWN with a reason. */
 public sealed interface Verdict {
 
   /** Returns VALID. */
@@ -18,20 +18,20 @@ public sealed interface Verdict {
     return new Unknown(reason);
   }
 
-  /** Nothing wrong was found, and enough was looked at to say so. */
+  /** No violation was found, and the history exercised the guarantee enough to conclude so. */
   record Valid() implements Verdict {}
 
-  /** A promise was broken; the evidence is beside it. */
+  /** A guarantee was violated. The findings of the result contain the evidence. */
   record Invalid() implements Verdict {}
 
   /**
-   * Neither could be proved.
+   * The checker could not decide whether the guarantee holds.
    *
-   * @param reason why, as a clause that a user can act on
+   * @param reason the cause, phrased as a clause that the user can act on
    */
   record Unknown(String reason) implements Verdict {}
 
-  /** Returns the word for this verdict: {@code VALID}, {@code INVALID} or {@code UNKNOWN}. */
+  /** Returns the name of this verdict: {@code VALID}, {@code INVALID} or {@code UNKNOWN}. */
   default String word() {
     return switch (this) {
       case Valid() -> "VALID";
@@ -40,7 +40,9 @@ public sealed interface Verdict {
     };
   }
 
-  /** Returns the worse of two verdicts: a violation outranks unknown, unknown outranks valid. */
+  /**
+   * Returns the worse of two verdicts: INVALID is worse than UNKNOWN, which is worse than VALID.
+   */
   default Verdict and(Verdict other) {
     if (this instanceof Invalid || other instanceof Valid) {
       return this;

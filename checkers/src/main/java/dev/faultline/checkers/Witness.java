@@ -8,15 +8,18 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Builds findings from the events of a history, and names their clients and times. */
+/** Builds findings from the events of a history, and formats their clients and times. */
 public record Witness(History history) {
 
-  /** Returns when {@code event} was, for people; its place, if the history has no times. */
+  /** Formats the time of {@code event}, or its position if the history has no timestamps. */
   public String at(int event) {
     return history.hasTimes() ? Times.moment(history.timeNanos(event)) : "#" + history.place(event);
   }
 
-  /** Returns the key of the operation that {@code event} is of; empty if it has none. */
+  /**
+   * Returns the key of the operation that {@code event} belongs to, or an empty string if it has
+   * none.
+   */
   public String key(int event) {
     int invocation = history.type(event) == EventType.INVOKE ? event : history.counterpart(event);
     return Objects.requireNonNullElse(history.key(invocation), "");
@@ -28,11 +31,12 @@ public record Witness(History history) {
   }
 
   /**
-   * Returns a violation whose headline is the title of {@code kind}, the sentence and the key.
+   * Returns a violation whose headline consists of the title of {@code kind}, the sentence and the
+   * key.
    *
-   * @param key the lock or election that it is about; empty if it has no name
-   * @param events an event of each operation that proves it, the operation with the impossible
-   *     result last; negative ones are ignored
+   * @param key the lock or election concerned; empty if it has no name
+   * @param events one event of each operation in the evidence, ending with the operation that has
+   *     the impossible result; negative indexes are ignored
    */
   public Finding violation(Finding.Kind kind, String key, String sentence, int... events) {
     String claim = kind.headline(key.isEmpty() ? sentence : sentence + " (key " + key + ")");

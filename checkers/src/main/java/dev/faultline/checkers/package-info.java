@@ -1,11 +1,11 @@
 /**
- * What is proved: a recording goes in, a verdict with its evidence comes out.
+ * The checker API: a checker reads the recording of a run and returns a verdict with evidence.
  *
- * <p>{@link dev.faultline.checkers.Checker} is the port; everything else in this module implements
- * it or is the material it works on. The module needs nothing but the JDK, so that it can be used
- * by people who have only a history to check.
+ * <p>{@link dev.faultline.checkers.Checker} is the central interface. The rest of this module
+ * either implements it or provides its input. The module requires only the JDK, so it can be used
+ * on its own to check an existing history.
  *
- * <p>{@code CheckerTest} and {@code BudgetTest} hold it.
+ * <p>Tested by {@code CheckerTest} and {@code BudgetTest}.
  */
 @NullMarked
 package dev.faultline.checkers;

@@ -16,36 +16,38 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a program told of one of its assertions.
+ * A program's report about one of its own assertions.
  *
- * @param node the node, or whatever else the program is called
- * @param message what is asserted; assertions with one message are one
- * @param place where it stands in the program's code; may be empty
- * @param details what the program added; JSON's null if that is nothing
+ * @param node the name of the node or other program that made the report
+ * @param message the text of the assertion, which also identifies it
+ * @param place the source location; may be empty
+ * @param details data that the program attached, or JSON null
  */
 public record Assertion(
     String node, Type type, String message, Outcome outcome, String place, Json details) {
 
-  /** The function of events that tell of assertions. */
+  /** The function name of assertion events in a history. */
   public static final String FUNCTION = "assertion";
 
-  /** The member of a line that tells of one. */
+  /** The JSON member that holds an assertion report. */
   private static final String TOLD = "antithesis_assert";
 
-  /** The member of a line that tells how near the program came to something. */
+  /**
+   * The JSON member that holds guidance: a measure of how close the program came to a condition.
+   */
   private static final String GUIDANCE = "antithesis_guidance";
 
-  /** What an assertion promises. */
+  /** The kind of property that an assertion states. */
   public enum Type {
-    /** It holds each time that it is reached. */
+    /** The condition holds every time that it is evaluated. */
     ALWAYS,
-    /** It holds at least once in many runs. */
+    /** The condition holds at least once over many runs. */
     SOMETIMES,
-    /** It is reached at least once in many runs. */
+    /** The code is reached at least once over many runs. */
     REACHABLE,
-    /** It is never reached. */
+    /** The code is never reached. */
     UNREACHABLE,
-    /** It promises nothing: runs may come nearer to it or not. */
+    /** Not a property, but a measure of how close a run came to a condition. */
     GUIDANCE;
 
     String word() {
@@ -53,15 +55,15 @@ public record Assertion(
     }
   }
 
-  /** What became of it. */
+  /** The reported outcome of an assertion. */
   public enum Outcome {
-    /** The promise was broken. */
+    /** The assertion failed. */
     BROKEN,
-    /** It was reached, and held. */
+    /** The assertion was reached and held. */
     REACHED,
-    /** The program has it, and should reach it in some run. */
+    /** The assertion is declared and should be reached in some run, but has not been yet. */
     EXPECTED,
-    /** The program came nearer to it; the details are a {@link Nearness}. */
+    /** The program reported a guidance value. The details are a {@link Nearness}. */
     NEARER;
 
     String word() {
@@ -70,8 +72,8 @@ public record Assertion(
   }
 
   /**
-   * Reads a line that {@code node} has written; empty if it tells of no assertion, or of one that
-   * need not be reached and was not.
+   * Parses a line written by {@code node}. Returns empty if the line is not an assertion report, or
+   * if the assertion was not reached and is not required to be.
    */
   public static Optional<Assertion> parse(String node, String line) {
     if (!line.contains(TOLD) && !line.contains(GUIDANCE)) {
@@ -81,7 +83,7 @@ public record Assertion(
     try {
       all = JsonReader.parse(line);
     } catch (SyntaxException unused) {
-      return Optional.empty(); // A program that was killed has written a part of it.
+      return Optional.empty(); // A killed program may leave a partial line.
     }
     Json guidance = member(all, GUIDANCE);
     return guidance.equals(Json.NULL)
@@ -142,15 +144,18 @@ public record Assertion(
     };
   }
 
-  /** Returns how near the program came to what this tells of, if it tells that. */
+  /** Returns the guidance value, if this is a guidance report. */
   public Optional<Nearness> nearness() {
     return outcome == Outcome.NEARER ? Nearness.of(details) : Optional.empty();
   }
 
-  /** Returns {@code com.example.Bank.pay (Bank.java:12)}, or what of that is told. */
+  /**
+   * Formats a source location as {@code com.example.Bank.pay (Bank.java:12)}, omitting unknown
+   * parts.
+   */
   private static String place(Json location) {
     if (text(location, "class").equals("class") && text(location, "file").equals("file")) {
-      return ""; // The SDK for Java does not know it by itself.
+      return ""; // The Java SDK writes these placeholders when it does not know the location.
     }
     String code =
         Stream.of(text(location, "class"), text(location, "function"))
@@ -161,7 +166,7 @@ public record Assertion(
     return code.isEmpty() || file.isEmpty() ? code + file : code + " (" + file + ")";
   }
 
-  /** Returns the value of the event that notes this. */
+  /** Returns the value of the history event that records this report. */
   public Json.Obj json() {
     Map<String, Json> members = new LinkedHashMap<>();
     members.put("node", Json.of(node));
@@ -177,7 +182,7 @@ public record Assertion(
     return new Json.Obj(members);
   }
 
-  /** Reads what {@link #json} returned; empty if it is something else. */
+  /** Parses the result of {@link #json}. Returns empty for any other value. */
   public static Optional<Assertion> of(Json value) {
     Optional<Type> type = named(Type.values(), text(value, "type"));
     Optional<Outcome> outcome = named(Outcome.values(), text(value, "outcome"));

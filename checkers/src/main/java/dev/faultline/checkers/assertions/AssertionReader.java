@@ -14,32 +14,32 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads the files to which programs append assertions, while they grow, and passes on what is new.
- * Not thread-safe.
+ * Tails the files to which programs append assertion reports, and returns only the reports that add
+ * new information. This class is not thread-safe.
  */
 public final class AssertionReader {
 
-  /** The file of a node, in its directory of logs. */
+  /** The name of the assertion file in a node's log directory. */
   public static final String FILE = "assertions.jsonl";
 
-  /** How much is read of a file at a time; a line that is longer is left out. */
+  /** The maximum number of bytes per read. Longer lines are skipped. */
   private static final int MOST_BYTES = 1 << 20;
 
   /**
-   * How many assertions that hold are passed on. A program that makes a message of each request
-   * would fill the history; what is broken is always told.
+   * The maximum number of non-failing assertions that are reported. Without a limit, a program that
+   * uses a new message for each request would flood the history. Failures are always reported.
    */
   private static final int MOST_HELD = 10_000;
 
-  /** How much of each file has been read. */
+  /** The number of bytes read so far from each file. */
   private final Map<Path, Long> read = new HashMap<>();
 
   private final Set<String> known = new HashSet<>();
 
-  /** How near any program came to what it has numbers for. */
+  /** The best guidance value from any program, by message. */
   private final Map<String, Nearness> nearest = new HashMap<>();
 
-  /** Takes notice of what is known already; tells whether it is new. */
+  /** Records a report and returns whether it adds new information. */
   public boolean add(Assertion told) {
     String name = told.type() + " " + told.message();
     return switch (told.outcome()) {
@@ -63,10 +63,10 @@ public final class AssertionReader {
   }
 
   /**
-   * Returns what was written since the last time and is new, in order; of numbers that came nearer
-   * and nearer only the last. Blocks.
+   * Returns the new reports written since the previous call, in order. Of several improving
+   * guidance values for one message, only the last is returned. This method blocks on file I/O.
    *
-   * @param files the file of each program by its name; they need not be there yet
+   * @param files each program's assertion file, by program name; the files need not exist yet
    */
   public List<Assertion> next(Map<String, Path> files) throws IOException {
     List<Assertion> told = new ArrayList<>();
@@ -84,7 +84,7 @@ public final class AssertionReader {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
       long from = read.getOrDefault(path, 0L);
       if (from > file.length()) {
-        from = 0; // It was begun again.
+        from = 0; // The file was truncated or replaced.
       }
       byte[] bytes = new byte[(int) Math.min(MOST_BYTES, file.length() - from)];
       while (bytes.length > 0) {
@@ -92,7 +92,7 @@ public final class AssertionReader {
         file.readFully(bytes);
         int end = lastLineEnd(bytes);
         if (end == 0 && bytes.length < MOST_BYTES) {
-          break; // The rest of the line is still to come.
+          break; // The last line is not complete yet.
         }
         int taken = end == 0 ? bytes.length : end;
         new String(bytes, 0, taken, UTF_8)

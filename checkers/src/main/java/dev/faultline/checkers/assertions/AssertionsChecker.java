@@ -28,14 +28,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires that no program broke an assertion of its own. What should be reached in some run, and
- * was not in this one, is told and breaks nothing.
+ * Checks that no program under test failed one of its own assertions. Assertions that should be
+ * reached in some run but were not reached in this one are reported, but are not violations.
  */
 public final class AssertionsChecker implements Checker {
 
   public static final String NAME = "assertions";
 
-  /** The member of a result's details that says which assertions were reached, and which not. */
+  /** The key in a result's details that maps each assertion to whether it was reached. */
   private static final String REACHED = "reached";
 
   /** The ways in which an assertion can fail. */
@@ -57,7 +57,10 @@ public final class AssertionsChecker implements Checker {
     }
   }
 
-  /** Something that was told, and the event that notes it; -1 if none does. */
+  /**
+   * An assertion report and the index of the event that records it, or -1 if it is not in the
+   * history.
+   */
   private record Told(Assertion assertion, int event) {}
 
   @Override
@@ -115,7 +118,7 @@ public final class AssertionsChecker implements Checker {
         : Optional.empty();
   }
 
-  /** Tells whether {@code result} is one of this checker, and says that nothing was asserted. */
+  /** Returns whether {@code result} comes from this checker and has no assertions at all. */
   public static boolean isEmpty(CheckResult result) {
     return result.checker().equals(NAME)
         && result.findings().isEmpty()
@@ -123,8 +126,8 @@ public final class AssertionsChecker implements Checker {
   }
 
   /**
-   * Returns every assertion that should be reached in some run, and whether it was in the run of
-   * {@code result}; none if that is of another checker.
+   * Returns, for each assertion that should be reached in some run, whether it was reached in the
+   * run of {@code result}. The map is empty if the result comes from another checker.
    */
   public static SortedMap<String, Boolean> reached(CheckResult result) {
     SortedMap<String, Boolean> reached = new TreeMap<>();
@@ -136,8 +139,8 @@ public final class AssertionsChecker implements Checker {
   }
 
   /**
-   * Returns when each assertion was reached first, in the history's own time; those that were not
-   * are left out.
+   * Returns the time at which each assertion was first reached, in nanoseconds since the start of
+   * the run. Unreached assertions are omitted.
    */
   public static SortedMap<String, Long> firstReached(History history) {
     SortedMap<String, Long> first = new TreeMap<>();
@@ -151,13 +154,13 @@ public final class AssertionsChecker implements Checker {
   }
 
   /**
-   * What a program came nearest to.
+   * The best guidance value of a run.
    *
-   * @param atNanos when, in the history's own time
+   * @param atNanos when it was reported, in nanoseconds since the start of the run
    */
   public record Nearest(Nearness nearness, long atNanos) {}
 
-  /** Returns how near any program came to each thing that it has numbers for. */
+  /** Returns the best guidance value from any program, by message. */
   public static SortedMap<String, Nearest> nearest(History history) {
     SortedMap<String, Nearest> nearest = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
@@ -190,7 +193,7 @@ public final class AssertionsChecker implements Checker {
         .formatted(reached.size() - never, reached.size());
   }
 
-  /** Returns what is to be shown of an assertion that was broken, on one node or several. */
+  /** Builds the finding for an assertion that failed on one or more nodes. */
   private static Finding finding(List<Told> all, History history, FaultWindows faults) {
     Told first = all.getFirst();
     Assertion assertion = first.assertion;

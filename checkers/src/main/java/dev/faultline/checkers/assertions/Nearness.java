@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How near a program came to something: a number, and the one that it compares it with. A greater
- * one is nearer.
+ * A guidance value: how close a program came to a condition, expressed as the two operands of a
+ * comparison. In the natural ordering, greater means closer.
  *
- * @param left the program's number; of named conditions, how many hold
- * @param right what it is compared with
- * @param maximize whether greater numbers are nearer, not smaller ones
+ * @param left the program's value; for a set of named conditions, the number that hold
+ * @param right the value that it is compared with
+ * @param maximize true if larger values are closer, false if smaller ones are
  */
 public record Nearness(double left, double right, boolean maximize)
     implements Comparable<Nearness> {
@@ -28,7 +28,7 @@ public record Nearness(double left, double right, boolean maximize)
   }
 
   /**
-   * Reads the guidance that an SDK has written, or what {@link #json} returned; empty if it has
+   * Parses guidance written by an SDK, or the result of {@link #json}. Returns empty if it has
    * neither numbers nor conditions.
    */
   static Optional<Nearness> of(Json told) {
@@ -67,12 +67,12 @@ public record Nearness(double left, double right, boolean maximize)
     return ORDER.compare(this, other);
   }
 
-  /** Returns the greater of two. */
+  /** Returns the closer of two values. */
   public static Nearness nearer(Nearness one, Nearness other) {
     return one.compareTo(other) < 0 ? other : one;
   }
 
-  /** Returns {@code 98 of 100}, or {@code down to 3 of 0}. */
+  /** Formats this value as {@code 98 of 100} or {@code down to 3 of 0}. */
   @Override
   public String toString() {
     return (maximize ? "" : "down to ") + plain(left) + " of " + plain(right);

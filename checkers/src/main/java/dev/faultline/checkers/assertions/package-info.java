@@ -1,18 +1,18 @@
 /**
- * Judges what programs under test assert of themselves.
+ * Checks assertions that the programs under test make about their own state.
  *
- * <p><b>Problem.</b> A program knows promises that no client can see: a balance is never negative,
- * a queue is never longer than its limit. Open SDKs (Antithesis') and plain scripts append such
- * assertions to a file, a line of JSON for each.
+ * <p><b>Problem.</b> A program has invariants that no client can observe: a balance is never
+ * negative, or a queue never exceeds its limit. The open-source Antithesis SDKs, or plain scripts,
+ * append such assertions to a file, one line of JSON each.
  *
- * <p><b>Design.</b> {@link dev.faultline.checkers.assertions.AssertionReader} reads such files
- * while they grow, and passes on what is new to a run: the first time that an assertion is broken
- * on a node, the first time that it is reached on any, and that it exists. The harness notes that
- * in the history, as events of the nemesis' process with the function {@code assertion}. {@link
- * dev.faultline.checkers.assertions.AssertionsChecker} judges those events, and what a harness that
- * was killed had not noted yet.
+ * <p><b>Design.</b> {@link dev.faultline.checkers.assertions.AssertionReader} tails these files and
+ * reports only what is new in the run: the first failure of an assertion on each node, the first
+ * time it is reached on any node, and its declaration. The harness records these in the history as
+ * nemesis events with the function {@code assertion}. {@link
+ * dev.faultline.checkers.assertions.AssertionsChecker} checks those events, as well as any
+ * assertions that were not recorded because the harness was killed.
  *
- * <p><b>Example.</b>
+ * <p><b>Example.</b> The line
  *
  * <pre>{@code
  * {"antithesis_assert":{"assert_type":"always","condition":false,"message":"no debts","details":{"x":-1}}}
@@ -20,7 +20,7 @@
  *
  * <p>makes a run INVALID: {@code Assertion failed: 'no debts' on n2 at 4.211 s}.
  *
- * <p>The tests that hold it: {@code AssertionReaderTest}, {@code AssertionsCheckerTest}.
+ * <p>Tested by {@code AssertionReaderTest} and {@code AssertionsCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.assertions;

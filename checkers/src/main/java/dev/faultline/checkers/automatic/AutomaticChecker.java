@@ -7,11 +7,11 @@ import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.recognition.Recogniser;
 
 /**
- * Checks a history as what it looks like.
+ * Infers the model of a history from its operations, and checks the history against it.
  *
- * <p>Where several objects fit, it is VALID if the most demanding one allows it and INVALID if none
- * does. Otherwise it depends on something that the history does not tell, and is UNKNOWN, with the
- * names of those that fit.
+ * <p>If several models fit, the history is VALID if the strictest one allows it, and INVALID if
+ * none does. Otherwise the verdict depends on which model was intended, and the result is UNKNOWN
+ * with the names of the candidates.
  *
  * <pre>{@code
  * CheckResult result = HistoryFile.open(path).check(new AutomaticChecker());
@@ -19,7 +19,7 @@ import dev.faultline.checkers.recognition.Recogniser;
  */
 public final class AutomaticChecker implements Checker {
 
-  /** Creates one. */
+  /** Creates the checker. */
   public AutomaticChecker() {}
 
   @Override

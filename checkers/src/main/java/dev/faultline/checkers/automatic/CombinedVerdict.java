@@ -21,16 +21,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The verdict that follows from holding one history against every object that it can be about.
+ * Combines the results of checking one history against each candidate model.
  *
- * <p>The same rule for those who check in another way than {@link AutomaticChecker}, such as key by
- * key from the disk.
+ * <p>This class makes the rule of {@link AutomaticChecker} available to callers that check in
+ * another way, such as key by key from disk.
  */
 public final class CombinedVerdict {
 
   /**
-   * The detail that has the objects that fit where the verdict depends on which is meant: by name,
-   * what each is like. It is empty if no object is known that fits.
+   * The key in a result's details that maps each candidate model to its description, if the verdict
+   * depends on which is intended. The map is empty if no model fits.
    */
   public static final String CANDIDATES = "candidates";
 
@@ -40,9 +40,9 @@ public final class CombinedVerdict {
   private CombinedVerdict() {}
 
   /**
-   * Holds a history against one candidate.
+   * Checks a history against one candidate model.
    *
-   * @param <E> what may go wrong with reading it
+   * @param <E> the exception that reading the history may throw
    */
   @FunctionalInterface
   public interface Judge<E extends Exception> {
@@ -51,9 +51,9 @@ public final class CombinedVerdict {
   }
 
   /**
-   * Asks {@code judge} about the candidates, until it is clear what follows.
+   * Runs {@code judge} on the candidates, strictest first, until the combined verdict is known.
    *
-   * @param budget what all of them may take together
+   * @param budget the total budget for all candidates
    */
   public static <E extends Exception> CheckResult of(
       Recognition recognition, Budget budget, Judge<E> judge) throws E {
@@ -84,7 +84,7 @@ public final class CombinedVerdict {
     return undecided(recognition, refuted.getFirst(), reason);
   }
 
-  /** Returns the checker that holds a history against {@code candidate}. */
+  /** Returns the checker for {@code candidate}. */
   public static Checker checker(Candidate candidate) {
     return switch (candidate) {
       case Candidate.Linearizable(String name, String unused) ->
@@ -109,7 +109,10 @@ public final class CombinedVerdict {
     return unknown(UNRECOGNISED, reason, NOTHING.with(CANDIDATES, NOTHING));
   }
 
-  /** Tells that {@code allowed} did not refute what the most demanding candidate did. */
+  /**
+   * Returns the UNKNOWN result for a history that is INVALID for the strictest candidate but not
+   * for {@code allowed}.
+   */
   private static CheckResult undecided(
       Recognition recognition, CheckResult refuted, Candidate allowed, CheckResult result) {
     String demanding = recognition.candidates().getFirst().name();
@@ -136,11 +139,10 @@ public final class CombinedVerdict {
   }
 
   /**
-   * Checks that transactions over registers are strict serializable, also where values are written
-   * again.
+   * Checks register transactions for strict serializability, even if written values are not unique.
    *
-   * <p>Dependencies show only where each value is written once; where one is written again, an
-   * order of the transactions is searched, as of operations on one object.
+   * <p>Dependencies can be inferred only if each value is written once. Otherwise this checker
+   * searches for a linearization, treating the transactions as operations on a single object.
    */
   private static final class RegisterTransactionChecker implements Checker {
 

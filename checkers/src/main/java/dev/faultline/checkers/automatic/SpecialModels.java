@@ -8,20 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The models that are no linearizable objects, and have a checker of their own.
+ * The models that are not linearizable objects, and so have their own checkers.
  *
- * @see dev.faultline.checkers.linearizability.Models those that are
+ * @see dev.faultline.checkers.linearizability.Models the linearizable objects
  */
 public final class SpecialModels {
 
   private SpecialModels() {}
 
   /**
-   * Returns the checker of the model called {@code name}, if there is one.
+   * Returns the checker for the named model, if there is one.
    *
-   * <p>After the name there may be a parameter: for {@code kafka} how its clients are set, such as
-   * {@code kafka=idempotent}; for the others after how many seconds all nodes know of a change, as
-   * in {@code g-set=10}.
+   * <p>The name may be followed by a parameter. For {@code kafka} it is the client configuration,
+   * as in {@code kafka=idempotent}. For the others it is the convergence time in seconds, as in
+   * {@code g-set=10}.
    */
   public static Optional<Checker> named(String name) {
     int equals = name.indexOf('=');
@@ -35,7 +35,7 @@ public final class SpecialModels {
     };
   }
 
-  /** Returns each model's name with its operations. */
+  /** Returns a short description of each model and its operations, by name. */
   public static Map<String, String> descriptions() {
     Map<String, String> models = new LinkedHashMap<>();
     models.put("kafka", "send, poll, txn, assign, subscribe; logs with offsets");

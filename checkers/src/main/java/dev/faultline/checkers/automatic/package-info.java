@@ -1,7 +1,7 @@
 /**
- * Judges a history that is not said to be about one object: as everything that its shape allows.
+ * Checks a history for which no model was specified, against every model that fits its operations.
  *
- * <p>The tests that hold it: {@code AutomaticCheckerTest} and {@code ForeignHistoriesTest}.
+ * <p>Tested by {@code AutomaticCheckerTest} and {@code ForeignHistoriesTest}.
  */
 @NullMarked
 package dev.faultline.checkers.automatic;

@@ -26,20 +26,23 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Requires that every test command ended with 0, and that the histories which they left hold. */
+/**
+ * Checks that every test command exited with code 0, and that the histories which the commands
+ * recorded are valid.
+ */
 public final class CommandsChecker implements Checker {
 
   public static final String NAME = "commands";
 
-  /** The directory beside a program's log in which test commands leave histories. */
+  /** The name of the directory, next to a program's log, in which test commands write histories. */
   public static final String HISTORIES = "histories";
 
-  /** How the code of an error begins that tells a command's exit code. */
+  /** The prefix of error codes that carry a command's exit code. */
   private static final String EXIT = "exit ";
 
   private static final String MISSED = "missed";
 
-  /** A screen has no room for more; the whole output is in the logs. */
+  /** The number of output lines shown in a finding. The full output is in the logs. */
   private static final int LAST_LINES = 4;
 
   /** The ways in which a test command can show a violation. */
@@ -61,15 +64,15 @@ public final class CommandsChecker implements Checker {
     }
   }
 
-  /** What the histories that commands left have come to. */
+  /** The combined result of checking the histories that commands recorded. */
   private record Histories(int count, List<Finding> findings, Optional<String> unknown) {}
 
-  /** Returns how a history tells that a command has ended with {@code code}, which is not 0. */
+  /** Returns the error to record for a command that exited with the nonzero {@code code}. */
   public static OperationError exited(int code, String output) {
     return new OperationError(EXIT + code, output, false);
   }
 
-  /** Returns how a history tells that a command never ran, though it should have. */
+  /** Returns the error to record for a command that should have run but did not. */
   public static OperationError missed(String why) {
     return new OperationError(MISSED, why, true);
   }

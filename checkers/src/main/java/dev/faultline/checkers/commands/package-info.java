@@ -1,12 +1,13 @@
 /**
- * Judges a run whose clients are test commands: executables that use a system and tell by their
- * exit code whether it kept its promises.
+ * Checks runs whose clients are test commands: executables that exercise a system and report a
+ * violation through their exit code.
  *
- * <p>Each run of a command is an operation in the history, whose function is the command's name.
- * One that ended with another code than 0 broke a promise; one that was ended says nothing.
- * Histories that commands recorded lie beside the logs and are judged by what they look like.
+ * <p>Each execution of a command is an operation in the history, with the command's name as its
+ * function. A nonzero exit code is a violation, whereas a command that was killed is inconclusive.
+ * Histories that the commands recorded are stored next to the logs, and are checked against an
+ * inferred model.
  *
- * <p>The tests that hold it: {@code CommandsCheckerTest}.
+ * <p>Tested by {@code CommandsCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.commands;

@@ -9,8 +9,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something of each key that must never fall from one operation to another that began after the
- * first had ended. It is to be told of the events in their order.
+ * Checks that a per-key value is monotonic in real time: an operation must not return less than one
+ * that completed before it began. Events must be passed in history order.
  */
 final class Ascent<N extends Comparable<N>> {
 
@@ -21,17 +21,19 @@ final class Ascent<N extends Comparable<N>> {
   private final boolean strictly;
   private final IntFunction<String> deeds;
 
-  /** For each process that waits: the greatest that was told when it began. */
+  /**
+   * For each process with a pending operation, the greatest value returned before its invocation.
+   */
   private final Map<Integer, @Nullable Told<N>> begun = new HashMap<>();
 
   private final Map<String, Told<N>> greatest = new HashMap<>();
 
   /**
-   * Makes one that knows of nothing yet.
+   * Creates a monotonicity check.
    *
-   * @param fall what it is called when that falls
-   * @param strictly whether nothing may come again either
-   * @param deeds says who did what, by the event of the answer
+   * @param fall the kind of finding to report when the value decreases
+   * @param strictly whether a repeated value is also a violation
+   * @param deeds describes the client and action of a completion, given its index
    */
   Ascent(Witness witness, Finding.Kind fall, boolean strictly, IntFunction<String> deeds) {
     this.witness = witness;
@@ -44,7 +46,9 @@ final class Ascent<N extends Comparable<N>> {
     begun.put(witness.history().process(event), greatest.get(witness.key(event)));
   }
 
-  /** Notes what an operation was told; returns the fall that this is, if it is one. */
+  /**
+   * Records the value that a completion returned. Returns a finding if it violates monotonicity.
+   */
   Optional<Finding> told(int event, N height) {
     Told<N> before = begun.remove(witness.history().process(event));
     greatest.merge(
@@ -56,7 +60,7 @@ final class Ascent<N extends Comparable<N>> {
         : Optional.empty();
   }
 
-  /** Returns what is wrong with two answers of which the one {@code before} told more. */
+  /** Returns the finding for two completions whose values are out of order. */
   Finding fall(int before, int after) {
     String claim =
         "%s at %s, although %s at %s"

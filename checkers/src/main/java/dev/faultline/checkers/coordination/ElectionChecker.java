@@ -28,17 +28,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires that one process leads at a time and that observers hear the last word of the last
- * leader. Where a leader is gone and no other process can follow it, the answer is open.
+ * Checks that there is at most one leader at a time, and that observers see the latest value of the
+ * latest leader. The verdict is UNKNOWN if a departed leader could not be replaced.
  *
- * <p>Who leads is judged as {@link LockChecker} judges locks, with the same assumption of clocks;
- * what leaders say needs none.
+ * <p>Leadership is checked as {@link LockChecker} checks locks, with the same clock assumptions.
+ * The checks of proclaimed values need no clocks.
  */
 public final class ElectionChecker implements Checker {
 
   public static final String NAME = "elections";
 
-  /** Systems look for ended leases now and then, and begin to count anew when a leader is new. */
+  /**
+   * The time allowed for a takeover beyond the lease. Systems check for expired leases only
+   * periodically, and restart leases when the cluster gets a new leader.
+   */
   private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   @Override
@@ -70,14 +73,11 @@ public final class ElectionChecker implements Checker {
         .by(NAME, startNanos);
   }
 
-  /**
-   * Finds observers who were told that nobody leads, while a process did all the time that they
-   * waited.
-   */
+  /** Finds observations that saw no leader although one held office throughout the operation. */
   private static List<Finding> vacancies(History history, HoldReader read) {
     Witness witness = new Witness(history);
     LockExplainer explainer = new LockExplainer(witness, Vocabulary.ELECTION);
-    // The terms of office of each election, by where the leader was told of its own.
+    // The terms of office in each election, keyed by the completion of the winning campaign.
     Map<String, NavigableMap<Integer, Hold>> terms = new HashMap<>();
     read.holds.forEach((key, all) ->
         all.forEach(
@@ -103,16 +103,16 @@ public final class ElectionChecker implements Checker {
   }
 
   /**
-   * Returns why it is doubtful that another process could take over once all had stopped and the
-   * cluster was whole; null if there is no doubt. That should last as long as a lease, and a while
-   * more in which the system notices. But etcd promises only how long a lease lasts at least: a
-   * longer wait is a doubt, and no violation.
+   * Checks that another process could take over after all had stopped and the cluster was healed.
+   * Returns an explanation if that took longer than the lease plus a grace period, and otherwise
+   * null. etcd guarantees only a minimum lease duration, so a longer wait is inconclusive rather
+   * than a violation.
    */
   private static @Nullable String succession(History history) {
     Witness witness = new Witness(history);
     Set<String> followed = new HashSet<>();
-    // Who could give up in good order was answered: it was not the cluster that was away. Of the
-    // time before the first answer it is unknown whether the cluster served at all.
+    // A candidate that gave up cleanly got a response, so the cluster was available. Its
+    // availability before the first response is unknown.
     Map<String, List<Integer>> gaveUp = new LinkedHashMap<>();
     long longestLeaseNanos = 0;
     for (int i = 0; i < history.size(); i++) {

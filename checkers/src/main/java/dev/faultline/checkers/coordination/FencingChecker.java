@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Requires that every lock gives out growing tokens, and that nothing written with one takes effect
- * after what was written with a greater one. It takes nothing for granted of any clock.
+ * Checks that each lock issues increasing fencing tokens, and that no write takes effect after a
+ * write with a higher token. It makes no assumptions about clocks.
  */
 public final class FencingChecker implements Checker {
 
   public static final String NAME = "fencing";
 
-  /** The error of a write that came too late. */
+  /** The error code of a write that was rejected because of a stale token. */
   public static final String REFUSED = "fenced-off";
 
   @Override
@@ -60,7 +60,7 @@ public final class FencingChecker implements Checker {
     private final Ascent<Long> tokensOfLocks;
     private final Ascent<Long> accesses;
 
-    /** Who was told a token of a lock first, as the place of the answer, by lock and token. */
+    /** The index of the first completion that returned each token, by lock and token. */
     private final Map<Map.Entry<String, Json>, Integer> grants = new HashMap<>();
 
     private final List<Finding> findings = new ArrayList<>();
@@ -93,7 +93,10 @@ public final class FencingChecker implements Checker {
       }
     }
 
-    /** Finds a token that two were told who had waited at one time; the ascent finds all others. */
+    /**
+     * Detects one token issued to two concurrent acquisitions. The monotonicity check finds all
+     * other duplicates.
+     */
     private void twins(int event) {
       Integer other =
           grants.putIfAbsent(Map.entry(witness.key(event), history.value(event)), event);
@@ -102,7 +105,10 @@ public final class FencingChecker implements Checker {
       }
     }
 
-    /** Has {@code ascent} see {@code event}; returns whether that tells a token. */
+    /**
+     * Passes {@code event} to {@code ascent}, and returns whether it is a successful completion
+     * with a token.
+     */
     private boolean tells(int event, Ascent<Long> ascent) {
       if (history.type(event) == EventType.INVOKE) {
         ascent.invoked(event);

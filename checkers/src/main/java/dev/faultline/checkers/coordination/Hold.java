@@ -3,19 +3,18 @@ package dev.faultline.checkers.coordination;
 import java.util.List;
 
 /**
- * One time that a process had a lock, as places of events in the history.
+ * One period during which a process held a lock. Events are given as history indexes.
  *
- * @param asked where it asked for the lock
- * @param told where it was told that it has it
- * @param renewal where it asked for the last renewal of its lease that was granted, or for the
- *     lease itself; {@link #NONE} if it has none
- * @param ttlNanos how long the lease lasts without a renewal
- * @param released where it gave the lock back, or {@link #NONE}
- * @param writes where it began what it did under the lock
- * @param leasedUntilNanos until when the lease cannot have ended, by clocks that are no more than a
- *     bit fast
- * @param keptUntilNanos until when the lock was this process's at least: for as long as its lease
- *     lasted and it had not given it back, and for as long as it went on to act under it
+ * @param asked the invocation of the acquisition
+ * @param told the completion of the acquisition
+ * @param renewal the invocation of the last successful renewal or grant of the lease, or {@link
+ *     #NONE} if there is no lease
+ * @param ttlNanos the time to live of the lease
+ * @param released the invocation of the release, or {@link #NONE}
+ * @param writes the invocations of the writes performed under the lock
+ * @param leasedUntilNanos the earliest time at which the lease can expire, allowing for clock drift
+ * @param keptUntilNanos the time until which the process certainly held the lock: while its lease
+ *     was valid and it had not released the lock, or until its last write if that is later
  */
 record Hold(
     int process,

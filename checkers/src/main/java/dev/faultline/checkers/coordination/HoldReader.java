@@ -15,11 +15,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads from a history who had which lock, and which leases were said to be gone before their time.
+ * Extracts from a history the periods during which processes held locks, and finds leases that
+ * expired early.
  */
 final class HoldReader {
 
-  /** Nodes' clocks may be wrong by a tenth; the time of a lease that is relied on is less by it. */
+  /**
+   * Node clocks may run fast by one part in this many, so a lease's duration is reduced by that
+   * share.
+   */
   private static final int SLACK_SHARE = 10;
 
   private final History history;
@@ -111,9 +115,7 @@ final class HoldReader {
       renewal = Hold.NONE;
     }
 
-    /**
-     * Returns until when the lease cannot have ended, by clocks that are no more than a bit fast.
-     */
+    /** Returns the earliest time at which the lease can expire, allowing for clock drift. */
     private long leasedUntil() {
       return renewal == Hold.NONE
           ? Long.MIN_VALUE

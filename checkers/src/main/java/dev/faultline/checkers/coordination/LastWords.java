@@ -15,16 +15,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who led when, and what the leader said, as candidates and observers were told: leaders follow
- * each other, each says greater numbers, and no answer goes back behind an earlier one. Of two
- * answers that tell the store's revision, the revision says which was earlier.
+ * Checks the leaders and proclaimed values that candidates and observers saw. Leaders must succeed
+ * one another, each must proclaim increasing values, and no response may be older than an earlier
+ * one. Responses that include the store's revision are also ordered by revision.
  */
 final class LastWords {
 
   /**
-   * A leader with a word.
+   * A leader and a value that it proclaimed.
    *
-   * @param leader the revision that made the leader's key
+   * @param leader the revision that created the leader's key
    */
   private record Word(long leader, long word) implements Comparable<Word> {
 
@@ -36,7 +36,10 @@ final class LastWords {
       return ORDER.compare(this, other);
     }
 
-    /** Understands a leader without a word, too: it has said nothing yet. */
+    /**
+     * Parses {@code [leader, value]}, or a bare leader that has not proclaimed a value yet. Returns
+     * null for anything else.
+     */
     static @Nullable Word of(Json value) {
       return switch (value) {
         case Json.Int(long leader) -> new Word(leader, 0);
@@ -57,7 +60,7 @@ final class LastWords {
   private final Ascent<Word> ascent;
   private final Map<String, List<Seen>> seen = new HashMap<>();
 
-  /** Where leaders began to say what they were not refused to say. */
+  /** The invocations of the proclamations that did not fail, by election and value. */
   private final Map<String, Map<Word, Integer>> said = new HashMap<>();
 
   final List<Finding> findings = new ArrayList<>();
@@ -124,7 +127,8 @@ final class LastWords {
   private void findWhatNobodySaid(String key, List<Seen> answers) {
     Map<Word, Integer> ofKey = said.getOrDefault(key, Map.of());
     answers.stream()
-        .filter(answer -> answer.word().word() != 0) // Which is said by who has said nothing yet.
+        .filter(answer ->
+            answer.word().word() != 0) // 0 means that the leader has not proclaimed a value yet.
         .filter(answer -> ofKey.getOrDefault(answer.word(), Integer.MAX_VALUE) > answer.event())
         .findFirst()
         .ifPresent(answer ->

@@ -15,10 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires that no two processes have one lock at once, and that a lease lasts for its time.
+ * Checks that no two processes hold a lock at the same time, and that no lease expires early.
  *
- * <p>It takes for granted that nodes' clocks go at most a tenth faster than the one that the
- * history was recorded with, and do not leap; see the package's essay.
+ * <p>It assumes that the nodes' clocks run at most 10% faster than the clock that recorded the
+ * history, and do not jump. See the package documentation.
  */
 public final class LockChecker implements Checker {
 
@@ -63,7 +63,10 @@ public final class LockChecker implements Checker {
         : "no lock holder had a lease or wrote anything, so any lock may have expired";
   }
 
-  /** Returns what is wrong with locks: for each one what shows first, in the order in time. */
+  /**
+   * Returns the first mutual exclusion violation of each lock and the first early lease expiry, in
+   * history order.
+   */
   static List<Finding> violations(History history, HoldReader read, Vocabulary words) {
     LockExplainer explainer = new LockExplainer(new Witness(history), words);
     List<Finding> findings = new ArrayList<>();

@@ -6,7 +6,10 @@ import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.JsonWriter;
 
-/** Words for what was wrong with a lock or an office, and the operations that prove it. */
+/**
+ * Builds the findings for lock and election violations: their descriptions and the operations that
+ * prove them.
+ */
 record LockExplainer(Witness witness, Vocabulary words) {
 
   private boolean isOffice() {
@@ -62,8 +65,8 @@ record LockExplainer(Witness witness, Vocabulary words) {
   }
 
   /**
-   * Returns the first write that was begun when the lock was another's and the lease was over; -1
-   * if there is none.
+   * Returns the first write that began after the writer's lease could have expired and another
+   * process had acquired the lock, or -1 if there is none.
    */
   private int overtaken(Overlap overlap) {
     History history = witness.history();

@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Two holds of one lock of which neither can have ended before the other began.
+ * Two holds of one lock, neither of which can have ended before the other began.
  *
- * <p>A process got the lock at some moment between its question and the answer, and had it from
- * then on until {@link Hold#keptUntilNanos}. So one hold can have been before another only if it
- * was over when the other's answer came.
+ * <p>A process acquires the lock at some instant between its request and the response, and holds it
+ * until {@link Hold#keptUntilNanos}. One hold can therefore precede another only if it ended before
+ * the other's acquisition completed.
  *
- * @param first the one that was told first that it has the lock
+ * @param first the hold whose acquisition completed first
  */
 record Overlap(Hold first, Hold second) {
 
-  /** Returns the overlap that shows first among the holds of one lock, in n log n steps. */
+  /** Returns the earliest overlap among the holds of one lock, in O(n log n) time. */
   static Optional<Overlap> earliest(History history, List<Hold> holds) {
     List<Hold> byAnswer = holds.stream().sorted(Comparator.comparingInt(Hold::told)).toList();
     NavigableMap<Long, Hold> keptLongest = new TreeMap<>();
@@ -40,8 +40,8 @@ record Overlap(Hold first, Hold second) {
   }
 
   /**
-   * Returns two holds of different processes that were told one revision at which they had the
-   * lock, or one token: in a store that numbers its changes there is one holder at each.
+   * Returns two holds by different processes whose acquisitions returned the same revision or
+   * token. A store with revision numbers has at most one holder at each revision.
    */
   static Optional<Overlap> atOneRevision(History history, List<Hold> holds) {
     Map<Long, Hold> byRevision = new HashMap<>();

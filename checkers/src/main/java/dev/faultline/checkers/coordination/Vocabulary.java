@@ -3,41 +3,41 @@ package dev.faultline.checkers.coordination;
 import java.util.List;
 
 /**
- * What operations are called in a history of locks or of elections.
+ * The function names used in histories of locks or elections.
  *
- * @param acquire gets the lock
- * @param write does something under it
- * @param release gives it back
+ * @param acquire the function that acquires the lock
+ * @param write the function that acts under the lock
+ * @param release the function that releases the lock
  */
 public record Vocabulary(String acquire, String write, String release) {
 
-  /** Gets a lease; argument and answer are its time to live, in seconds. */
+  /** Obtains a lease. The argument and the result are its time to live, in seconds. */
   public static final String GRANT = "grant";
 
-  /** Renews the process's lease; the answer is its time to live, in seconds. */
+  /** Renews the process's lease. The result is its time to live, in seconds. */
   public static final String RENEW = "renew";
 
-  /** Reads what was written last. */
+  /** Reads the last written value. */
   public static final String READ = "read";
 
-  /** Asks who leads, and what the leader has said last. */
+  /** Returns the current leader and its latest proclaimed value. */
   public static final String OBSERVE = "observe";
 
-  /** Follows a leader that is heard of no more. */
+  /** Tries to replace a leader that has gone silent. */
   public static final String TAKE_OVER = "take-over";
 
-  /** The error of who waited long enough, and has given up in good order. */
+  /** The error code of a candidate that timed out and withdrew cleanly. */
   public static final String GAVE_UP = "gave-up";
 
-  /** The errors that say that a lease is not there. */
+  /** The error codes that mean that a lease no longer exists. */
   static final List<String> LEASE_IS_GONE = List.of("not-found", "lease-ended");
 
-  /** Locks under which clients write also if their lease has ended meanwhile. */
+  /** Plain locks, under which clients may write even after their lease has expired. */
   public static final Vocabulary LOCK = new Vocabulary("acquire", "write", "release");
 
-  /** Locks that give out tokens, which what is written to looks at. */
+  /** Locks that issue fencing tokens, which the protected resource checks. */
   public static final Vocabulary FENCED_LOCK = new Vocabulary("acquire", "fenced-write", "release");
 
-  /** Elections of leaders. */
+  /** Leader elections. */
   public static final Vocabulary ELECTION = new Vocabulary("campaign", "proclaim", "resign");
 }

@@ -1,69 +1,72 @@
 /**
- * Locks and offices that leases hold: who had them, and when it is proven that two processes did at
- * once.
+ * Checks lease-based locks, fencing tokens and leader elections for provable violations of mutual
+ * exclusion.
  *
  * <h2>The problem</h2>
  *
- * A lock with a lease is lost without a word of its holder, so a history does not tell when. The
- * models of a mutex cannot judge it: to them, a process that gets a lock that was not given back is
- * a violation. And much that looks like two holders is none: an answer that was long under way, a
- * release that was not confirmed, a renewal that may have failed.
+ * A lease expires without any action by its holder, so the history does not show when a lock was
+ * lost. An ordinary mutex model would therefore report a violation whenever a process acquires a
+ * lock that was not released. In addition, many apparent overlaps are harmless: a delayed response,
+ * an unconfirmed release, or a renewal that may have failed.
  *
- * <h2>When two had it</h2>
+ * <h2>Mutual exclusion</h2>
  *
- * A process got the lock at some moment between its question and the answer that it has it. From
- * then on the lock was its own at least until the <em>later</em> of two moments:
+ * A process acquires the lock at some instant between its request and the response. It then holds
+ * the lock at least until the <em>later</em> of these two instants:
  *
  * <ul>
- *   <li>the end of its lease, counted from the moment at which it <em>asked for</em> the last
- *       renewal that was granted, and at most until it asked to give the lock back;
- *   <li>the last moment at which it began a write under the lock: it acted as the holder then.
+ *   <li>the expiry of its lease, measured from the <em>invocation</em> of the last successful
+ *       renewal, or the invocation of its release if that is earlier;
+ *   <li>the invocation of its last write under the lock, since it acted as the holder at that time.
  * </ul>
  *
- * Two holds are a violation if neither can have been over when the other one's answer came ({@code
- * Overlap}). What is unknown speaks for the system: a renewal without an answer counts as failed, a
- * release without one as done.
+ * Two holds violate mutual exclusion if neither can have ended before the other's acquisition
+ * completed ({@code Overlap}). Unknown outcomes are resolved in the system's favor: an
+ * indeterminate renewal counts as failed, and an indeterminate release as successful.
  *
- * <p>The first moment is the system's promise, the second one the client's belief. A client that
- * stops in time, by its own clock, never goes beyond the first; one that slept for longer than its
- * lease and went on does, and shows what a lock without a token is worth.
+ * <p>The first instant reflects the system's guarantee, and the second the client's belief. A
+ * client that stops in time, by its own clock, never acts beyond the first. A client that pauses
+ * for longer than its lease and then continues does, which demonstrates why a lock without a
+ * fencing token is unsafe.
  *
- * <p><b>What is taken for granted of clocks</b>: that those of the nodes go at most a tenth faster
- * than the one that the history was recorded with, and do not leap. Slow ones do no harm. A lease
- * that a node says is gone before it can have ended breaks the same promise.
+ * <p><b>Clock assumptions.</b> The nodes' clocks run at most 10% faster than the clock that
+ * recorded the history, and do not jump. Slow clocks are harmless. It is also a violation if a node
+ * reports a lease as expired before it can have been.
  *
- * <p>A store that numbers its changes also says at which revision a process had the lock. Two that
- * had it at one revision are a violation by any clock.
+ * <p>A store with revision numbers also reports the revision at which a process held the lock. Two
+ * holders at the same revision are a violation regardless of clocks.
  *
- * <h2>Tokens</h2>
+ * <h2>Fencing tokens</h2>
  *
- * {@link dev.faultline.checkers.coordination.FencingChecker} looks at what the lock is for. Each
- * holder shows its token where it writes, and what is written to refuses any that is smaller than
- * one that it has seen. Then two may well think that they have the lock; what counts is that tokens
- * grow, and that no write takes effect after one with a greater token. That needs no clock at all.
+ * {@link dev.faultline.checkers.coordination.FencingChecker} checks the resource that the lock
+ * protects. Each holder sends its token with every write, and the resource rejects tokens lower
+ * than one that it has already seen. Two processes may then both believe that they hold the lock.
+ * The checker requires only that tokens increase, and that no write takes effect after one with a
+ * higher token. This needs no clock assumptions.
  *
  * <h2>Elections</h2>
  *
- * An office is a lock with a voice. {@link dev.faultline.checkers.coordination.ElectionChecker}
- * judges who had it as above, and what was heard by order alone: leaders have growing numbers, each
- * says growing numbers, and no answer goes back behind one that was there before it was asked for,
- * nor behind one at an earlier revision. No observer hears a word that no leader said, nor that
- * nobody leads while a lease surely lasts. A leader that is heard of no more must be followed
- * within its lease and five seconds, once all is healed and the cluster answers.
+ * Leadership is a lock whose holder can also proclaim values. {@link
+ * dev.faultline.checkers.coordination.ElectionChecker} checks mutual exclusion as above, and checks
+ * observations by their order alone. Successive leaders have increasing numbers, and each proclaims
+ * increasing values. No response may be older than one that completed before its invocation, or
+ * than one at an earlier revision. An observer must not see a value that no leader proclaimed, or
+ * see no leader while a lease is certainly valid. Once all faults are healed and the cluster
+ * responds, a silent leader must be replaced within its lease time plus five seconds, or the
+ * verdict is UNKNOWN.
  *
- * <h2>A worked example</h2>
+ * <h2>Example</h2>
  *
- * A lease of 2 s, of which 1.8 s are relied on:
+ * The lease lasts 2 s, of which 1.8 s are relied on:
  *
  * <pre>
  *   0.0 s  process 3  grant 2       ok
- *   0.1 s  process 3  acquire       ok   process 3 has the lock until 1.8 s at least
- *   2.6 s  process 7  acquire       ok   nothing wrong: the lease may have ended
- *   4.0 s  process 3  write         ok   process 3 acted as the holder at 4.0 s: both had it
+ *   0.1 s  process 3  acquire       ok   process 3 holds the lock until at least 1.8 s
+ *   2.6 s  process 7  acquire       ok   allowed: the lease may have expired
+ *   4.0 s  process 3  write         ok   violation: process 3 still acts as the holder
  * </pre>
  *
- * <p>The tests that hold it: {@code LockOracleTest}, {@code ElectionCheckerTest} and {@code
- * FencingCheckerTest}.
+ * <p>Tested by {@code LockOracleTest}, {@code ElectionCheckerTest} and {@code FencingCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.coordination;

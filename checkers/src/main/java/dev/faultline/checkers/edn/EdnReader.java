@@ -15,13 +15,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads EDN values from a stream, one at a time; see the package for what becomes of them.
+ * Reads EDN values from a stream, one at a time. The package documentation describes their
+ * conversion to JSON.
  *
- * <p>A literal that is no EDN, such as {@code 10.0.0.1}, is taken for a text; ask for the {@link
- * #mistakes} before relying on a value.
+ * <p>An invalid literal, such as {@code 10.0.0.1}, is read as a string. Check {@link #mistakes}
+ * before relying on a value.
  *
- * <p>Not safe for use by several threads. The stream must be one that can be marked, such as a
- * buffered one.
+ * <p>This class is not thread-safe. The stream must support {@code mark}, as a buffered reader
+ * does.
  */
 public final class EdnReader extends EdnScanner {
 
@@ -33,14 +34,15 @@ public final class EdnReader extends EdnScanner {
   private int depth;
   private final Set<String> tags = new HashSet<>();
 
-  /** Reads from {@code in}, which the caller closes. */
+  /** Creates a reader for {@code in}, which the caller must close. */
   public EdnReader(Reader in) {
     this(in, (unused, unused2) -> {});
   }
 
   /**
-   * Does the same, and has {@code editor} edit the elements of every sequence that is read, of
-   * which it is also told the characters with which they began: {@code :}, {@code "}…
+   * Creates a reader that lets {@code editor} modify the elements of each sequence. The editor also
+   * receives the first character of each element, such as {@code :} or {@code "}, which indicates
+   * its EDN type.
    */
   public EdnReader(Reader in, BiConsumer<List<Json>, CharSequence> editor) {
     super(in);
@@ -48,31 +50,32 @@ public final class EdnReader extends EdnScanner {
   }
 
   /**
-   * Returns the literals in the value read last that are no EDN: the first in each member of its
-   * outermost map, and by an empty name the first outside of any.
+   * Returns the errors for invalid literals in the last value. The result has the first error in
+   * each member of the outermost map, by member name, and the first error outside any member under
+   * the empty name.
    */
   public Map<String, SyntaxException> mistakes() {
     return mistakes;
   }
 
-  /** Returns the line, from 1, on which the value read last began. */
+  /** Returns the line on which the last value started, counting from 1. */
   public long valueLine() {
     return valueLine;
   }
 
-  /** Returns the character of that line, from 1. */
+  /** Returns the column at which the last value started, counting from 1. */
   public int valueColumn() {
     return valueColumn;
   }
 
-  /** Tells whether the value read last is or holds one with {@code tag}. */
+  /** Returns whether the last value, or a value nested in it, had the given tag. */
   public boolean hasTag(String tag) {
     return tags.contains(tag);
   }
 
   /**
-   * If the next thing is a list or a vector, goes into it, so that {@link #next} returns its
-   * elements; false and nothing happens if it is something else.
+   * Enters the next value if it is a list or vector, so that {@link #next} returns its elements.
+   * Otherwise returns false without consuming the value.
    */
   public boolean enterSequence() throws IOException {
     skip(0);
@@ -85,14 +88,14 @@ public final class EdnReader extends EdnScanner {
   }
 
   /**
-   * Returns the next value, or null at the end of the stream or of the sequence that was entered.
+   * Returns the next value, or null at the end of the stream or of the entered sequence.
    *
-   * @throws SyntaxException if what follows is not EDN, or anything follows the outermost sequence
-   *     that was entered
+   * @throws SyntaxException if the input is not EDN, or anything follows the outermost entered
+   *     sequence
    */
   public @Nullable Json next() throws IOException {
     skip(0);
-    tags.clear(); // What was discarded does not count.
+    tags.clear(); // Ignore tags and errors in discarded (#_) forms.
     mistakes.clear();
     int c = peek();
     if (c == END) {
@@ -138,7 +141,7 @@ public final class EdnReader extends EdnScanner {
       case '#' -> dispatch(nesting);
       case '^' -> {
         skip();
-        discard(nesting + 1); // What is told about a value is no part of it.
+        discard(nesting + 1); // Metadata is not part of the value.
         yield value(nesting + 1);
       }
       case ')', ']', '}' -> throw error("unmatched '" + (char) c + "'", "a value");
@@ -200,12 +203,12 @@ public final class EdnReader extends EdnScanner {
     return new Json.Obj(members);
   }
 
-  /** Returns the character with which a key began that was read before. */
+  /** Returns the first character, or type marker, of a previously read key. */
   private static char markOf(String name, Map<String, Json> members, CharSequence marks) {
     return marks.charAt(List.copyOf(members.keySet()).indexOf(name));
   }
 
-  /** Spells a key with its mark: {@code :n1} and {@code "n1"} are two keys. */
+  /** Adds a type marker to a key, to distinguish keys such as {@code :n1} and {@code "n1"}. */
   public static String withMark(String name, char mark) {
     return switch (mark) {
       case '"' -> '"' + name + '"';
@@ -231,7 +234,7 @@ public final class EdnReader extends EdnScanner {
     }
     if (c == '\'') {
       skip();
-      return atom(); // A var is its name.
+      return atom(); // A var is read as its name.
     }
     // A tag does not change its value: #jepsen.history.Op{...} is a map.
     String tag = token();

@@ -9,12 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads EDN values that have no parts: keywords, symbols, characters, strings and numbers; and says
- * where something is malformed.
+ * Scans atomic EDN values (keywords, symbols, characters, strings and numbers), and reports syntax
+ * errors with their positions.
  */
 abstract class EdnScanner {
 
-  /** What is read at the end of the stream. */
+  /** Marks the end of the stream. */
   static final int END = -1;
 
   private static final int NONE = -2;
@@ -29,10 +29,12 @@ abstract class EdnScanner {
   long line = 1;
   int column = 1;
 
-  /** The member of the outermost map that is being read; empty outside of any. */
+  /**
+   * The name of the member of the outermost map that is being read, or empty outside any member.
+   */
   String member = "";
 
-  /** The first literal in each member that is no EDN, or has no value. */
+  /** The error for the first invalid or unreadable literal in each member. */
   final Map<String, SyntaxException> mistakes = new LinkedHashMap<>();
 
   EdnScanner(Reader in) {
@@ -46,7 +48,7 @@ abstract class EdnScanner {
     return next;
   }
 
-  /** Tells whether {@code second} comes after the character that {@link #peek} has returned. */
+  /** Returns whether {@code second} follows the character that {@link #peek} returned. */
   final boolean isFollowedBy(char second) throws IOException {
     in.mark(1);
     int found = in.read();
@@ -74,7 +76,10 @@ abstract class EdnScanner {
     return new SyntaxException(line, column, problem, "expected " + expected);
   }
 
-  /** Returns {@code text}, which stands for a literal that a checker may not need. */
+  /**
+   * Records an invalid literal and returns it as a string. The error is deferred because checkers
+   * may not need the value.
+   */
   private Json mistaken(String text, String problem, String expected) {
     mistakes.putIfAbsent(member, error(problem, expected));
     return Json.of(text);
@@ -93,8 +98,8 @@ abstract class EdnScanner {
   }
 
   /**
-   * Reads a number that is none, of which the first {@code #} was read already; it becomes a
-   * string, since JSON has no such number.
+   * Reads the rest of NaN or an infinity after its first {@code #}. The result is a string, since
+   * JSON has no such numbers.
    */
   final Json symbolic() throws IOException {
     String token = "#" + token();
@@ -104,22 +109,25 @@ abstract class EdnScanner {
     };
   }
 
-  /** Reads a regular expression, of which the mark was read already; it becomes its text. */
+  /**
+   * Reads the rest of a regular expression after its {@code #}, and returns the pattern as a
+   * string.
+   */
   final Json regularExpression() throws IOException {
     skip();
     StringBuilder text = new StringBuilder();
     for (int c = withinString(); c != '"'; c = withinString()) {
       text.appendCodePoint(c);
       if (c == '\\') {
-        text.appendCodePoint(withinString()); // A quote, too, would not end it.
+        text.appendCodePoint(withinString()); // An escaped quote does not end the pattern.
       }
     }
     return Json.of(text.toString());
   }
 
   /**
-   * Reads an object as old versions of Clojure print it, {@code #<Atom@3f 17>}, of which the first
-   * mark was read already.
+   * Reads the rest of an unreadable object after its {@code #}. Old versions of Clojure print these
+   * as {@code #<Atom@3f 17>}.
    */
   final Json unreadable() throws IOException {
     StringBuilder text = new StringBuilder("#");
@@ -228,7 +236,7 @@ abstract class EdnScanner {
     boolean big = token.endsWith("N") || token.endsWith("M");
     String digits = big ? token.substring(0, token.length() - 1) : token;
     try {
-      // Clojure tells objects apart by hexadecimal numbers where they have no text of their own.
+      // Clojure prints hexadecimal identity hashes for objects that have no printed form.
       return Json.of(digits.startsWith("0x") ? Long.decode(digits) : Long.parseLong(digits));
     } catch (NumberFormatException notLong) {
       try {
@@ -239,7 +247,10 @@ abstract class EdnScanner {
     }
   }
 
-  /** JSON has no ratios: one that is no integer becomes its text in lowest terms. */
+  /**
+   * Converts a ratio, which JSON lacks, to an integer if possible and otherwise to a string in
+   * lowest terms.
+   */
   private Json ratio(String token) {
     int slash = token.indexOf('/');
     BigInteger above = new BigInteger(token.substring(0, slash));

@@ -5,7 +5,7 @@ import dev.faultline.checkers.json.JsonWriter;
 import java.util.List;
 import java.util.Map;
 
-/** Writes {@link Json} values as EDN: arrays as vectors, and members with keywords for names. */
+/** Writes {@link Json} values as EDN. Arrays become vectors, and member names become keywords. */
 public final class EdnWriter {
 
   private EdnWriter() {}
@@ -33,7 +33,7 @@ public final class EdnWriter {
       }
       case Json.Decimal unused -> {
         JsonWriter.append(out, value);
-        out.append('M'); // Else Clojure would make a double of it.
+        out.append('M'); // Without the suffix, Clojure would read a double.
       }
       case Json.Bool unused -> JsonWriter.append(out, value);
       case Json.Int unused -> JsonWriter.append(out, value);
@@ -43,8 +43,8 @@ public final class EdnWriter {
   }
 
   /**
-   * Appends {@code name} as a keyword, or as a string if there is no such keyword; {@link
-   * EdnReader} makes the same text of both.
+   * Appends {@code name} as a keyword, or as a string if it is not a valid keyword. {@link
+   * EdnReader} reads both as the same string.
    */
   public static void appendName(StringBuilder out, String name) {
     if (name.matches("[A-Za-z][A-Za-z0-9_.*+!?<>=-]*")) {

@@ -13,23 +13,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A counter with {@code add n} and {@code read}: every node ends with the sum of what was
- * acknowledged, and of any of the additions without an answer.
+ * Checks an eventually consistent counter with {@code add n} and {@code read}. Every node must
+ * converge to the sum of the acknowledged additions and some subset of the indeterminate ones.
  */
 final class CounterContent extends Content {
 
-  /** With sums that are spread wider than this, only their bounds are looked at. */
+  /** If the range of possible sums is wider than this, only its bounds are checked. */
   private static final long WIDEST = 10_000_000;
 
   private static final class Sums {
     private long acknowledged;
 
-    /** The same with the worst, and with the best, of the additions without an answer. */
+    /**
+     * The lower bound of the final value: the acknowledged sum plus all negative indeterminate
+     * additions.
+     */
     private long lowest;
 
     private long highest;
 
-    /** The least and the most that the additions that began, and did not fail, can make. */
+    /**
+     * The lower bound of any read so far: the sum of the negative additions that began and did not
+     * fail.
+     */
     private long least;
 
     private long most;
@@ -38,19 +44,25 @@ final class CounterContent extends Content {
 
     private @Nullable BigInteger reachable;
 
-    /** Tells whether {@code sum} is that of what was acknowledged and some of the rest. */
+    /**
+     * Returns whether {@code sum} equals the acknowledged sum plus some subset of the indeterminate
+     * additions.
+     */
     boolean allows(long sum) {
       return sum >= lowest
           && sum <= highest
           && (highest - lowest > WIDEST || reachable().testBit((int) (sum - lowest)));
     }
 
-    /** Returns a bit for each sum from the lowest on: whether some of the amounts make it. */
+    /**
+     * Returns the possible final values as a bit set, in which bit i stands for {@code lowest + i}.
+     */
     private BigInteger reachable() {
       if (reachable == null) {
         BigInteger sums = BigInteger.ONE;
         for (Map.Entry<Long, Integer> one : unanswered.entrySet()) {
-          // 1, 2, 4 … at once, and the rest: together they make every number up to the count.
+          // Split the count into groups of 1, 2, 4, … and a remainder. Subsets of these groups give
+          // every number up to the count.
           int left = one.getValue();
           for (int times = 1; left > 0; times *= 2) {
             int taken = Math.min(times, left);
@@ -129,7 +141,7 @@ final class CounterContent extends Content {
     }
   }
 
-  /** Returns what a read told; a counter that was never touched may answer null. */
+  /** Returns the result of a read. Null, which an untouched counter may return, counts as 0. */
   private long value(int event) {
     return switch (history.value(event)) {
       case Json.Int(long value) -> value;

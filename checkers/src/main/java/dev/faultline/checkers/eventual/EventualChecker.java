@@ -25,23 +25,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires of a set or a counter that every node ends with all that was added.
+ * Checks that every node of an eventually consistent set or counter converges to all additions.
  *
- * @param name {@code g-set} or {@code broadcast}, which are judged in the same way; {@code
- *     g-counter}, to which nothing below 0 is added, or {@code pn-counter}
- * @param settling how long it may take until every node knows of a change
+ * @param name the model: {@code g-set} or {@code broadcast}, which are checked identically; {@code
+ *     g-counter}, which allows no negative additions; or {@code pn-counter}
+ * @param settling the maximum time for an update to reach every node
  */
 public record EventualChecker(String name, Duration settling) implements Checker {
 
-  /** The counter that may also be decreased. */
+  /** The name of the counter model that also allows decrements. */
   public static final String BOTH_WAYS = "pn-counter";
 
-  /** How long a store may take to settle unless the user says something else. */
+  /** The default convergence time. */
   public static final Duration USUAL_SETTLING = Duration.ofSeconds(5);
 
   /**
-   * Returns a checker for a store that settles within {@code seconds}, or the usual time if that is
-   * empty; empty if it is no such number.
+   * Returns a checker with a convergence time of {@code seconds}, or the default if that string is
+   * empty. Returns empty if it is not a non-negative number.
    */
   public static Optional<Checker> of(String name, String seconds) {
     try {
@@ -88,7 +88,10 @@ public record EventualChecker(String name, Duration settling) implements Checker
         .by(name, startNanos);
   }
 
-  /** Returns when the store can have settled after the last change and the last fault. */
+  /**
+   * Returns the time by which the store must have converged after the last update and the last
+   * fault.
+   */
   private long calmNanos(History history, int lastChange) {
     long calm = lastChange < 0 ? 0 : history.timeNanos(lastChange) + settling.toNanos();
     if (!settling.isZero()) {
@@ -113,8 +116,8 @@ public record EventualChecker(String name, Duration settling) implements Checker
   private record Reader(String key, String node) {}
 
   /**
-   * Returns the reads that must tell all of it: of each key the last one of each node, begun after
-   * the store had time to settle. A history without times is taken to have waited long enough.
+   * Returns the final reads: each node's last read of each key, if it began after the store must
+   * have converged. In a history without timestamps, any read after the last update qualifies.
    */
   private static Collection<Integer> finalReads(Content content, int lastChange, long calmNanos) {
     History history = content.history;
@@ -144,7 +147,7 @@ public record EventualChecker(String name, Duration settling) implements Checker
         .formatted(why, name);
   }
 
-  /** What a history says of the content of a store, gathered event by event. */
+  /** Accumulates the expected content of the store, event by event, and checks reads against it. */
   abstract static class Content {
 
     final EventualChecker checker;
@@ -162,7 +165,10 @@ public record EventualChecker(String name, Duration settling) implements Checker
 
     abstract void see(int event);
 
-    /** Judges a read that must tell all, once everything was seen. */
+    /**
+     * Checks a final read, which must reflect all updates. Call this after all events have been
+     * processed.
+     */
     abstract void mustBeAll(int read);
 
     abstract long acknowledged();
@@ -171,7 +177,10 @@ public record EventualChecker(String name, Duration settling) implements Checker
       return Synonyms.usual(f).equals("read");
     }
 
-    /** Returns who answered: a node, or what the process talked to. */
+    /**
+     * Returns the name of the node that served the operation, or of the client if the node is
+     * unknown.
+     */
     final String node(int event) {
       String node = history.node(history.counterpart(event));
       return node == null ? witness.client(event) : node;

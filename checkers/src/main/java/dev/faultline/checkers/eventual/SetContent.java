@@ -13,28 +13,31 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A set that only grows, with {@code add x} or {@code broadcast x}, and {@code read}, which answers
- * with a list: every node ends with all that was added.
+ * Checks a grow-only set with {@code add x} or {@code broadcast x}, and {@code read}, which returns
+ * a list. Every node must eventually contain all added elements.
  */
 final class SetContent extends Content {
 
   private static final Set<String> ADDS = Set.of("add", "broadcast", "publish", "insert");
 
-  /** Says who its neighbours are to each node, before a broadcast begins. */
+  /** The operation that sends each node its neighbors before a broadcast test. It is ignored. */
   private static final String TOPOLOGY = "topology";
 
   private record Element(String key, Json value) {}
 
-  /** What is known of an element: events, or -1. */
+  /** The known state of an element. Events are given as history indexes, or -1 if there is none. */
   private static final class Fate {
     private final int invocation;
 
     private boolean failed = true;
 
-    /** What told first that it is there: the acknowledgement, or a read. */
+    /**
+     * The first event that proved the element present: the acknowledgement of its addition, or a
+     * read.
+     */
     private int known = -1;
 
-    /** How often it was added until now, and which read told of it last. */
+    /** The number of additions of this element that were invoked so far. */
     private int additions;
 
     private int readBy = -1;
@@ -159,7 +162,7 @@ final class SetContent extends Content {
             EventualAnomaly.MISSING_ELEMENT, key, claim, fate.invocation, fate.known, event));
   }
 
-  /** Tells whether every node must know of an element when it is {@code asked}. */
+  /** Returns whether a read invoked at the event {@code asked} must contain the element. */
   private boolean isDue(Fate fate, int asked) {
     return fate.known >= 0
         && fate.known < asked

@@ -1,30 +1,31 @@
 /**
- * Sets and counters whose nodes agree in the end: the grow-only set, the broadcast and the counters
- * of Maelstrom.
+ * Checks eventually consistent sets and counters, as in Maelstrom's grow-only set, broadcast and
+ * counter workloads.
  *
- * <p><b>Problem.</b> Such a store answers from what one node knows. Until all have heard of a
- * change, a read may miss it, and no order of the operations explains what was read. What it
- * promises is that nothing acknowledged is lost, that nothing comes from nowhere or is there twice,
- * and that every node knows all of it once the changes have stopped.
+ * <p><b>Problem.</b> Such a store answers from one node's local state. A read may miss a change
+ * until it has propagated, so no total order of operations explains the results. The store
+ * guarantees only that no acknowledged update is lost, that nothing is invented or duplicated, and
+ * that all nodes converge once updates stop.
  *
- * <p><b>Design.</b> {@link dev.faultline.checkers.eventual.EventualChecker} finds the reads that
- * must tell all: the last one of each node, begun after the last change and after the last fault
- * was removed, and as much later as the store needs to settle. How long that is no history tells.
- * It is {@link dev.faultline.checkers.eventual.EventualChecker#USUAL_SETTLING} unless the user says
- * so ({@code g-set=10} settles within 10 seconds). Without such a read the verdict is UNKNOWN.
+ * <p><b>Design.</b> {@link dev.faultline.checkers.eventual.EventualChecker} identifies the final
+ * reads, which must be complete. A final read is a node's last read, if it began at least the
+ * convergence time after the last update and the end of the last fault. A history does not record
+ * the convergence time. It defaults to {@link
+ * dev.faultline.checkers.eventual.EventualChecker#USUAL_SETTLING}, and the user can override it:
+ * {@code g-set=10} allows 10 seconds. Without any final read, the verdict is UNKNOWN.
  *
- * <p>{@code SetContent} requires that these reads have every element whose addition was
- * acknowledged, or that was read so long before. {@code CounterContent} requires that they are a
- * sum of all acknowledged changes and of any of those without an answer. Earlier reads may be late,
- * but tell of nothing that had not begun by then. {@code EventualCheckersTest} holds all of it.
+ * <p>{@code SetContent} requires final reads to contain every element that was acknowledged or read
+ * at least the convergence time earlier. {@code CounterContent} requires them to equal the sum of
+ * all acknowledged additions and some subset of the indeterminate ones. Earlier reads may be stale,
+ * but must not reflect updates that had not begun. Tested by {@code EventualCheckersTest}.
  *
  * <p><b>Example.</b>
  *
  * <pre>
  *    1.0 s  n1  broadcast 7  ok
- *    1.1 s  n2  read []            nothing wrong: n2 has not heard of 7 yet
+ *    1.1 s  n2  read []            allowed: 7 has not reached n2 yet
  *    9.0 s  n1  read [7]
- *    9.0 s  n2  read []            7 is lost: nothing changed for 8 s, and n2 lacks it
+ *    9.0 s  n2  read []            violation: n2 still lacks 7 after 8 s without updates
  * </pre>
  */
 @NullMarked

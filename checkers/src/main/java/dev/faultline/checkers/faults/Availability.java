@@ -13,21 +13,22 @@ import java.util.OptionalLong;
  * The effect of one fault on clients.
  *
  * @param window the fault
- * @param operations those that ended within it
- * @param nanosToFirstOk from its removal to the first {@code ok} of an operation invoked after it;
- *     empty if there was none, or if it was never removed
+ * @param operations the outcomes of the operations that completed during the fault
+ * @param nanosToFirstOk the time from the fault's removal to the first {@code ok} of an operation
+ *     invoked after it; empty if there was none, or if the fault was never removed
  */
 public record Availability(
     FaultWindow window, OutcomeCounts operations, OptionalLong nanosToFirstOk) {
 
-  /** Returns what clients of {@code history} saw of each of its {@code faults}. */
+  /** Returns the effect of each of the {@code faults} on the clients of {@code history}. */
   public static List<Availability> of(History history, FaultWindows faults) {
     return faults.windows().stream().map(window -> of(history, window)).toList();
   }
 
   /**
-   * Returns, by kind of fault, the median time from removal to the first {@code ok}, in
-   * nanoseconds; of an even number the upper one. Kinds without any are left out.
+   * Returns the median time from removal to the first {@code ok} for each kind of fault, in
+   * nanoseconds. For an even number of samples this is the upper median. Kinds without samples are
+   * omitted.
    */
   public static Map<String, Long> medianNanosToFirstOk(List<Availability> all) {
     Map<String, List<Long>> byKind = new LinkedHashMap<>();
@@ -53,8 +54,9 @@ public record Availability(
   }
 
   /**
-   * Returns the time from {@code fromNanos} to the first {@code ok} of an operation invoked since;
-   * a fault may be in place, or gone, only a while after its {@code event}.
+   * Returns the time from {@code fromNanos} to the first {@code ok} of an operation invoked since
+   * then and after {@code event}. The time is a separate argument because a fault may take effect,
+   * or end, some time after its event.
    */
   public static OptionalLong nanosToFirstOk(History history, int event, long fromNanos) {
     for (int i = event + 1; i < history.size(); i++) {

@@ -4,18 +4,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One fault, from its beginning to its removal.
+ * One injected fault, from its start to its removal.
  *
- * @param id the step of the plan, such as {@code f3}
- * @param fault the kind, such as {@code partition}
- * @param detail what exactly was done, such as {@code isolate n1 (leader)}; may be empty
- * @param targets the nodes that it hit
- * @param startNanos when it was in place, in nanoseconds since the run began; when it began to be
- *     applied if the history does not tell
- * @param stopNanos when it was removed, or {@link #NEVER}
- * @param effect whether it was seen to do anything
- * @param startEvent index of its start in the history
- * @param stopEvent index of its stop, or -1 if it was never removed
+ * @param id the identifier of its step in the fault plan, such as {@code f3}
+ * @param fault the kind of fault, such as {@code partition}
+ * @param detail a description of the exact action, such as {@code isolate n1 (leader)}; may be
+ *     empty
+ * @param targets the affected nodes
+ * @param startNanos when the fault was in place, in nanoseconds since the start of the run; if the
+ *     history does not record that, when its injection began
+ * @param stopNanos when the fault was removed, or {@link #NEVER}
+ * @param effect whether the fault had an observable effect
+ * @param startEvent the history index of its start event
+ * @param stopEvent the history index of its stop event, or -1 if it was never removed
  */
 public record FaultWindow(
     String id,
@@ -28,23 +29,26 @@ public record FaultWindow(
     int startEvent,
     int stopEvent) {
 
-  /** The stop of a fault that was never removed. */
+  /** The stop time of a fault that was never removed. */
   public static final long NEVER = -1;
 
-  /** Whether a fault did what it should, as probes observed it. */
+  /** Whether a fault had its intended effect, as verified by probes. */
   public enum Effect {
-    /** It was seen to work. */
+    /** The intended effect was observed. */
     EFFECTIVE,
-    /** It was not applied: there was no leader to hit, or its target was already down. */
+    /**
+     * The fault was not applied, because there was no leader to target or the target was already
+     * down.
+     */
     SKIPPED,
-    /** It was applied and nothing came of it. */
+    /** The fault was applied but had no observable effect. */
     INEFFECTIVE,
-    /** It is not known yet, or never became known. */
+    /** The effect has not been determined. */
     PENDING;
 
     private final String word = name().toLowerCase(Locale.ROOT);
 
-    /** Returns the word for it in histories. */
+    /** Returns the name of this effect in history files. */
     public String word() {
       return word;
     }
@@ -59,8 +63,8 @@ public record FaultWindow(
   }
 
   /**
-   * Tells whether it was active at any time from one event to another, by their order, which also a
-   * history without times has.
+   * Returns whether the fault was active at any point between two event indexes, inclusive. This
+   * also works for histories without timestamps.
    */
   public boolean isActiveBetween(int fromEvent, int toEvent) {
     return startEvent <= toEvent && (!isStopped() || fromEvent <= stopEvent);
@@ -71,7 +75,7 @@ public record FaultWindow(
         id, fault, detail, targets, startNanos, nanos, effect, startEvent, event);
   }
 
-  /** Returns the same fault with what was told of it later. */
+  /** Returns a copy with the kind, detail, targets and effect that a later event reported. */
   FaultWindow told(String kind, String later, List<String> nodes, Effect seen) {
     return new FaultWindow(
         id, kind, later, nodes, startNanos, stopNanos, seen, startEvent, stopEvent);

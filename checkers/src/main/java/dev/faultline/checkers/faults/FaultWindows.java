@@ -17,18 +17,21 @@ import java.util.stream.Stream;
 /**
  * The faults and phases of a run.
  *
- * @param windows the faults, by their start
+ * @param windows the faults, ordered by their start
  * @param phases the phases, in order
  */
 public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
 
-  /** The member of a fault's end that says when it was in place, in nanoseconds. */
+  /** The member of a stop event with the time at which the fault was in place, in nanoseconds. */
   public static final String PLACED = "placedNanos";
 
-  /** The member of a fault that says who told of it, if it is none of the nemesis's own. */
+  /**
+   * The member of a fault event that names the external tool that reported the fault. Absent for
+   * the nemesis's own faults.
+   */
   public static final String TOLD_BY = "toldBy";
 
-  /** The member of the phase {@code main} that names the kinds of such faults. */
+  /** The member of the phase {@code main} that lists the kinds of externally injected faults. */
   public static final String TOLD = "told";
 
   private static final String START = "start";
@@ -40,7 +43,7 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
     phases = List.copyOf(phases);
   }
 
-  /** Reads the nemesis events of {@code history}, which may be Jepsen's. */
+  /** Parses the nemesis events of {@code history}, in Faultline's or Jepsen's format. */
   public static FaultWindows of(History history) {
     Map<String, FaultWindow> windows = new LinkedHashMap<>();
     JepsenFaults others = new JepsenFaults(history);
@@ -56,12 +59,12 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
       FaultWindow told = told(history, i);
       switch (history.f(i)) {
         case START -> windows.put(told.id(), told);
-        // Skipped faults may be noted by their end alone.
+        // A skipped fault may have only a stop event.
         case STOP ->
             windows.put(told.id(), ended(windows.getOrDefault(told.id(), told), told, value));
         case PHASE -> phases.add(new Phase(text(value, PHASE), history.timeNanos(i), i, value));
         default -> {
-          // There may be more to note one day.
+          // Ignore other nemesis events, for forward compatibility.
         }
       }
     }
@@ -79,7 +82,10 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
     return phases.stream().filter(phase -> phase.name().equals(name)).findFirst();
   }
 
-  /** Returns the kinds of fault that were planned; empty if the history does not tell. */
+  /**
+   * Returns the kinds of fault that were planned, or an empty list if the history does not record
+   * them.
+   */
   public List<String> plannedFaults() {
     return phase(Phase.MAIN)
         .map(phase ->
@@ -90,12 +96,12 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
         .orElse(List.of());
   }
 
-  /** Returns the fault of which {@code event} tells, as if that were its beginning. */
+  /** Parses a start or stop event into a window that starts at that event. */
   private static FaultWindow told(History history, int event) {
     Json value = history.value(event);
     String id = text(value, "id");
     return new FaultWindow(
-        id.isEmpty() ? "#" + event : id, // Without an id it is told apart by its event.
+        id.isEmpty() ? "#" + event : id, // Without an id, the event index identifies it.
         text(value, "fault"),
         text(value, "detail"),
         texts(value, "targets"),
@@ -106,7 +112,7 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
         -1);
   }
 
-  /** Returns the fault that has {@code begun}, with what its {@code end} tells. */
+  /** Merges the windows parsed from a fault's start event and its stop event. */
   private static FaultWindow ended(FaultWindow begun, FaultWindow end, Json value) {
     return new FaultWindow(
         begun.id(),

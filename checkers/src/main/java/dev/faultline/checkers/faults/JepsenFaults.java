@@ -14,28 +14,31 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Faults as Jepsen's nemeses note them: by functions that begin and end them, each written when it
- * is asked for and again when it is done.
+ * Extracts fault windows from the events of Jepsen's nemeses. Jepsen starts and stops faults with
+ * nemesis operations, and logs each twice: when it is invoked and when it completes.
  *
- * <p>{@code start-partition} begins what {@code stop-partition} ends; other pairs are in the
- * tables. {@code start} alone begins what {@code stop} ends, but where a history kills processes it
- * starts them. A fault lasts from when it was asked for until its end was done.
+ * <p>{@code start-partition} starts a fault that {@code stop-partition} ends. The tables below list
+ * other pairs. A bare {@code start} starts a fault that {@code stop} ends, except in histories that
+ * kill processes, where it restarts them. A fault lasts from the invocation of its start to the
+ * completion of its end.
  */
 final class JepsenFaults {
 
   private static final String START = "start";
   private static final String STOP = "stop";
 
-  /** The fault of a nemesis that does only one thing and does not say which. */
+  /** The fault name for a nemesis that has only {@code start} and {@code stop} operations. */
   private static final String NEMESIS = "nemesis";
 
   private static final String KILL = "kill";
   private static final String PARTITION = "partition";
 
-  /** What the names of nodes have and other words do not: {@code n3}, {@code 10.0.0.1}. */
+  /** Matches likely node names, which contain a digit or a dot: {@code n3}, {@code 10.0.0.1}. */
   private static final Pattern NODE = Pattern.compile("[^\\s\\d]*[\\d.][^\\s]*");
 
-  /** After so many events all nodes were spoken to. */
+  /**
+   * The number of events scanned for node names. Clients will have contacted every node by then.
+   */
   private static final int MOST_EVENTS = 10_000;
 
   private static final Map<String, String> BEGINS =
@@ -70,10 +73,10 @@ final class JepsenFaults {
 
   final List<FaultWindow> windows = new ArrayList<>();
 
-  /** The places in the list of faults that are active. */
+  /** The index in {@code windows} of each active fault, by fault name. */
   private final Map<String, Integer> active = new HashMap<>();
 
-  /** What a function ended when it was asked for; that is over when it is done. */
+  /** The windows that an invocation ended, by function. Its completion updates their end times. */
   private final Map<String, List<Integer>> ending = new HashMap<>();
 
   JepsenFaults(History history) {
@@ -127,7 +130,10 @@ final class JepsenFaults {
     };
   }
 
-  /** Returns {@code x} for {@code start-x} and {@code x-start}, if {@code word} is start. */
+  /**
+   * Extracts {@code x} from a function named {@code word-x} or {@code x-word}, such as {@code
+   * start-x}.
+   */
   private static Optional<String> named(String word, String f) {
     if (f.startsWith(word + "-")) {
       return Optional.of(f.substring(word.length() + 1));
@@ -183,19 +189,25 @@ final class JepsenFaults {
     }
   }
 
-  /** Returns what a nemesis says in words; a single one only names what to choose from. */
+  /**
+   * Returns the value if it is a text of several words. A single word only selects targets, so it
+   * yields an empty string.
+   */
   private static String detail(Json value) {
     return value instanceof Json.Text(String text) && text.strip().contains(" ") ? text : "";
   }
 
-  /** Returns the fault, which a nemesis that only starts and stops does not name. */
+  /**
+   * Returns the fault's name. For a generic start/stop nemesis, a partition is inferred from the
+   * value.
+   */
   private String name(String fault, Json value) {
     return fault.equals(NEMESIS) && isPartition(value) ? PARTITION : fault;
   }
 
   /**
-   * Tells whether {@code value} says which nodes do not hear which others: {@code [:isolated {"n1"
-   * #{"n2"}}]}, or {@code "Cut off {…}"} as text.
+   * Returns whether {@code value} describes a network partition: {@code [:isolated {"n1"
+   * #{"n2"}}]}, or the text {@code "Cut off {…}"}.
    */
   private boolean isPartition(Json value) {
     return switch (value) {
@@ -217,8 +229,8 @@ final class JepsenFaults {
   }
 
   /**
-   * Returns the nodes. They are the keys of a map, {@code {"n1" :killed}}, or stand in it under
-   * other words: {@code {:move :remove, :victim "n3"}}.
+   * Returns the nodes that a fault targets. They are either the keys of a map, as in {@code {"n1"
+   * :killed}}, or among its values, as in {@code {:move :remove, :victim "n3"}}.
    */
   private List<String> targets(Json value) {
     return switch (value) {

@@ -3,54 +3,61 @@ package dev.faultline.checkers.faults;
 import dev.faultline.checkers.json.Json;
 
 /**
- * A point that a run reached.
+ * A milestone of a run, as recorded in its history.
  *
- * @param name {@code main, heal, recovered, unrecovered, final, end, exited}…
- * @param timeNanos when, in nanoseconds since the run began
- * @param event its index in the history
- * @param value the event's whole value
+ * @param name such as {@code main, heal, recovered, unrecovered, final, end, exited}
+ * @param timeNanos nanoseconds since the start of the run
+ * @param event the index of the event in the history
+ * @param value the complete value of the event
  */
 public record Phase(String name, long timeNanos, int event, Json.Obj value) {
 
-  /** Clients and faults run side by side. */
+  /** Clients and faults run concurrently. */
   public static final String MAIN = "main";
 
   /** All faults are being removed. */
   public static final String HEAL = "heal";
 
-  /** The cluster was seen to have recovered. */
+  /** The cluster has recovered. */
   public static final String RECOVERED = "recovered";
 
-  /** The cluster was not seen to recover within its time; the value's {@link #MISSING} says why. */
+  /**
+   * The cluster did not recover before the timeout. The member {@link #MISSING} gives the reason.
+   */
   public static final String UNRECOVERED = "unrecovered";
 
-  /** The member of {@link #UNRECOVERED} that says in words what was missing, and on which node. */
+  /**
+   * The member of {@link #UNRECOVERED} that describes which recovery condition was not met, and on
+   * which node.
+   */
   public static final String MISSING = "missing";
 
-  /** The member of {@link #UNRECOVERED} that says how late the harness itself was meanwhile. */
+  /** The member of {@link #UNRECOVERED} with the harness's own scheduling delay during the wait. */
   public static final String LATE = "lateNanos";
 
-  /** The member of {@link #UNRECOVERED} that says how many tasks wanted each processor. */
+  /**
+   * The member of {@link #UNRECOVERED} with the machine's load, in runnable tasks per processor.
+   */
   public static final String TASKS_PER_PROCESSOR = "tasksPerProcessor";
 
-  /** Values are read a last time. */
+  /** The final reads are performed. */
   public static final String FINAL = "final";
 
   /** The run is over. */
   public static final String END = "end";
 
-  /** A simulated world took the power of the value's {@link #NODES} for a moment. */
+  /** The simulator briefly cut the power of the nodes listed in {@link #NODES}. */
   public static final String POWER_FAILED = "power-failed";
 
   /** The member of {@link #POWER_FAILED} that lists the nodes. */
   public static final String NODES = "nodes";
 
-  /** A node ended unasked. */
+  /** A node exited unexpectedly. */
   public static final String EXITED = "exited";
 
   /**
-   * The member of {@link #EXITED} that is there if a simulated node found a promise broken: what
-   * that is {@linkplain dev.faultline.checkers.About about}.
+   * The member of {@link #EXITED} with the {@linkplain dev.faultline.checkers.About subject} of an
+   * invariant violation. Present only if a simulated node detected one.
    */
   public static final String ABOUT = "about";
 }

@@ -1,8 +1,9 @@
 /**
- * What the nemesis did, read back from a history, and what it did to clients.
+ * Extracts the injected faults from a history, and measures their effect on clients.
  *
- * <p><b>Format.</b> The nemesis writes three kinds of event. {@code start} when a fault begins to
- * be applied, {@code stop} when it was removed, paired by {@code id}:
+ * <p><b>Format.</b> The nemesis (the fault injector) writes three kinds of event. A {@code start}
+ * event marks when it begins to apply a fault, and a {@code stop} event with the same {@code id}
+ * marks when the fault has been removed:
  *
  * <pre>{@code
  * {"process":"nemesis","type":"info","f":"start","value":{"id":"f3","fault":"partition",
@@ -11,19 +12,23 @@
  *  "targets":["n1"],"effect":"effective","detail":"isolate n1 (leader)"}}
  * }</pre>
  *
- * <p>where {@code seen} may say what was seen of the fault, or why it was not applied, and {@code
- * toldBy} that another tool has made it; and {@code phase}, which says where the run is: {@code
- * main} (with {@code faults}, the kinds that are planned, and {@code rate}, how many operations a
- * second are), {@code heal}, {@code recovered}, {@code final}, {@code end}; and {@code exited}
- * (with {@code node}, {@code code} and perhaps {@code reason}) when a node ended unasked.
+ * <p>The optional member {@code seen} describes the fault's observed effect, or why it was not
+ * applied. The optional member {@code toldBy} indicates that another tool injected it.
  *
- * <p>Jepsen's nemeses write no such values; their functions tell what begins and ends: {@code kill}
- * and {@code start}, {@code start-partition} and {@code stop-partition}, and so on.
+ * <p>A {@code phase} event marks the progress of the run: {@code main}, {@code heal}, {@code
+ * recovered}, {@code final} or {@code end}. The phase {@code main} has the members {@code faults}
+ * (the planned kinds) and {@code rate} (the planned operations per second). The phase {@code
+ * exited}, with {@code node}, {@code code} and optionally {@code reason}, records that a node
+ * exited unexpectedly.
  *
- * <p><b>Design.</b> {@link dev.faultline.checkers.faults.FaultWindows} reads those events once;
- * {@link dev.faultline.checkers.faults.Availability} counts what clients saw within a window and
- * how soon they were served after it. Members that are missing or of another type are taken as
- * absent, never as an error: a history by other hands is still worth checking.
+ * <p>Jepsen's nemeses do not write these values. Their faults are inferred from pairs of functions,
+ * such as {@code kill} and {@code start}, or {@code start-partition} and {@code stop-partition}.
+ *
+ * <p><b>Design.</b> {@link dev.faultline.checkers.faults.FaultWindows} parses these events once.
+ * {@link dev.faultline.checkers.faults.Availability} counts the outcomes of client operations
+ * during each fault, and measures how soon service resumed after it. Members that are missing or
+ * have the wrong type are treated as absent rather than as errors, so that histories from other
+ * tools can still be checked.
  *
  * <p><b>Example.</b>
  *
@@ -35,7 +40,7 @@
  * }
  * }</pre>
  *
- * <p>The tests that hold it: {@code JepsenFaultsTest}.
+ * <p>Tested by {@code JepsenFaultsTest}.
  */
 @NullMarked
 package dev.faultline.checkers.faults;

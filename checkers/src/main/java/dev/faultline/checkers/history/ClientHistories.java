@@ -15,16 +15,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The histories of clients that each wrote a file of their own, in any format, as one in our own
- * format.
+ * Merges per-client history files, in any format, into one NDJSON history.
  *
- * <p>Their times tell which event came first, and have to be of one clock. What happened at the
- * same time is taken for concurrent: invocations come first. Processes keep their numbers unless
- * two clients use the same; then each gets one by the name of its file.
+ * <p>Events are ordered by their timestamps, which must come from a single clock. Events with equal
+ * timestamps are treated as concurrent, so invocations come first. Processes keep their numbers
+ * unless two files use the same one. In that case all are renumbered by process and file name.
  */
 final class ClientHistories extends MadeText {
 
-  /** A client's history, up to its next event. */
+  /** A cursor over one client's history. */
   private static final class Client {
     private final String name;
     private final History history;

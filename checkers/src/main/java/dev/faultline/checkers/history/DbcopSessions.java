@@ -22,18 +22,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions of transactions over registers, as dbcop has them: a list of sessions, alone or in the
- * member {@code data}, each a list of transactions.
+ * Translates dbcop's histories of register transactions. The input is a list of sessions, at the
+ * top level or in the member {@code data}. Each session is a list of transactions.
  *
  * <pre>{@code
  * [[{"events": [{"Write": {"variable": 0, "version": 1}}], "committed": true}],
  *  [{"events": [{"Read": {"variable": 0, "version": 1}}, ["r", 1, null]], "committed": true}]]
  * }</pre>
  *
- * <p>Nothing tells when a transaction ran, only which came before which in its session; see {@link
- * LoneCompletions}. One that did not commit may have, as far as dbcop's clients know, if the answer
- * to the commit was lost. Version 0 is what is there before anything is written, unless a
- * transaction writes it.
+ * <p>The format has no timestamps, only the order within each session; see {@link LoneCompletions}.
+ * A transaction that is not marked as committed is indeterminate, because the response to its
+ * commit may have been lost. Version 0 denotes the initial state, unless a transaction writes it.
  */
 final class DbcopSessions {
 
@@ -43,7 +42,9 @@ final class DbcopSessions {
               + "\\s*(\\{[^{}]*(\\{\\s*)?\"variable\"|\\[\\s*\"[rw]\"\\s*,).*",
           Pattern.DOTALL);
 
-  /** A transaction, by its session and its number within that, both from 1. */
+  /**
+   * A transaction, with its session number and its position in that session, both starting at 1.
+   */
   private record Transaction(int session, int number, boolean isCommitted, List<Json> operations) {}
 
   private final Path file;
@@ -117,7 +118,10 @@ final class DbcopSessions {
     return Json.array(Json.of(writes ? "w" : "r"), variable, version);
   }
 
-  /** Returns the transactions with the first of all sessions first, then the second ones. */
+  /**
+   * Returns the transactions as NDJSON, interleaved: the first of every session, then the second,
+   * and so on.
+   */
   private String events() {
     StringBuilder lines = new StringBuilder();
     transactions.sort(Comparator.comparingInt(Transaction::number));

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation in the words in which models of Porcupine describe it. Those of Porcupine's own
- * models and of MIT's are understood, in any kind of quotes:
+ * An operation parsed from the description that a Porcupine model prints. The descriptions of
+ * Porcupine's own models and of MIT's are supported, with any style of quotes:
  *
  * <pre>{@code
  * get('x') -> 'a'          put('x', 'a')              append('x', 'b')
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * get('x') -> ('a', '1', 'OK')                        put('x', 'b', '1') -> ('ErrVersion')
  * }</pre>
  *
- * <p>The last two are of a store whose puts name the version that they replace. They become
- * operations of etcd, which has the same versions; as in MIT's model, the version that a get tells
- * is not looked at.
+ * <p>The last two come from a store whose puts specify the version that they replace. They are
+ * converted to etcd operations, which use the same versioning. As in MIT's model, the version that
+ * a get returns is ignored.
  *
- * @param f its function, in small letters
+ * @param f the function name, in lower case
  */
 record DescribedOperation(String f, List<String> arguments, List<String> result) {
 
@@ -43,7 +43,7 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
   private static final List<String> DONE = List.of("ok", "true");
   private static final List<String> REFUSED = List.of("fail", "false", "errversion", "errnokey");
 
-  /** Returns what {@code description} says; null if that is nothing that is understood. */
+  /** Parses {@code description}, or returns null if it is not a supported operation. */
   static @Nullable DescribedOperation of(String description) {
     Matcher words = WORDS.matcher(description);
     if (!words.matches()) {
@@ -76,7 +76,9 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     };
   }
 
-  /** Returns what stands between commas; null if that cannot be told. */
+  /**
+   * Splits a comma-separated list of optionally quoted values, or returns null if it is malformed.
+   */
   private static @Nullable List<String> values(String text) {
     List<String> values = new ArrayList<>();
     Matcher value = VALUE.matcher(text);
@@ -107,10 +109,11 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
   }
 
   /**
-   * Returns the invocation, and the completion that it has if it returned.
+   * Returns the invocation, and the completion to use if the operation returned.
    *
-   * @param ofTexts whether texts are appended, so that all values are texts; else a number in
-   *     quotes is a number and an empty text nothing, since models begin with either
+   * @param ofTexts whether the history has appends, in which case all values are strings. Otherwise
+   *     a quoted number is read as a number and an empty string as null, since models use either as
+   *     the initial value.
    */
   Outcome outcome(boolean ofTexts) {
     String key = arguments.size() > written() ? arguments.getFirst() : null;
@@ -133,12 +136,12 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
         invocation, f.equals(CAS) ? condition(invocation, argument) : invocation.ok(answer));
   }
 
-  /** Returns how many values it writes, or names for it; a key may stand before them. */
+  /** Returns how many trailing arguments are values. A key may precede them. */
   private int written() {
     return reads() ? 0 : f.equals(CAS) ? 2 : 1;
   }
 
-  /** Returns the transaction of etcd that does the same. */
+  /** Returns the equivalent etcd transaction. */
   private Outcome versioned(Json key) {
     if (reads()) {
       boolean isThere = !is(List.of("errnokey"));
@@ -158,7 +161,10 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     return Event.invoke(0, "txn", IndependentKeys.name(key), Json.array(parts));
   }
 
-  /** Returns the end of an operation that is refused where its condition does not hold. */
+  /**
+   * Returns the completion of a conditional operation: ok, fail if the condition was false, or info
+   * for any other result.
+   */
   private Event condition(Event invocation, Json done) {
     if (is(DONE)) {
       return invocation.ok(done);

@@ -1,15 +1,15 @@
 package dev.faultline.checkers.history;
 
 /**
- * Something that a history does not tell, and on which its verdict may depend.
+ * An ambiguity in a history: missing information on which the verdict may depend.
  *
- * @param what what is not told, and how to tell it
- * @param ofValid whether it may also make a history invalid that is valid without it; else only a
- *     violation may be none
+ * @param what describes the missing information and how to supply it
+ * @param ofValid true if even a VALID verdict is uncertain; false if only violations may be
+ *     spurious
  */
 public record Doubt(String what, boolean ofValid) {
 
-  /** Returns that {@code operations} that may have written something do not tell what. */
+  /** Returns the ambiguity that the given number of indeterminate writes have no recorded value. */
   static Doubt ofArguments(long operations) {
     return new Doubt(
         operations

@@ -13,20 +13,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a history of Jepsen's operation maps.
+ * Builds a history from Jepsen's operation maps.
  *
- * <p>Differences from this project's own format: keys of {@code jepsen.independent} are in front of
- * the value, {@code [key value]}. Where values are tagged as tuples with a key, that tells, and so
- * does {@link #OWN_KEY}; where they are not, {@link IndependentKeys} finds out.
+ * <p>Unlike Faultline's format, {@code jepsen.independent} stores the key inside the value, as
+ * {@code [key value]}. Such values are recognized by a tuple tag or by {@link #OWN_KEY}. If the
+ * file has neither, {@link IndependentKeys} detects them.
  */
 final class EdnEvents {
 
-  /** The member in which {@link HistoryExport} tells the key, or nil, where a value may mislead. */
+  /**
+   * The member in which {@link HistoryExport} writes the key, or nil, if the values alone would be
+   * ambiguous.
+   */
   static final String OWN_KEY = "faultline/key";
 
   static final String TUPLE = "jepsen.independent.Tuple";
 
-  /** What checkers read of an event; a literal that is no EDN may stand anywhere else. */
+  /** The members that checkers read. Invalid EDN literals are tolerated in all other members. */
   private static final List<Member> READ =
       List.of(
           Member.PROCESS,
@@ -45,21 +48,23 @@ final class EdnEvents {
   private boolean anyTag;
 
   /**
-   * Begins with none.
+   * Creates an empty collector.
    *
-   * @param remedy what to do about something that is no operation
+   * @param remedy the advice to give if a value is not an operation
    */
   EdnEvents(String remedy) {
     this(remedy, Map.of());
   }
 
-  /** Does the same, where {@code told} says what members mean, by their names. */
+  /**
+   * Creates an empty collector, with the user's mapping {@code told} from member names to meanings.
+   */
   EdnEvents(String remedy, Map<String, Member> told) {
     this.remedy = remedy;
     this.maker = new EventMaker(told, this::key, word -> word, false);
   }
 
-  /** Adds {@code value}, which {@code edn} has read last. */
+  /** Adds {@code value}, which must be the last value that {@code edn} read. */
   void add(Json value, EdnReader edn) {
     long line = edn.valueLine();
     int column = edn.valueColumn();
@@ -71,11 +76,12 @@ final class EdnEvents {
   }
 
   /**
-   * Adds an operation that stands at {@code line} and {@code column}.
+   * Adds the operation at {@code line} and {@code column}.
    *
-   * @param isTuple whether its value is marked as a key with a value
-   * @param mistakes the literals that are no EDN, by the members that have them
-   * @throws SyntaxException if it is none, or a checker would have to read a literal that is no EDN
+   * @param isTuple whether its value is tagged as a key-value tuple
+   * @param mistakes the errors for invalid EDN literals, by member name
+   * @throws SyntaxException if the map is not an operation, or a member that checkers read has an
+   *     invalid literal
    */
   void add(
       Map<String, Json> map,
@@ -108,12 +114,12 @@ final class EdnEvents {
   }
 
   /**
-   * Returns the history.
+   * Builds the history.
    *
-   * @param file where it was read from
-   * @param cutOff whether that ends too early
-   * @param order which order is the true one, if that is known
-   * @throws HistoryFormatException if its events do not go together
+   * @param file the source file
+   * @param cutOff whether the file is truncated
+   * @param order the authoritative event order, if known
+   * @throws HistoryFormatException if the events do not form a valid history
    */
   History build(Path file, boolean cutOff, Optional<EventOrder> order)
       throws HistoryFormatException {
@@ -128,7 +134,7 @@ final class EdnEvents {
         .history(order);
   }
 
-  /** What an operation of Jepsen does not tell is nil. */
+  /** Adds a null value to a map that has none, since Jepsen treats a missing member as nil. */
   private static Map<String, Json> withValue(Map<String, Json> map) {
     if (map.containsKey(Member.VALUE.word())
         || map.keySet().stream().anyMatch(name -> Member.VALUE.rank(name) >= 0)) {

@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Errors and meta objects, which most events do not have.
+ * Compact storage for errors and metadata, which most events do not have.
  *
- * <p>Errors repeat and are interned. Meta objects have few shapes (lists of member names), which
- * are interned, and their values go into one long array. The record at a place is: error and shape
- * in one long, and one long for each member of the shape.
+ * <p>Errors repeat, so they are interned. Metadata objects have few shapes (lists of member names),
+ * which are also interned. Each record consists of one long with the error and shape numbers,
+ * followed by one long for the value of each member.
  */
 final class ErrorsAndMeta {
 
@@ -29,7 +29,7 @@ final class ErrorsAndMeta {
     this.values = values;
   }
 
-  /** Stores error and meta and returns 1 + their place. */
+  /** Stores a record and returns its offset plus 1. */
   int add(@Nullable OperationError error, Json.@Nullable Obj meta) {
     int place = used;
     int shape = shapes.number(meta == null ? null : List.copyOf(meta.members().keySet()));
@@ -85,7 +85,7 @@ final class ErrorsAndMeta {
       if (value == null) {
         return 0;
       }
-      // One look for both: to hash a long list takes as long as to read it.
+      // A single lookup, because hashing a long list costs as much as parsing it.
       int number = numbers.computeIfAbsent(value, unused -> values.size());
       if (number == values.size()) {
         values.add(value);

@@ -13,13 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Requests and responses of etcd's robustness tests, as the transactions that the model {@code
- * etcd-kv} knows.
+ * Converts the requests and responses of etcd's robustness tests to transactions of the {@code
+ * etcd-kv} model.
  *
- * <p>A read of a range becomes an empty transaction: its keys are left out, its revision is not.
- * What leaves the keys as they are (a lease, defragmentation, compaction) and a read of an old
- * revision are left out. A put with a lease is a put: these tests let no lease expire. What the
- * model does not know, such as the end of a lease, keeps its name, so that the model says so.
+ * <p>A range read becomes an empty transaction that keeps only its revision. Requests that change
+ * no keys (lease grants, defragmentation and compaction) and reads at an old revision are dropped.
+ * A put with a lease is treated as a plain put, because leases never expire in these tests.
+ * Unsupported requests, such as revoking a lease, keep their names so that the model can report
+ * them.
  */
 public final class EtcdRecord {
 
@@ -94,7 +95,7 @@ public final class EtcdRecord {
     return new Outcome(outcome.invocation(), outcome.invocation().fail(why));
   }
 
-  /** Returns an operation of a transaction, and what it {@code found} if it is a read. */
+  /** Converts one operation of a transaction. If it is a read, {@code found} is its result. */
   private static Json operation(Json operation, Json found) {
     return switch (text(operation, "Type")) {
       case "range-operation" -> {
@@ -134,7 +135,8 @@ public final class EtcdRecord {
   }
 
   /**
-   * Returns what a read found of one key: its value, with version and revision if they are told.
+   * Returns the result of a single-key read: the value, with its version and revision if they were
+   * recorded.
    */
   private static Json seen(Json range) {
     List<Json> found = elements(range, "KVs");
@@ -149,7 +151,9 @@ public final class EtcdRecord {
         : value;
   }
 
-  /** Returns a value, of which long ones are known by their hash only. */
+  /**
+   * Converts a recorded value. Long values are recorded only as a hash, and become {@code #HASH}.
+   */
   public static Json value(Json value) {
     long hash = number(value, "Hash");
     return hash == 0 ? Json.of(text(value, "Value")) : Json.of("#" + hash);

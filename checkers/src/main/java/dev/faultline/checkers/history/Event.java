@@ -4,18 +4,19 @@ import dev.faultline.checkers.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a history: an invocation, a completion, or something that the nemesis did.
+ * One entry of a history: an invocation, a completion, or an action of the nemesis (the fault
+ * injector).
  *
- * @param timeNanos nanoseconds since the run began, never decreasing along a history
- * @param process the process, at least 0, or {@link #NEMESIS}
- * @param type what this event says
- * @param f the operation's function: {@code read}, {@code write}, {@code cas}, {@code txn}…; for
- *     the nemesis {@code start}, {@code stop} or {@code phase}
- * @param key the key that the operation is about, or null where a workload has none
- * @param value argument or result; {@link Json#NULL} where there is none
- * @param node the node that the process speaks to, or null if unknown
+ * @param timeNanos nanoseconds since the start of the run; never decreases within a history
+ * @param process the non-negative process number, or {@link #NEMESIS}
+ * @param type whether this is an invocation, or which kind of completion
+ * @param f the operation's function, such as {@code read}, {@code write}, {@code cas} or {@code
+ *     txn}; for the nemesis, {@code start}, {@code stop} or {@code phase}
+ * @param key the key that the operation accesses, or null if the workload has no keys
+ * @param value the argument or result; {@link Json#NULL} if there is none
+ * @param node the node that the process is connected to, or null if unknown
  * @param error why a completion is not {@code ok}, or null
- * @param meta what the system told beside the value, such as {@code revision}; null if nothing
+ * @param meta metadata that the system returned with the value, such as {@code revision}, or null
  */
 public record Event(
     long timeNanos,
@@ -28,25 +29,27 @@ public record Event(
     @Nullable OperationError error,
     Json.@Nullable Obj meta) {
 
-  /** The process number that stands for the nemesis; {@code "nemesis"} in a history file. */
+  /** The process number of the nemesis, written as {@code "nemesis"} in a history file. */
   public static final int NEMESIS = -1;
 
-  /** Returns the invocation of an operation, without a time: its place in the history tells. */
+  /**
+   * Returns an invocation without a timestamp. Its position in the history determines its order.
+   */
   public static Event invoke(int process, String f, @Nullable String key, Json argument) {
     return new Event(0, process, EventType.INVOKE, f, key, argument, null, null, null);
   }
 
-  /** Returns the completion of this invocation that says that it happened. */
+  /** Returns a completion of this invocation which states that the operation succeeded. */
   public Event ok(Json result) {
     return completion(EventType.OK, result, null);
   }
 
-  /** Returns the completion that says that it did not happen, and never will. */
+  /** Returns a completion which states that the operation did not take effect and never will. */
   public Event fail(OperationError why) {
     return completion(EventType.FAIL, value, why);
   }
 
-  /** Returns the completion that leaves the outcome open. */
+  /** Returns a completion which states that the outcome is unknown. */
   public Event info(OperationError why) {
     return completion(EventType.INFO, value, why);
   }
@@ -67,12 +70,12 @@ public record Event(
     return new Event(timeNanos, process, type, f, key, other, node, error, meta);
   }
 
-  /** Returns the same at another time. */
+  /** Returns a copy with a different timestamp. */
   public Event at(long otherNanos) {
     return new Event(otherNanos, process, type, f, key, value, node, error, meta);
   }
 
-  /** Tells whether the nemesis did this. */
+  /** Returns whether this is a nemesis event. */
   public boolean isNemesis() {
     return process == NEMESIS;
   }

@@ -5,20 +5,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The columns of up to {@link #EVENTS} consecutive events.
  *
- * <p>A history is a list of these, so that it grows without ever being copied.
+ * <p>A history is a list of chunks, so it can grow without copying.
  */
 final class EventChunk {
 
   /**
-   * So few that an array stays below half of G1's smallest region: larger ones would each take
-   * whole regions, and half of the memory would be lost.
+   * Keeps each array below half of G1's smallest region size. Larger arrays would be humongous
+   * objects that occupy whole regions, which would waste half of the memory.
    */
   static final int EVENT_BITS = 14;
 
   static final int EVENTS = 1 << EVENT_BITS;
   static final int EVENT_MASK = EVENTS - 1;
 
-  /** What few events differ in, so that they share it. */
+  /** The attributes that have few distinct combinations, and so are shared between events. */
   record Kind(int functionNumber, String f, @Nullable String node, EventType type) {}
 
   final long[] times = new long[EVENTS];
@@ -31,8 +31,8 @@ final class EventChunk {
   final int[] kinds = new int[EVENTS];
 
   /**
-   * For each event, 1 + the place of its error and meta in {@link ErrorsAndMeta}; null if none has
-   * any.
+   * For each event, 1 plus the offset of its record in {@link ErrorsAndMeta}. Null if no event in
+   * this chunk has an error or metadata.
    */
   int @Nullable [] extras;
 }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with events in JSON, read one by one: each on a line, as this project writes them, or
- * {@linkplain LineInput#nextObject as others do}.
+ * Streams the events of a JSON file: either one per line, as Faultline writes them, or {@linkplain
+ * LineInput#nextObject in another layout}.
  *
- * <p>What is no history is refused with its place. A last line without its line feed that is not a
- * whole event is what a killed writer leaves, and is dropped.
+ * <p>Malformed input is rejected with its position. An incomplete last line without a line feed, as
+ * a killed writer leaves behind, is dropped.
  */
 final class EventFile {
 
@@ -21,22 +21,22 @@ final class EventFile {
   interface Taker {
 
     /**
-     * Takes the event with {@code index}, which is told in {@code piece}.
+     * Accepts the event with the given index, which was parsed from {@code piece}.
      *
-     * @throws IllegalHistoryException if no history can go on like this
-     * @throws IOException if what is made of it cannot be written
+     * @throws IllegalHistoryException if the event cannot follow the previous ones
+     * @throws IOException if writing the consumer's output fails
      */
     void take(int index, Event event, LineInput piece) throws IOException;
   }
 
   /**
-   * What is known of a file once it was read.
+   * The properties of a file that are known after reading it.
    *
-   * @param isCutOff whether there was more than it holds
-   * @param inventsTimes whether some events have the time of another, because they told none
-   * @param scale what its times count
-   * @param processNames what processes are called that have names
-   * @param doubt what it does not tell, if a verdict may depend on it
+   * @param isCutOff whether the file is truncated
+   * @param inventsTimes whether some events had no timestamp and inherited that of an earlier event
+   * @param scale the unit of the timestamps
+   * @param processNames the names of named processes, by number
+   * @param doubt an ambiguity that may affect the verdict, or null
    */
   record End(
       boolean isCutOff,
@@ -55,7 +55,10 @@ final class EventFile {
   private long firstNanos;
   private boolean torn;
 
-  /** An object that is no event. Before the first and after the last one it tells of the run. */
+  /**
+   * The pending error for an object that is not an event. Such objects are accepted as run metadata
+   * before the first event and after the last.
+   */
   private @Nullable HistoryFormatException odd;
 
   private EventFile(Path file, boolean isInLines, Map<String, Member> told, Taker taker) {
@@ -66,13 +69,13 @@ final class EventFile {
   }
 
   /**
-   * Hands the events of {@code file}, plain or gzipped, to {@code taker}.
+   * Passes the events of {@code file}, plain or gzipped, to {@code taker}.
    *
-   * @param isInLines whether each event has a line of its own
-   * @param told what members mean, by their names, as far as the user says it
-   * @return what is known of it then; if {@code onlyOrdered}, empty as soon as its times go back
-   * @throws HistoryFormatException if its content is not a history
-   * @throws IOException if it cannot be read, or the taker cannot write
+   * @param isInLines whether each event is on its own line
+   * @param told the user's mapping from member names to meanings
+   * @return the file's properties, or empty if {@code onlyOrdered} is set and a timestamp decreases
+   * @throws HistoryFormatException if the content is not a history
+   * @throws IOException if reading fails, or the taker fails to write
    */
   static Optional<End> read(
       Path file, boolean isInLines, boolean onlyOrdered, Map<String, Member> told, Taker taker)
@@ -101,7 +104,7 @@ final class EventFile {
   }
 
   /**
-   * Returns false if only events in the order of their times are wanted, and this is in another.
+   * Processes one object. Returns false if {@code onlyOrdered} is set and its timestamp decreases.
    */
   private boolean read(LineInput piece, boolean onlyOrdered) throws IOException {
     try {
@@ -137,7 +140,10 @@ final class EventFile {
     return true;
   }
 
-  /** Returns what to do about a line that is no JSON, or about a file that is nothing like it. */
+  /**
+   * Returns the advice for a JSON syntax error. If the file does not start like JSON, it lists the
+   * supported formats.
+   */
   private String remedy(LineInput piece) {
     if (!isInLines) {
       return "each event must be a JSON object";

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an {@link Event} of its members, which may come from any format.
+ * Builds an {@link Event} from a map of members, independently of the file format.
  *
- * <p>A completion is understood by its invocation: it need not repeat the function, and its answer
- * may stand beside the argument. One that is {@code ok} and has an error, or a write that was
- * answered {@code false}, may have happened or not. Events of one process that is asked several
- * things at once are told apart by their {@link Member#ID}.
+ * <p>A completion is interpreted together with its invocation. It may omit the function, and may
+ * have its result in a separate member next to the argument. An {@code ok} completion with an
+ * error, or a write that returned {@code false}, is treated as indeterminate. Concurrent operations
+ * of one process are distinguished by their {@link Member#ID}.
  */
 final class EventMaker {
 
@@ -30,18 +30,18 @@ final class EventMaker {
 
   private static final String VALUE = Member.VALUE.word();
 
-  /** Functions that do nothing without an argument, so that one that is missing is a mistake. */
+  /** Functions that require an argument. */
   private static final Set<String> WITH_ARGUMENT =
       Set.of(
           "write cas put set append add remove enqueue push publish produce send broadcast txn"
               .split(" "));
 
-  /** Functions of which {@code false} says that they may not have been performed. */
+  /** Functions for which the result {@code false} means that the outcome is unknown. */
   private static final List<String> WRITES =
       List.of(
           "write", "put", "set", "append", "enqueue", "push", "publish", "produce", "send", "txn");
 
-  /** Functions that are refused with {@code false}, and then tell something. */
+  /** Functions for which the result {@code false} is a definite, meaningful rejection. */
   private static final List<String> REFUSED = List.of("cas", "acquire");
 
   private static final List<String> NO_ERROR = List.of("", "null", "nil", "none", "ok", "<nil>");
@@ -55,10 +55,12 @@ final class EventMaker {
   private final ProcessNames processes = new ProcessNames();
   private final OpenInvocations open = new OpenInvocations();
 
-  /** Processes whose invocation has no value yet. */
+  /** Processes whose pending invocation lacks a required argument. */
   private final Set<Integer> withoutValue = new HashSet<>();
 
-  /** The processes that stand for several operations of one, by that and by their ids. */
+  /**
+   * The process numbers assigned to concurrent operations, by original process and operation ID.
+   */
   private final Map<Integer, Map<Json, Integer>> lanes = new HashMap<>();
 
   private boolean someHaveTimes;
@@ -69,12 +71,13 @@ final class EventMaker {
   private @Nullable String lastSaid;
 
   /**
-   * Begins with the first event of a file.
+   * Creates a builder for the events of one file.
    *
-   * @param told what the user says of members, by their names
-   * @param keys names a key
-   * @param words returns what a function or a process is called by a text
-   * @param ofRecords whether the two events of an operation have the same members
+   * @param told the user's mapping from member names to meanings
+   * @param keys converts a JSON value to a key name
+   * @param words normalizes the name of a function or process
+   * @param ofRecords whether an invocation and its completion come from one record, and so have the
+   *     same members
    */
   EventMaker(
       Map<String, Member> told,
@@ -87,7 +90,7 @@ final class EventMaker {
     this.unread = new UnreadMembers(ofRecords);
   }
 
-  /** Tells whether {@code given} has anything of an event; a line about the whole run has not. */
+  /** Returns whether {@code given} has any member of an event. A line of run metadata has none. */
   boolean isEvent(Map<String, Json> given) {
     Map<String, Json> members = names.understood(given);
     return Stream.of("process", "f", VALUE).anyMatch(members::containsKey)
@@ -95,9 +98,9 @@ final class EventMaker {
   }
 
   /**
-   * Returns the event that has {@code given}.
+   * Builds the event with the members {@code given}.
    *
-   * @throws IllegalHistoryException if it is none
+   * @throws IllegalHistoryException if they do not form a valid event
    */
   Event make(Map<String, Json> given) {
     boolean own = names.areOwn(given);
@@ -118,7 +121,7 @@ final class EventMaker {
     Event invocation = type == EventType.INVOKE ? null : open.take(process);
     String key = keys.apply(members.getOrDefault("key", Json.NULL));
     if (!own && invocation != null && key != null && !key.equals(invocation.key())) {
-      members = names.understood(given, false); // Such as the partition that a server chose.
+      members = names.understood(given, false); // For example, the partition that the server chose.
       key = null;
     }
     Json told = members.get(VALUE);
@@ -151,14 +154,12 @@ final class EventMaker {
     return event;
   }
 
-  /**
-   * Tells whether only some of the events so far have times, so that those of others are made up.
-   */
+  /** Returns whether only some events so far had timestamps, so that the others were filled in. */
   boolean inventsTimes() {
     return someHaveTimes && someLackTimes;
   }
 
-  /** Returns the time of the last event, which one has that does not tell its own. */
+  /** Returns the time of the last event, which the next event inherits if it has no timestamp. */
   long timeNanos() {
     return timeNanos;
   }
@@ -167,7 +168,7 @@ final class EventMaker {
     return processes.byNumber();
   }
 
-  /** Returns what the events so far do not tell, if a verdict may depend on it. */
+  /** Returns an ambiguity in the events so far that may affect the verdict, if there is one. */
   Optional<Doubt> doubt() {
     long values = untold + withoutValue.size();
     return unread
@@ -179,7 +180,7 @@ final class EventMaker {
     return WITH_ARGUMENT.contains(f);
   }
 
-  /** Keeps what the events after {@code event} need, and what there is to doubt. */
+  /** Tracks pending invocations, missing arguments and unrecognized members. */
   private void note(
       Event event, @Nullable Event invocation, Map<String, Json> left, boolean lacksValue) {
     boolean isSaid = !(event.value() instanceof Json.Null);
@@ -202,7 +203,7 @@ final class EventMaker {
     if (event.type() != EventType.OK) {
       return;
     }
-    // The same few functions in turn; a look into the set each time would cost more than parsing.
+    // Skip a repeated function: a set lookup per event would cost more than parsing.
     if (isSaid
         && !event.f().equals(lastSaid)
         && invocation != null
@@ -233,8 +234,8 @@ final class EventMaker {
   }
 
   /**
-   * Returns the number of a process. One that has a name instead of a number, and asks nothing, is
-   * a nemesis.
+   * Returns the number of a process. A process that has a non-numeric name and invokes no
+   * operations is treated as the nemesis.
    */
   private int process(Json json, @Nullable EventType type) {
     if (json instanceof Json.Int(long number) && number >= 0 && number <= Integer.MAX_VALUE) {
@@ -255,7 +256,10 @@ final class EventMaker {
     return asks || processes.knows(name) ? processes.number(name) : Event.NEMESIS;
   }
 
-  /** Returns the process that stands for the operation {@code id} of {@code process}. */
+  /**
+   * Returns the process number for operation {@code id} of {@code process}. Overlapping operations
+   * get separate numbers.
+   */
   private int lane(int process, EventType type, Json id) {
     Map<Json, Integer> own = lanes.computeIfAbsent(process, unused -> new HashMap<>());
     if (type != EventType.INVOKE) {
@@ -290,7 +294,7 @@ final class EventMaker {
     return f;
   }
 
-  /** Returns the value of an event that others wrote, who may tell it in other members. */
+  /** Returns the value of an event in a foreign format, which may store it in other members. */
   private Json value(String f, Json value, Map<String, Json> members, @Nullable Event invocation) {
     Json old = members.get("old");
     Json next = members.get("new");
@@ -311,7 +315,7 @@ final class EventMaker {
     if (answer == null || !repeats) {
       return whole;
     }
-    // What only says that it went well is no answer; a read may find nothing, or true.
+    // A bare acknowledgement is not a result, but null and true are valid results of a read.
     boolean tells =
         needsArgument(f)
             ? !isAcknowledgement(answer)
@@ -328,7 +332,7 @@ final class EventMaker {
             && NO_ERROR.contains(word.toLowerCase(Locale.ROOT)));
   }
 
-  /** Tells whether a write was answered {@code false}, which it did not write. */
+  /** Returns whether a write returned {@code false} although that was not the value it wrote. */
   private static boolean isDenied(String f, Json value, @Nullable Event invocation) {
     return value instanceof Json.Bool(boolean done)
         && !done
@@ -352,12 +356,12 @@ final class EventMaker {
     };
   }
 
-  /** Returns why a completion is not ok, or what went wrong with the nemesis. */
+  /** Converts the error member of a completion or a nemesis event. */
   private static OperationError error(Json error, EventType type) {
     String told = JsonWriter.toString(error);
     boolean definite = type == EventType.FAIL;
     return switch (error) {
-      // Others write an error as a bare word; it is then its own code.
+      // Other tools write an error as a plain string, which then also serves as its code.
       case Json.Text(String word) -> new OperationError(word, word, definite);
       case Json.Obj(Map<String, Json> parts)
           when parts.get("code") instanceof Json.Text(var code) ->
@@ -405,7 +409,7 @@ final class EventMaker {
         name, name + " is " + JsonWriter.toString(found), "it must be " + what);
   }
 
-  /** The invocations that wait for their completions, by their processes. */
+  /** The pending invocations, by process. */
   private static final class OpenInvocations {
 
     private static final int FEW = 1 << 12;

@@ -13,17 +13,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the members of events by the names that this project has for them.
+ * Maps the member names of events to Faultline's canonical names.
  *
- * <p>What the user said of a name counts first, then the table in {@link Member}. What is left over
- * and does not plainly describe is kept for {@link UnreadMembers}.
+ * <p>The user's mapping takes precedence over the table in {@link Member}. Remaining members that
+ * are not clearly descriptive are kept for {@link UnreadMembers}.
  */
 final class EventMembers {
 
   private static final Set<String> OWN =
       Set.of("index", "time", "process", "type", "f", "key", "value", "node", "error", "meta");
 
-  /** Functions whose arguments may be told by two members. */
+  /** Functions whose arguments may be split over two members, for the old and the new value. */
   private static final List<String> HAVE_TWO = List.of("cas", "transfer");
 
   private static final Member[] MEMBERS = Member.values();
@@ -34,25 +34,28 @@ final class EventMembers {
   private Map<String, Json> unread = Map.of();
 
   /**
-   * Begins.
+   * Creates a mapper.
    *
-   * @param told what the user says of members, by their names
+   * @param told the user's mapping from member names to meanings
    */
   EventMembers(Map<String, Member> told) {
     this.told = told;
   }
 
-  /** Tells whether {@code members} are called as in our own format, and nothing else is there. */
+  /** Returns whether {@code members} uses only canonical names, so that no mapping is needed. */
   boolean areOwn(Map<String, Json> members) {
     return told.isEmpty() && OWN.containsAll(members.keySet());
   }
 
-  /** Returns what {@code members} mean, by the {@linkplain Member#word words} of the meanings. */
+  /** Returns the recognized members under their {@linkplain Member#word canonical names}. */
   Map<String, Json> understood(Map<String, Json> members) {
     return understood(members, true);
   }
 
-  /** Does the same; unless {@code mayHaveKey}, what looks like a key is not understood. */
+  /**
+   * Returns the recognized members. Key-like names are recognized only if {@code mayHaveKey} is
+   * set.
+   */
   Map<String, Json> understood(Map<String, Json> members, boolean mayHaveKey) {
     Map<String, Json> left = unfolded(members);
     Map<String, Json> found = new LinkedHashMap<>();
@@ -72,7 +75,8 @@ final class EventMembers {
         take(member, left, found);
       }
     }
-    String thread = best(Member.PROCESS, left); // Of a client that has several.
+    // A second process-like member identifies a thread of the client.
+    String thread = best(Member.PROCESS, left);
     Json id = thread == null ? null : left.get(thread);
     if (id != null) {
       found.putIfAbsent(Member.ID.word(), id);
@@ -103,7 +107,10 @@ final class EventMembers {
     }
   }
 
-  /** Takes our own key, beside which others may be anything, or all that name a part of it. */
+  /**
+   * Moves all key-like members to {@code keys}, as parts of a composite key. If the canonical
+   * member "key" is present, only that is used.
+   */
   private void takeKeys(Map<String, Json> left, List<Json> keys) {
     String name = best(Member.KEY, left);
     boolean goesOn = true;
@@ -118,8 +125,8 @@ final class EventMembers {
   }
 
   /**
-   * Returns {@code members} with those of an object among them that says what was called, with
-   * what: {@code "op":{"f":"read","key":"x"}}.
+   * Returns a copy of {@code members} in which a nested object with the function and its arguments
+   * is flattened, as in {@code "op":{"f":"read","key":"x"}}.
    */
   private Map<String, Json> unfolded(Map<String, Json> members) {
     Map<String, Json> all = new LinkedHashMap<>(members);
@@ -144,7 +151,7 @@ final class EventMembers {
                 && !Member.TYPE.canBe(member.getValue()));
   }
 
-  /** Takes an answer apart that says in an object how it went, and what the value is. */
+  /** Splits a result object into its value, success flag and error. */
   private void open(Map<String, Json> parts, Map<String, Json> found) {
     Map<String, Json> left = new LinkedHashMap<>(parts);
     Map<String, Json> inside = new HashMap<>();
@@ -159,15 +166,15 @@ final class EventMembers {
     }
   }
 
-  /** Returns the members of the event understood last of which it is not known what they mean. */
+  /** Returns the unrecognized members of the most recently mapped event. */
   Map<String, Json> unread() {
     return unread;
   }
 
   /**
-   * Returns the name in {@code members} that is the surest sign of {@code member}. One with a value
-   * goes before one without, and our own name is taken, with a value that it cannot have, if there
-   * is no other: the complaint is about that then.
+   * Returns the name in {@code members} that best matches {@code member}, or null. Names with a
+   * non-null value are preferred. The canonical name with an invalid value is the last resort, so
+   * that the error message refers to it.
    */
   private @Nullable String best(Member member, Map<String, Json> members) {
     String best = null;
@@ -193,7 +200,10 @@ final class EventMembers {
     return best;
   }
 
-  /** Tells whether to look for {@code member}, some names of which mean something else mostly. */
+  /**
+   * Returns whether to look for {@code member}. Some members have names that usually mean something
+   * else, and apply only in certain contexts.
+   */
   private static boolean isMeant(Member member, Map<String, Json> found) {
     return switch (member) {
       case NOTHING -> false;

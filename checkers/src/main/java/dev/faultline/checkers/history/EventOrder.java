@@ -4,11 +4,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The source that tells which of two events came first, in a history whose times go back. */
+/** Selects what determines the order of events in a history whose timestamps go backwards. */
 public enum EventOrder {
-  /** Their places in the file: its writer saw them in this order. */
+  /** File order: the writer observed the events in this order. */
   FILE("file"),
-  /** Their times: they were written later, such as both events of an operation at its end. */
+  /**
+   * Timestamp order: events were written late, for example both events of an operation at its
+   * completion.
+   */
   TIME("time");
 
   private final String word;

@@ -15,18 +15,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out in which order the events of a file happened.
+ * Determines the order in which the events of a file happened.
  *
- * <p>A checker reasons from which operations were over before others began. Mostly the order of the
- * file and that of the times are one. Where times go back they are two, and either may be the true
- * one: a recorder that writes both events of an operation at its end puts invocations too late into
- * the file, and clocks of several machines tell nothing about what happened first. No time is ever
- * changed. If both orders have the same operations over before the same others, nothing hangs on
- * it. Otherwise the history also tells its {@linkplain History#otherOrder other order}, so that
- * only what holds in both is taken for proved.
+ * <p>Checkers rely on real-time precedence: which operations completed before others began. File
+ * order and timestamp order usually agree. If timestamps go backwards, either may be correct. A
+ * recorder that writes both events of an operation at its completion places invocations too late in
+ * the file, whereas timestamps from several machines' clocks are not comparable. Timestamps are
+ * never changed. If both orders have the same precedence relation, the choice does not matter.
+ * Otherwise the history also carries the {@linkplain History#otherOrder timestamp order}, and a
+ * verdict is reported only if it holds in both.
  *
- * <p>Times in which a process is answered before it asks are in no order in which anything can have
- * happened; then the file alone tells. Calls of one process that overlap are taken for concurrent.
+ * <p>If the timestamps put a completion before its invocation, that order is impossible and only
+ * the file order is used. Overlapping calls of one process are treated as concurrent.
  */
 record EventOrderResolver(
     Path file,
@@ -36,10 +36,10 @@ record EventOrderResolver(
     @Nullable Doubt doubt) {
 
   /**
-   * Returns the history.
+   * Builds the history.
    *
-   * @param chosen which order is the true one; if empty, it is found out as far as possible
-   * @throws HistoryFormatException if the events do not go together
+   * @param chosen the authoritative order; if empty, it is inferred as far as possible
+   * @throws HistoryFormatException if the events do not form a valid history
    */
   History history(Optional<EventOrder> chosen) throws HistoryFormatException {
     if (LoneCompletions.are(events)) {
@@ -71,7 +71,10 @@ record EventOrderResolver(
             .build(cutOff, other, processNames, doubt);
   }
 
-  /** Returns the order of the times, if it is another one in which the events can have happened. */
+  /**
+   * Returns the history in timestamp order, or null if that order is impossible or equivalent to
+   * the file order.
+   */
   private @Nullable OtherOrder otherOrder(int back) {
     int[] byTime = byTime();
     try {
@@ -130,8 +133,8 @@ record EventOrderResolver(
   }
 
   /**
-   * Returns the places of the events by their times. What happened at the same time is taken for
-   * concurrent: invocations come first and completions last, as far as the order of each process
+   * Returns the event indexes sorted by timestamp. Events with equal timestamps are treated as
+   * concurrent: invocations come first and completions last, as far as each process's own order
    * allows.
    */
   private int[] byTime() {
@@ -139,7 +142,7 @@ record EventOrderResolver(
     List<Integer> places = IntStream.range(0, events.size()).boxed().sorted(inTime).toList();
     int[] ranks = new int[places.size()];
     Map<Integer, Integer> last = new HashMap<>();
-    for (int i : places) { // In the file, others may stand between those of one time.
+    for (int i : places) { // Events with equal timestamps need not be adjacent in the file.
       Integer before = last.put(event(i).process(), i);
       boolean isAtOnce = before != null && event(before).timeNanos() == event(i).timeNanos();
       ranks[i] = invokes(i) && !isAtOnce ? -1 : 0;
@@ -155,9 +158,9 @@ record EventOrderResolver(
   }
 
   /**
-   * Tells whether the same operations are over before each invocation in {@code other} as in the
-   * file. They are if their number is the same, and the first so many to end in one order are the
-   * first in the other.
+   * Returns whether the order {@code other} has the same precedence relation as the file. This
+   * holds if every invocation is preceded by the same number n of completions in both orders, and
+   * the first n completions are the same set in both.
    */
   private boolean hasSamePrecedence(int[] other) {
     int[] overBefore = new int[other.length];
@@ -193,9 +196,9 @@ record EventOrderResolver(
   }
 
   /**
-   * Returns the events {@code byTime}, with processes that do one thing at once: an operation gets
-   * a process of its own that begins while its client waits for another, as clients do it that do
-   * not wait for an answer.
+   * Returns the events in the order {@code byTime}, with at most one pending operation per process.
+   * An operation that starts while its client is waiting for another, as with pipelining clients,
+   * is assigned a new process.
    */
   private List<PlacedEvent> apart(int[] byTime) throws HistoryFormatException {
     History inFile = filled(events, HistoryBuilder.ofAnyTimes()).build();

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an {@link Event} of one line of a history file. */
+/** Parses one line of a history file into an {@link Event}. */
 final class EventParser {
 
   private final JsonReader json = new JsonReader();
@@ -19,10 +19,10 @@ final class EventParser {
   private long index = -1;
 
   /**
-   * Begins with the first event.
+   * Creates a parser for one file.
    *
-   * @param isIndexed whether the member {@code index} grows where it is there; others leave events
-   *     out and in any order
+   * @param isIndexed whether the member {@code index}, if present, must increase. Files from other
+   *     tools may omit or reorder events.
    */
   EventParser(boolean isIndexed, Map<String, Member> told) {
     this.isIndexed = isIndexed;
@@ -30,10 +30,10 @@ final class EventParser {
   }
 
   /**
-   * Parses {@code bytes[0..length)}; null if it is an object that tells nothing of an event.
+   * Parses {@code bytes[0..length)}. Returns null for an object that has no member of an event.
    *
-   * @throws SyntaxException if it is no object
-   * @throws IllegalHistoryException if it is no event
+   * @throws SyntaxException if the input is not a JSON object
+   * @throws IllegalHistoryException if the object is not a valid event
    */
   @Nullable Event parse(byte[] bytes, int length) {
     members.clear();
@@ -53,22 +53,27 @@ final class EventParser {
     }
   }
 
-  /** Returns what makes the events, and knows what is to be known of all of them. */
+  /** Returns the event builder, which holds the state accumulated over all events. */
   EventMaker maker() {
     return maker;
   }
 
-  /** Tells whether the object parsed last was read to its end, also if more follows it. */
+  /**
+   * Returns whether the last object was parsed up to its closing brace, even if more input follows.
+   */
   boolean isClosed() {
     return closed;
   }
 
-  /** Returns where the value of {@code member} begins in what was parsed last. */
+  /** Returns the position of the value of {@code member} in the last parsed object. */
   Place placeOf(String member) {
     return json.placeOf(member, -1);
   }
 
-  /** A history that was cut has gaps; where an index is not greater, lines changed places. */
+  /**
+   * Checks that indexes increase. Gaps are allowed, as in an excerpt, but a decrease means that
+   * lines were reordered.
+   */
   private void checkIndex() {
     if (isIndexed && members.get("index") instanceof Json.Int(long told)) {
       if (told <= index) {

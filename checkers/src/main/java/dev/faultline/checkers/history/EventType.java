@@ -8,23 +8,24 @@ import org.jspecify.annotations.Nullable;
 public enum EventType {
   /** The operation is about to be sent. */
   INVOKE,
-  /** It happened, exactly once, between its invocation and this event. */
+  /** The operation took effect exactly once, between its invocation and this event. */
   OK,
-  /** It did not happen and never will. */
+  /** The operation did not take effect and never will. */
   FAIL,
-  /** The outcome is unknown: it may take effect at any later moment, or never. */
+  /** The outcome is unknown: the operation may take effect at any later time, or never. */
   INFO;
 
   private final String word = name().toLowerCase(Locale.ROOT);
 
-  /**
-   * Returns the word that stands for this type in a history file: {@code invoke, ok, fail, info}.
-   */
+  /** Returns the name of this type in a history file: {@code invoke, ok, fail, info}. */
   public String word() {
     return word;
   }
 
-  /** Returns the type for which {@code word} stands, however it is written; null if none. */
+  /**
+   * Parses a type name, ignoring case, surrounding whitespace and a leading colon. Returns null if
+   * it is unknown.
+   */
   static @Nullable EventType named(String word) {
     return switch (word) {
       case "invoke" -> INVOKE;

@@ -6,14 +6,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Understands the words of events as other programs and people write them: {@code ":invoke"}, which
- * is a keyword of Clojure in JSON, or {@code "ok "}.
+ * Normalizes the spellings found in foreign and hand-written histories, such as {@code ":invoke"}
+ * (a Clojure keyword in JSON) or {@code "ok "}.
  */
 public final class EventWords {
 
   private EventWords() {}
 
-  /** Returns {@code text} without blanks around it, and without the colon of a keyword. */
+  /** Strips surrounding whitespace and the leading colon of a keyword. */
   static String plain(String text) {
     int last = text.length() - 1;
     if (last < 0 || (text.charAt(0) > ':' && text.charAt(last) > ' ')) {
@@ -24,9 +24,8 @@ public final class EventWords {
   }
 
   /**
-   * Returns the word by which checkers know what a micro-operation of a transaction does, which
-   * {@code word} names: {@code w} for {@code ":w"} and {@code "W"}, {@code write} for {@code
-   * "set"}.
+   * Returns the canonical function name of a transaction's micro-operation: {@code w} for {@code
+   * ":w"} and {@code "W"}, and {@code write} for {@code "set"}.
    */
   public static String microOperation(String word) {
     return switch (word) {
@@ -39,8 +38,8 @@ public final class EventWords {
   }
 
   /**
-   * Returns the value of a transaction with {@code null} for what its reads leave out because they
-   * do not know it yet, {@code [:r :x]}; any other value as it is.
+   * Pads a transaction's two-element reads, such as {@code [:r :x]}, with a {@code null} result.
+   * Other values are returned unchanged.
    */
   public static Json withWholeReads(Json value) {
     if (!(value instanceof Json.Array(List<Json> operations))
@@ -69,8 +68,8 @@ public final class EventWords {
   }
 
   /**
-   * Returns the function of an event that tells none, as in Elle's examples: {@code txn} if {@code
-   * value} is that of a transaction; null if it is not.
+   * Infers the function of an event that has none, as in Elle's examples. Returns {@code txn} if
+   * {@code value} looks like a transaction, and null otherwise.
    */
   static @Nullable String functionOf(EventType type, @Nullable Json value) {
     if (value == null || value instanceof Json.Null) {

@@ -13,15 +13,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events in a member of an object that also tells other things: {@code {"test": "t", "history":
- * [{"process": 0, …}]}}, in JSON or EDN. What stands before becomes blanks, what follows is left
- * out.
+ * Extracts the list of events from a JSON or EDN wrapper object, such as {@code {"test": "t",
+ * "history": [{"process": 0, …}]}}. Text before the list is replaced by spaces, and text after it
+ * is dropped.
  */
 final class EventsMember extends FilterInputStream {
 
   private static final Pattern LIST_OF_MAPS = Pattern.compile("[\\[(](?=\\s*(#\\S+\\s*)?\\{)");
 
-  /** Far enough for the first event, and not for one that stands in a value. */
+  /**
+   * Matches enough of a list to include the members of its first event, but not an event nested in
+   * a value.
+   */
   private static final Pattern FIRST =
       Pattern.compile("[\\[(]\\s*(#\\S+\\s*)?\\{[^{}]*(\\{[^{}]*}[^{}]*)*");
 
@@ -44,7 +47,7 @@ final class EventsMember extends FilterInputStream {
       String before = beginning.substring(0, lists.start());
       Matcher first = FIRST.matcher(beginning).region(lists.start(), beginning.length());
       if (HistoryFormat.isTold(before)) {
-        return null; // It is an event, and this a part of its value.
+        return null; // The outer object is an event, and this list is part of its value.
       }
       if (first.lookingAt() && HistoryFormat.isTold(first.group())) {
         text.skipNBytes(before.getBytes(UTF_8).length);

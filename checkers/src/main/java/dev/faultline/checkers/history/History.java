@@ -5,71 +5,77 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history in columns.
+ * A sequence of invocations, completions and nemesis events, stored in columns.
  *
- * <p>Events are numbered from 0 in the order of the file, which is the truth. Immutable and safe
- * for use by several threads.
+ * <p>Events are indexed from 0 in file order, which is authoritative. Histories are immutable and
+ * thread-safe.
  */
 public interface History {
 
-  /** Returns how many events there are. */
+  /** Returns the number of events. */
   int size();
 
   /**
-   * Returns where event {@code index} stands in the recording, from 0: {@code index} itself, unless
-   * this is an excerpt from a longer history. What people read names events by their places.
+   * Returns the zero-based position of event {@code index} in the original recording. This equals
+   * {@code index} unless this history is an excerpt. Reports identify events by this position.
    */
   default int place(int index) {
     return index;
   }
 
-  /** Returns the index of the event at {@code place}; -1 if it is not in here. */
+  /**
+   * Returns the index of the event at position {@code place} of the original recording, or -1 if
+   * this history does not contain it.
+   */
   default int indexOf(int place) {
     return place >= 0 && place < size() ? place : -1;
   }
 
-  /** Returns event {@code index} as an object; convenient, and slower than the columns. */
+  /**
+   * Returns event {@code index} as an object. This is convenient, but slower than the column
+   * accessors.
+   */
   Event event(int index);
 
   /**
-   * Returns the time of event {@code index}, in nanoseconds since the run began; 0 if the events
-   * {@linkplain #hasTimes have none}. Never decreases.
+   * Returns the time of event {@code index} in nanoseconds since the start of the run, or 0 if the
+   * history {@linkplain #hasTimes has no usable timestamps}. Never decreases.
    */
   long timeNanos(int index);
 
   /**
-   * Returns the time of event {@code index} as it was recorded, even where times go back and tell
-   * nothing.
+   * Returns the recorded time of event {@code index}, even if the timestamps go backwards and are
+   * unusable for ordering.
    */
   default long recordedNanos(int index) {
     return timeNanos(index);
   }
 
   /**
-   * Tells the order of the times, if they go back and the events can as well have happened in that
-   * order. This history then has the order of the file, and {@link
-   * dev.faultline.checkers.Checker#check(History, dev.faultline.checkers.Budget)} judges both.
+   * Returns the same events in timestamp order, if the timestamps go backwards and that order is
+   * also possible. This history is then in file order, and {@link
+   * dev.faultline.checkers.Checker#check(History, dev.faultline.checkers.Budget)} checks both.
    */
   default Optional<OtherOrder> otherOrder() {
     return Optional.empty();
   }
 
-  /** Tells what was left open, and may change the verdict; mostly nothing. */
+  /** Returns an ambiguity in the input that may affect the verdict. Usually empty. */
   default Optional<Doubt> doubt() {
     return Optional.empty();
   }
 
   /**
-   * Tells whether the events have times that tell what happened first; a history from elsewhere may
-   * have none. Such times never go back, so that the last one tells.
+   * Returns whether the events have timestamps that reflect their order. An imported history may
+   * have none. Such timestamps never decrease, so it suffices to examine the last event.
    */
   default boolean hasTimes() {
     return size() > 0 && timeNanos(size() - 1) > 0;
   }
 
   /**
-   * Tells whether the file that it was read from ends too early, as one does whose writer was
-   * killed: there was more after the last event, of which nothing is known.
+   * Returns whether the source file is truncated, for example because its writer was killed.
+   * Unknown events may then have followed the last one.
    */
   default boolean isCutOff() {
     return false;
@@ -83,7 +89,9 @@ public interface History {
     return "process " + process;
   }
 
-  /** Returns the name for people: {@code client 3}, or the name that the history's file gives. */
+  /**
+   * Returns the display name of a client: {@code client 3}, or the name given in the history file.
+   */
   default String clientName(int process) {
     String name = processName(process);
     return name.equals("process " + process) ? "client " + process : name;
@@ -95,7 +103,7 @@ public interface History {
   /** Returns the function of event {@code index}. */
   String f(int index);
 
-  /** Returns a number that stands for the function of event {@code index}. */
+  /** Returns a number that identifies the function of event {@code index} within this history. */
   int functionNumber(int index);
 
   /** Returns the key of event {@code index}, or null. */
@@ -104,15 +112,15 @@ public interface History {
   /** Returns the number of the key of event {@code index}, below {@link #keyCount}; 0 if none. */
   int keyNumber(int index);
 
-  /** Returns how many numbers of keys there are: one for each key, and 0 for none. */
+  /** Returns the number of distinct key numbers: one per key, plus the number 0 for no key. */
   int keyCount();
 
   /** Returns the value of event {@code index}. */
   Json value(int index);
 
   /**
-   * Returns a number that stands for the value of event {@code index}: two values of one history
-   * are equal if and only if their codes are. Cheaper than {@link #value}, which decodes it.
+   * Returns a code for the value of event {@code index}. Two values in one history are equal if and
+   * only if their codes are. This is cheaper than {@link #value}, which decodes the value.
    */
   long valueCode(int index);
 
@@ -122,12 +130,14 @@ public interface History {
   /** Returns the error of event {@code index}, or null. */
   @Nullable OperationError error(int index);
 
-  /** Returns what the system told beside the value of event {@code index}, or null. */
+  /**
+   * Returns the metadata that the system returned with the value of event {@code index}, or null.
+   */
   Json.@Nullable Obj meta(int index);
 
   /**
-   * Returns the index of the completion of the invocation {@code index}, or the invocation of the
-   * completion {@code index}; -1 if there is none.
+   * Returns the index of the matching event: the completion of an invocation, or the invocation of
+   * a completion. Returns -1 if there is none.
    */
   int counterpart(int index);
 }

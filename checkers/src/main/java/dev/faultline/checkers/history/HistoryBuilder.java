@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects events into a {@link History}.
  *
- * <p>Refuses what cannot be a history: a completion without its invocation, a process that invokes
- * while it still waits, a completion of another function than was invoked, time that decreases. Not
- * safe for use by several threads.
+ * <p>The builder rejects a completion without an invocation, an invocation by a process that has
+ * one pending, a completion whose function differs from its invocation's, and decreasing
+ * timestamps. It is not thread-safe.
  */
 public final class HistoryBuilder {
 
@@ -33,17 +33,17 @@ public final class HistoryBuilder {
   private final ValuePool values = new ValuePool();
   private final ErrorsAndMeta extras = new ErrorsAndMeta(values);
 
-  /** The numbers of kinds whose functions do nothing without an argument. */
+  /** The numbers of the kinds whose functions require an argument. */
   private final BitSet withArgument = new BitSet();
 
-  /** Functions of which some were invoked without the argument that their completion told. */
+  /** Functions for which some argument was recorded only in the completion. */
   private final Set<String> toldLate = new HashSet<>();
 
   private final Pairing pairing;
   private final boolean anyTimes;
   private int size;
 
-  /** Begins with no events. */
+  /** Creates an empty builder. */
   public HistoryBuilder() {
     this(false);
   }
@@ -54,8 +54,8 @@ public final class HistoryBuilder {
   }
 
   /**
-   * Returns a builder that takes times that go back. Its history {@linkplain History#hasTimes has
-   * no times}, since they do not tell what happened first.
+   * Returns a builder that accepts decreasing timestamps. Its history {@linkplain History#hasTimes
+   * has no usable timestamps}, since they do not reflect the order.
    */
   static HistoryBuilder ofAnyTimes() {
     return new HistoryBuilder(true);
@@ -66,7 +66,7 @@ public final class HistoryBuilder {
     return size;
   }
 
-  /** Returns the time of the event appended last, in nanoseconds; 0 at the beginning. */
+  /** Returns the time of the last appended event in nanoseconds, or 0 if there is none. */
   public long lastTimeNanos() {
     return pairing.lastTimeNanos();
   }
@@ -74,7 +74,8 @@ public final class HistoryBuilder {
   /**
    * Appends {@code event} and returns its index.
    *
-   * @throws IllegalHistoryException if no history can go on like this; nothing was appended then
+   * @throws IllegalHistoryException if the event cannot follow the previous ones; it is then not
+   *     appended
    */
   public int append(Event event) {
     int index = size;
@@ -106,8 +107,8 @@ public final class HistoryBuilder {
   }
 
   /**
-   * Gives an invocation without an argument the one that its completion tells: a client may make up
-   * what it writes after it was asked to.
+   * Copies a missing argument from the completion to its invocation. Some clients choose the value
+   * to write only after the operation was invoked.
    */
   private void takeArgument(int invocation, Event completion) {
     EventChunk chunk = chunks.get(invocation >>> EventChunk.EVENT_BITS);
@@ -121,13 +122,16 @@ public final class HistoryBuilder {
     }
   }
 
-  /** What only says that something was done is no argument. */
+  /** Returns false for null and for mere acknowledgements, such as a boolean or "ok". */
   private static boolean isArgument(Json value) {
     return !(value instanceof Json.Null || value instanceof Json.Bool)
         && !(value instanceof Json.Text(String word) && word.equalsIgnoreCase("ok"));
   }
 
-  /** Returns that some arguments are not known which other completions tell, if there are such. */
+  /**
+   * Returns an ambiguity if arguments are recorded only in completions and some indeterminate
+   * operations therefore lack one. Otherwise returns null.
+   */
   private @Nullable Doubt untold() {
     if (toldLate.isEmpty()) {
       return null;
@@ -146,8 +150,8 @@ public final class HistoryBuilder {
   }
 
   /**
-   * Returns the number of the kind of {@code event}, which is one of few. They are not found by
-   * their hashes: what the JDK makes to hash a record takes a short check a tenth of its time.
+   * Interns the kind of {@code event} and returns its number. This avoids hashing the record,
+   * because bootstrapping a record's {@code hashCode} takes a tenth of the time of a short check.
    */
   private int kind(Event event) {
     int function = functions.number(event.f());
@@ -169,12 +173,12 @@ public final class HistoryBuilder {
   }
 
   /**
-   * Does the same, and has the history tell more.
+   * Builds the history with additional properties.
    *
-   * @param cutOff whether it {@linkplain History#isCutOff is cut off}
-   * @param otherOrder the {@linkplain History#otherOrder order} of its times, if that is another
-   * @param processNames the names of processes that have some
-   * @param doubt what the events do not tell, if there is something
+   * @param cutOff whether the source file {@linkplain History#isCutOff is truncated}
+   * @param otherOrder the {@linkplain History#otherOrder timestamp order} if it differs, or null
+   * @param processNames the names of named processes, by number
+   * @param doubt an ambiguity in the input, or null
    */
   History build(
       boolean cutOff,
@@ -191,10 +195,10 @@ public final class HistoryBuilder {
   }
 
   /**
-   * Returns an excerpt from a longer history; this builder must not be used afterwards.
+   * Builds an excerpt of a longer history. This builder must not be used afterwards.
    *
-   * @param places where in the longer one each event stands, ascending
-   * @param timed whether the longer one has times
+   * @param places the position of each event in the longer history, ascending
+   * @param timed whether the longer history has timestamps
    */
   public History buildExcerpt(int[] places, boolean timed) {
     int[] used = places.length == size ? places : Arrays.copyOf(places, size);
@@ -202,10 +206,10 @@ public final class HistoryBuilder {
   }
 
   /**
-   * Returns the time of event {@code index} as its file tells it, from which its own times are
-   * made.
+   * Returns the raw timestamp of event {@code index}, before conversion to nanoseconds since the
+   * start of the run.
    *
-   * @param history one that was built here
+   * @param history a history built by this class
    */
   static long toldTime(History history, int index) {
     return ((Columns) history).chunk(index).times[index & EventChunk.EVENT_MASK];

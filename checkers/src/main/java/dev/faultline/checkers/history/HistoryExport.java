@@ -17,7 +17,8 @@ public final class HistoryExport {
   private HistoryExport() {}
 
   /**
-   * Writes {@code history} to {@code file}, as EDN if that is how its name ends, else as NDJSON.
+   * Writes {@code history} to {@code file}: as EDN if the name ends in {@code .edn}, and otherwise
+   * as NDJSON.
    */
   public static void write(History history, Path file) throws IOException {
     boolean edn = file.toString().toLowerCase(Locale.ROOT).endsWith(".edn");
@@ -28,7 +29,7 @@ public final class HistoryExport {
    * Writes {@code history} to {@code file}.
    *
    * @param format {@link HistoryFormat#NDJSON} or {@link HistoryFormat#EDN}
-   * @throws IllegalArgumentException if histories are not written in that format
+   * @throws IllegalArgumentException for any other format
    */
   public static void write(History history, HistoryFormat format, Path file) throws IOException {
     if (format != HistoryFormat.NDJSON && format != HistoryFormat.EDN) {
@@ -52,21 +53,25 @@ public final class HistoryExport {
   /**
    * Writes events as lines of Jepsen's {@code history.edn}.
    *
-   * <p>A key goes in front of the value, as {@code jepsen.independent} has it, and functions of
-   * transactions are keywords, so that Elle reads them. {@code :node} and {@code :meta} are ours;
-   * others look past them, and {@link HistoryImport} reads them back. So is {@code :faultline/key},
-   * which is there where a value may be mistaken for a key with a value, or the other way round.
+   * <p>A key is written as {@code [key value]}, as in {@code jepsen.independent}, and the functions
+   * of micro-operations are keywords, so that Elle can read them. {@code :node}, {@code :meta} and
+   * {@code :faultline/key} are extensions that other tools ignore and {@link HistoryImport} reads
+   * back. The last is written only if plain values could be mistaken for key-value pairs, or vice
+   * versa.
    */
   static final class EdnLines {
 
-    /** A function, a key and a value. */
+    /** The length of a micro-operation: function, key and value. */
     private static final int MICRO_OPERATION = 3;
 
     private static final List<String> FUNCTIONS = List.of("r", "w", "append");
 
     private EdnLines() {}
 
-    /** Tells whether readers would find other keys in the values of {@code history} than it has. */
+    /**
+     * Returns whether a reader would infer the wrong keys from the exported values of {@code
+     * history}.
+     */
     static boolean mayMislead(History history) {
       IndependentKeys guess = new IndependentKeys();
       boolean all = true;
@@ -87,7 +92,10 @@ public final class HistoryExport {
       return any ? !all || !guess.found() : guess.found();
     }
 
-    /** Appends the line of an event; tells its key also by itself if {@code withKey}. */
+    /**
+     * Appends the line of one event. If {@code withKey} is set, the key is also written as a
+     * separate member.
+     */
     static void append(StringBuilder out, History history, int index, boolean withKey) {
       Event event = history.event(index);
       out.append("{:index ").append(index);
@@ -156,7 +164,10 @@ public final class HistoryExport {
           && FUNCTIONS.contains(f);
     }
 
-    /** Returns the key of the operation: a completion need not repeat it, but a pair has to. */
+    /**
+     * Returns the key of the event's operation. A completion may omit the key, but its {@code [key
+     * value]} pair needs it.
+     */
     private static @Nullable String key(History history, int index) {
       int invocation = history.type(index) == EventType.INVOKE ? -1 : history.counterpart(index);
       return history.key(invocation < 0 ? index : invocation);

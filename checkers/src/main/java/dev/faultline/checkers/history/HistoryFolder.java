@@ -20,13 +20,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files with the history in a folder: this project's own {@code history.ndjson}, what Jepsen
- * leaves in its store, what the clients of etcd's robustness tests report, one file for each
- * client, or what each of Kafka's verifiable producers and consumers printed.
+ * Finds the history files in a directory. The supported layouts are Faultline's {@code
+ * history.ndjson}, Jepsen's store, the client reports of etcd's robustness tests, one file per
+ * client, and the output of Kafka's verifiable producers and consumers.
  */
 public final class HistoryFolder {
 
-  /** The best first: a log has no more than the operations, and the text no times. */
+  /**
+   * File names in order of preference. A log contains only the operations, and {@code history.txt}
+   * has no timestamps.
+   */
   private static final List<String> NAMES =
       List.of("history.ndjson", "history.edn", "history.edn.gz", "history.txt", "jepsen.log");
 
@@ -43,8 +46,8 @@ public final class HistoryFolder {
   private HistoryFolder() {}
 
   /**
-   * Returns the files that make up the history in {@code folder}, one after the other; none if
-   * there is none.
+   * Returns the files that make up the history in {@code folder}, in order, or an empty list if it
+   * has no history.
    */
   public static List<Path> files(Path folder) throws IOException {
     for (String name : NAMES) {
@@ -58,9 +61,9 @@ public final class HistoryFolder {
   }
 
   /**
-   * Returns the one text that {@code files} make up, which are those of a folder.
+   * Combines the history files of one directory into a single stream.
    *
-   * @throws HistoryFormatException if they do not go together
+   * @throws HistoryFormatException if the files cannot be merged
    */
   public static InputStream joined(List<Path> files) throws IOException {
     Path first = files.getFirst();
@@ -76,8 +79,8 @@ public final class HistoryFolder {
   }
 
   /**
-   * Returns the files whose names differ in their numbers only, if there are events in them and no
-   * others are like them; else what the tools of Kafka printed.
+   * Returns the group of event files whose names differ only in their digits, if there is exactly
+   * one such group. Otherwise returns the output files of Kafka's tools.
    */
   private static List<Path> ofAnyClients(Path folder) throws IOException {
     List<Path> files;
@@ -112,17 +115,17 @@ public final class HistoryFolder {
   }
 
   /**
-   * Returns what the watches of etcd's robustness tests were told, if {@code folder} is a report of
-   * them.
+   * Returns the files with watch responses, if {@code folder} is a report of etcd's robustness
+   * tests.
    */
   public static List<Path> watches(Path folder) throws IOException {
     return ofClients(folder, WATCHES);
   }
 
   /**
-   * Returns the JSON objects in {@code file}, one after the other or in an array.
+   * Returns the JSON objects in {@code file}, which may be concatenated or in an array.
    *
-   * @throws HistoryFormatException if something else is there
+   * @throws HistoryFormatException if the file contains anything else
    */
   public static List<Json> objects(Path file) throws IOException {
     List<Json> all = new ArrayList<>();

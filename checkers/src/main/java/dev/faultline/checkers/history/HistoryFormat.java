@@ -6,48 +6,51 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The formats in which histories come. */
+/** The supported file formats of histories. */
 public enum HistoryFormat {
-  /** One JSON object a line: this project's own. */
+  /** One JSON object per line. This is Faultline's native format. */
   NDJSON("ndjson"),
-  /** JSON in other layouts: one array, objects over several lines, or operations by Porcupine. */
+  /** JSON in other layouts: one array, multi-line objects, or Porcupine's operation records. */
   JSON("json"),
-  /** One EDN map an operation, one after the other or in one list: Jepsen's, Knossos's. */
+  /** One EDN map per event, concatenated or in one list, as Jepsen and Knossos write them. */
   EDN("edn"),
   /** Lines of Jepsen's log, or of its {@code history.txt}. */
   JEPSEN_LOG("jepsen-log");
 
-  /** What to tell those who have something else. */
+  /** The advice for input in an unsupported format. */
   static final String KNOWN =
       "a history must be NDJSON (one JSON object per line), JSON, EDN (Jepsen's history.edn), a"
           + " Jepsen log, or a table with a header such as process,type,f,key,value";
 
   /**
-   * A list of objects in JSON. To EDN, which begins in the same way, the colons would be part of
-   * what follows them.
+   * Matches a JSON array of objects. EDN can start the same way, but there a colon begins a
+   * keyword.
    */
   private static final Pattern JSON_ARRAY =
       Pattern.compile("\\[\\s*\\{\\s*\"[^\"]*\"\\s*:([^a-zA-Z]|true|false|null)");
 
   private static final Pattern OVER_SEVERAL_LINES = Pattern.compile("\\{[ \\t\\r]*\\n");
 
-  /** An event in JSON or EDN: what of an operation it is. */
+  /** Matches the type member of an event in JSON or EDN. */
   private static final Pattern EVENT =
       Pattern.compile(
           "(\"(?i:type|event)\"\\s*:\\s*\":?|:type\\s+:)(?<type>(?i)invoke|ok|fail|info)\\b");
 
-  /** An operation that is told as a whole: when it was called. */
+  /** Matches the start time in a record that describes a whole operation. */
   private static final Pattern OPERATION =
       Pattern.compile("\"(?i:call|invoke|start|begin)\\w*\"\\s*:\\s*\"?-?\\d");
 
-  /** What only an event has, which may tell when something was called, too. */
+  /**
+   * Matches an invocation. This distinguishes events, which may also have a start time, from
+   * operation records.
+   */
   private static final Pattern INVOCATION =
       Pattern.compile("\"\\s*:\\s*\" ?:?invoke\\b", Pattern.CASE_INSENSITIVE);
 
   private static final Pattern EDN_VALUE =
       Pattern.compile("[;(\\[#]|\\{\\s*(:|\"[^\"]*\"\\s*[^:\\s])");
 
-  /** The beginning of what is JSON or EDN, also if it quotes a log. */
+  /** Matches the start of JSON or EDN data, even if the data quotes log lines. */
   static final Pattern DATA = Pattern.compile("\\s*(\\{|[(\\[]\\s*[{#;])");
 
   private final String word;
@@ -69,9 +72,9 @@ public enum HistoryFormat {
   }
 
   /**
-   * Tells which format a file has.
+   * Detects the format of a file.
    *
-   * @param beginning its first characters
+   * @param beginning the file's first characters
    */
   static HistoryFormat of(String beginning) {
     String text = beginning.stripLeading();
@@ -88,11 +91,11 @@ public enum HistoryFormat {
         OVER_SEVERAL_LINES.matcher(text).lookingAt()
             || (OPERATION.matcher(text).find() && !INVOCATION.matcher(text).find())
             || endsAreAlone(text)
-            || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0); // Lines as old Macs end them.
+            || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0); // Classic Mac OS line endings.
     return text.startsWith("{") && json ? JSON : NDJSON;
   }
 
-  /** Tells whether operations end in {@code text} of which none begins. */
+  /** Returns whether {@code text} has ok or fail completions, but no invocations. */
   private static boolean endsAreAlone(String text) {
     Matcher event = EVENT.matcher(text);
     boolean anyEnds = false;
@@ -105,7 +108,7 @@ public enum HistoryFormat {
     return anyEnds;
   }
 
-  /** Tells whether there is an event or an operation in {@code text}, which is JSON or EDN. */
+  /** Returns whether the JSON or EDN {@code text} contains an event or an operation record. */
   static boolean isTold(String text) {
     return EVENT.matcher(text).find() || OPERATION.matcher(text).find();
   }

@@ -3,22 +3,25 @@ package dev.faultline.checkers.history;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Signals a history file that is malformed: where, what, and what to do. */
+/**
+ * Signals a malformed history file. The message gives the position, the problem and a suggested
+ * fix.
+ */
 public final class HistoryFormatException extends IOException {
 
   private static final long serialVersionUID = 1L;
 
   /**
-   * Creates one about a place.
+   * Creates an exception for a position in the file.
    *
-   * @param line the line, from 1
-   * @param column the character within the line, from 1
+   * @param line the line number, starting at 1
+   * @param column the character within the line, starting at 1
    */
   HistoryFormatException(Path file, long line, int column, String problem, String remedy) {
     super("%s:%s:%s: %s; %s".formatted(file, line, column, problem, remedy));
   }
 
-  /** Creates one about the file as a whole. */
+  /** Creates an exception for the file as a whole. */
   HistoryFormatException(Path file, String problem, String remedy) {
     super("%s: %s; %s".formatted(file, problem, remedy));
   }

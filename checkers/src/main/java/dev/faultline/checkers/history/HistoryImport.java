@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads histories of every format, plain or gzipped; the format is told by the content. */
+/**
+ * Reads histories in any supported format, plain or gzipped. The format is detected from the
+ * content.
+ */
 public final class HistoryImport {
 
   private static final int BEGINNING_BYTES = 1 << 14;
@@ -28,22 +31,22 @@ public final class HistoryImport {
   /**
    * Reads {@code file}.
    *
-   * @param format its format; if empty, what its beginning looks like
-   * @throws HistoryFormatException if its content is not a history
-   * @throws HistoryTooLargeException if it does not fit into memory
+   * @param format the file's format; if empty, it is detected from the start of the file
+   * @throws HistoryFormatException if the content is not a history
+   * @throws HistoryTooLargeException if the history does not fit in memory
    */
   public static History read(Path file, Optional<HistoryFormat> format) throws IOException {
     return read(file, format, Optional.empty());
   }
 
   /**
-   * Reads {@code file}, where times that go back need not leave any doubt.
+   * Reads {@code file}, with an explicit event order for files whose timestamps go backwards.
    *
-   * @param format its format; if empty, what its beginning looks like
-   * @param order what tells which event came first; if empty, file and times together, and the
-   *     history {@linkplain History#otherOrder tells} if they disagree
-   * @throws HistoryFormatException if its content is not a history
-   * @throws HistoryTooLargeException if it does not fit into memory
+   * @param format the file's format; if empty, it is detected from the start of the file
+   * @param order the authoritative order; if empty, file order and timestamps are both considered,
+   *     and the history {@linkplain History#otherOrder reports} a disagreement
+   * @throws HistoryFormatException if the content is not a history
+   * @throws HistoryTooLargeException if the history does not fit in memory
    */
   public static History read(Path file, Optional<HistoryFormat> format, Optional<EventOrder> order)
       throws IOException {
@@ -51,10 +54,10 @@ public final class HistoryImport {
   }
 
   /**
-   * Does the same, where {@code told} says what members of the events mean, by their names.
+   * Reads {@code file}, using {@code told} to map custom member names to their meanings.
    *
-   * @throws HistoryFormatException if its content is not a history
-   * @throws HistoryTooLargeException if it does not fit into memory
+   * @throws HistoryFormatException if the content is not a history
+   * @throws HistoryTooLargeException if the history does not fit in memory
    */
   public static History read(
       Path file,
@@ -111,7 +114,10 @@ public final class HistoryImport {
     return ofJson(file, events, end.isCutOff(), end.processNames(), end.doubt(), order);
   }
 
-  /** Makes a history of events in JSON, which may have their keys in their values. */
+  /**
+   * Builds a history from JSON events, and extracts the keys if the values are {@code [key value]}
+   * pairs.
+   */
   static History ofJson(
       Path file,
       List<PlacedEvent> events,
@@ -130,10 +136,10 @@ public final class HistoryImport {
   }
 
   /**
-   * Returns what {@code file} is: {@code format}, or if that is empty what its beginning looks
-   * like.
+   * Returns {@code format} if it is present, and otherwise the format detected from the start of
+   * {@code file}.
    *
-   * @throws HistoryFormatException if it is empty
+   * @throws HistoryFormatException if the file is empty
    */
   public static HistoryFormat format(Path file, Optional<HistoryFormat> format) throws IOException {
     String beginning = beginning(file);

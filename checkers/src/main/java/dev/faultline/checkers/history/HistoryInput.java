@@ -23,12 +23,13 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a file as UTF-8, plain or gzipped (told apart by content, not by name).
+ * The content of a history file as a UTF-8 stream. Gzip compression is detected from the content,
+ * not from the file name.
  *
- * <p>Damaged gzip data are malformed input; those that only end too early, as a killed writer
- * leaves them, end with what can be read, and {@link #isCutOff} tells. A byte order mark, which
- * some editors write, is left out, and UTF-16 becomes UTF-8. Data that others compressed or that
- * are no text are refused, and named.
+ * <p>Corrupt gzip data is rejected as malformed. Truncated gzip data, as a killed writer leaves
+ * behind, is read as far as possible, and {@link #isCutOff} reports the truncation. A byte order
+ * mark is skipped, and UTF-16 is converted to UTF-8. Other compression and binary formats are
+ * rejected with a message that names the format.
  */
 public final class HistoryInput extends FilterInputStream {
 
@@ -36,12 +37,12 @@ public final class HistoryInput extends FilterInputStream {
   private static final int GZIP_MAGIC = 0x1f8b;
   private static final String UTF_8_MARK = "efbbbf";
 
-  /** So many bytes are needed to tell what a file is. */
+  /** The number of bytes needed to identify the file type. */
   private static final int BEGINNING_BYTES = 262;
 
   /**
-   * Data that people take for a history and that have to be unpacked first: the place of certain
-   * bytes, the bytes, what it is, and what to do.
+   * The signatures of unsupported archive and binary formats. The columns are the offset, the magic
+   * bytes in hexadecimal, a description and advice.
    */
   private static final String FOREIGN =
       """
@@ -59,10 +60,13 @@ public final class HistoryInput extends FilterInputStream {
 
   private static final String MARK = "\ufeff";
 
-  /** So many bytes tell whether a text has to be translated first. */
+  /** The number of bytes that translators examine to recognize their input. */
   private static final int FIRST_TEXT_BYTES = 1 << 14;
 
-  /** A fence comes first: it may hold what another one knows. */
+  /**
+   * The translators, in order. Markdown comes first, because a code fence may contain any of the
+   * other formats.
+   */
   private static final List<Translator> TRANSLATORS =
       List.of(
           MarkdownFences::in,
@@ -82,16 +86,18 @@ public final class HistoryInput extends FilterInputStream {
   /**
    * Opens {@code file}.
    *
-   * @throws HistoryFormatException if it is no regular file, no text, or in another encoding
+   * @throws HistoryFormatException if it is not a regular file, is not text, or has an unsupported
+   *     encoding
    */
   static HistoryInput open(Path file) throws IOException {
     return open(file, bytes(file));
   }
 
   /**
-   * Opens the bytes of {@code file} as they are. All readers of a history come through here, and
-   * most come several times, for its format, its size and its events: a pipe would give each a part
-   * of it, and the rest would pass for a whole history.
+   * Opens the raw bytes of {@code file}, which must be a regular file. All readers use this method,
+   * and most open the file several times: for its format, its size and its events. With a pipe,
+   * each pass would consume part of the data, and the remainder would be mistaken for the whole
+   * history.
    */
   static InputStream bytes(Path file) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -108,7 +114,9 @@ public final class HistoryInput extends FilterInputStream {
     return Files.newInputStream(file);
   }
 
-  /** Reads {@code content}, which is that of {@code file}, and closes it. */
+  /**
+   * Decodes {@code content}, the bytes of {@code file}, and takes responsibility for closing it.
+   */
   static HistoryInput open(Path file, InputStream content) throws IOException {
     BufferedInputStream in = new BufferedInputStream(content);
     try {
@@ -130,12 +138,17 @@ public final class HistoryInput extends FilterInputStream {
     }
   }
 
-  /** Tells, at the end, whether it came too early: gzip data that are cut off. */
+  /**
+   * Returns whether the gzip data was truncated. Call this after reading to the end of the stream.
+   */
   public boolean isCutOff() {
     return unzipped != null && unzipped.cutOff;
   }
 
-  /** Tells whether each line was made of the row of a table, so that it has other columns. */
+  /**
+   * Returns whether the lines were generated from the rows of a table, so that column positions
+   * differ from the file's.
+   */
   boolean isTable() {
     return in instanceof OperationTable;
   }
@@ -159,9 +172,7 @@ public final class HistoryInput extends FilterInputStream {
     return in;
   }
 
-  /**
-   * Returns what {@code text} says in a format that can be read, which is mostly the text itself.
-   */
+  /** Applies each translator that recognizes the text. Most texts pass through unchanged. */
   private static InputStream translated(Path file, InputStream text) throws IOException {
     InputStream in = text;
     String beginning = null;
@@ -181,7 +192,7 @@ public final class HistoryInput extends FilterInputStream {
     return in;
   }
 
-  /** Refuses data that have to be unpacked first: tells what they are, and what to do. */
+  /** Rejects archives and unsupported compression formats, naming the format and the fix. */
   private static void refuseForeign(Path file, String hex) throws HistoryFormatException {
     for (String line : FOREIGN.lines().toList()) {
       String[] parts = line.split(" {2,}", -1);
@@ -192,8 +203,8 @@ public final class HistoryInput extends FilterInputStream {
   }
 
   /**
-   * Returns which UTF-16 a text is in that begins with {@code beginning}, if any: by its mark, or
-   * by the zeros in what must be a character of ASCII.
+   * Detects UTF-16 from a byte order mark, or from the zero byte of a leading ASCII character.
+   * Returns null for other encodings.
    */
   private static @Nullable Charset utf16(byte[] beginning) {
     if (beginning.length < 2) {

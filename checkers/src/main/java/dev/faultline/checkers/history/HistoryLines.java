@@ -5,17 +5,17 @@ import dev.faultline.checkers.json.JsonWriter;
 /**
  * Writes events as the lines of a history file.
  *
- * <p>Appends to a buffer of the caller's and allocates nothing itself, because a recorder does this
- * for every event of a run. Has no state.
+ * <p>This class is stateless. It appends to the caller's buffer and allocates nothing itself,
+ * because the recorder calls it for every event of a run.
  */
 public final class HistoryLines {
 
-  /** The process that stands for the nemesis in a file. */
+  /** The process name of the nemesis in a history file. */
   public static final String NEMESIS = "nemesis";
 
   private HistoryLines() {}
 
-  /** Appends the line of {@code event}, which has {@code index}, with its line feed. */
+  /** Appends the line for {@code event} with the given index, including the line feed. */
   public static void append(StringBuilder out, int index, Event event) {
     out.append("{\"index\":").append(index);
     out.append(",\"time\":").append(event.timeNanos());

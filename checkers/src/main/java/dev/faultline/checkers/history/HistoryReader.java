@@ -7,11 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads history files, plain or gzipped (told apart by content, not by name).
+ * Reads NDJSON history files. Gzip compression is detected from the content, not from the file
+ * name.
  *
- * <p>A last line without its line feed that is not a whole event is what a killed writer leaves,
- * and is dropped; so is what gzip data lack that end too early. The history {@linkplain
- * History#isCutOff tells} of it. Everything else that does not belong is an error.
+ * <p>A killed writer may leave an incomplete last line without a line feed, or truncated gzip data.
+ * The incomplete part is dropped, and the history {@linkplain History#isCutOff reports the
+ * truncation}. Any other malformed input is an error.
  */
 public final class HistoryReader {
 
@@ -20,21 +21,21 @@ public final class HistoryReader {
   /**
    * Reads {@code file}.
    *
-   * @throws HistoryFormatException if its content is not a history
-   * @throws HistoryTooLargeException if it does not fit into memory
+   * @throws HistoryFormatException if the content is not a history
+   * @throws HistoryTooLargeException if the history does not fit in memory
    */
   public static History read(Path file) throws IOException {
     try {
       return read(file, false).orElseThrow();
     } catch (OutOfMemoryError e) {
-      // What had been read is garbage by now, so that there is room for saying so.
+      // The partial history is now unreachable, so there is memory for the exception.
       throw new HistoryTooLargeException(file, e);
     }
   }
 
   /**
-   * Reads {@code file}; if {@code onlyOrdered}, empty if its times go back, or if only some events
-   * have one.
+   * Reads {@code file}. If {@code onlyOrdered} is set, returns empty if timestamps decrease or only
+   * some events have one.
    */
   static Optional<History> read(Path file, boolean onlyOrdered) throws IOException {
     HistoryBuilder builder = new HistoryBuilder();
@@ -50,42 +51,43 @@ public final class HistoryReader {
         .map(end -> builder.build(end.isCutOff(), null, end.processNames(), end.doubt()));
   }
 
-  /** Is given the events of a file, one after the other. */
+  /** Receives the events of a file in order. */
   @FunctionalInterface
   public interface EventVisitor {
 
     /**
-     * Takes the event with {@code index}.
+     * Receives the event with the given index.
      *
-     * @param key the key of the operation, which its completion need not repeat
-     * @throws IllegalHistoryException if no history can go on like this
-     * @throws IOException to end the reading
+     * @param key the key of the operation, even if this event is a completion that omits it
+     * @throws IllegalHistoryException if the event cannot follow the previous ones
+     * @throws IOException to abort reading
      */
     void event(int index, Event event, @Nullable String key) throws IOException;
 
-    /** Is told, after the last event, that there was more: the file is cut off. */
+    /** Called after the last event if the file is truncated. */
     default void cutOff() {}
 
-    /** Is told, after the last event, what the file does not tell. */
+    /** Called after the last event if the file has an ambiguity that may affect the verdict. */
     default void doubt(Doubt doubt) {}
   }
 
   /**
-   * Hands the events of {@code file} to {@code visitor} and keeps none of them.
+   * Streams the events of {@code file} to {@code visitor} without retaining them.
    *
-   * @throws HistoryFormatException if its content is not a history
-   * @throws HistoryTooLargeException if there is not even room for the operations in flight
+   * @throws HistoryFormatException if the content is not a history
+   * @throws HistoryTooLargeException if even the pending operations do not fit in memory
    */
   public static void scan(Path file, EventVisitor visitor) throws IOException {
     boolean unused = visit(file, false, visitor);
   }
 
   /**
-   * Does the same, as long as the times of the events go on.
+   * Streams the events of {@code file} to {@code visitor}, and stops if a timestamp decreases.
    *
-   * @return false if the times say something that only the whole history tells, such as another
-   *     order or another unit; then {@link HistoryImport} reads it, and what was visited is void
-   * @throws HistoryFormatException if its content is not a history
+   * @return false if interpreting the file requires the whole history, for example because the
+   *     timestamps imply another order or unit. The caller must then discard the visited events and
+   *     use {@link HistoryImport}.
+   * @throws HistoryFormatException if the content is not a history
    */
   public static boolean visit(Path file, EventVisitor visitor) throws IOException {
     return visit(file, true, visitor);
@@ -123,9 +125,9 @@ public final class HistoryReader {
   }
 
   /**
-   * Opens {@code file} for reading lines, plain or gzipped.
+   * Opens {@code file}, plain or gzipped, for reading lines.
    *
-   * @throws HistoryFormatException if it is no regular file, or no text that can be read
+   * @throws HistoryFormatException if it is not a regular file or not readable text
    */
   public static HistoryInput open(Path file) throws IOException {
     return HistoryInput.open(file);

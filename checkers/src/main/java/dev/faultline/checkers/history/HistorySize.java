@@ -11,16 +11,16 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * The size of a history file, judged by its beginning.
+ * The size of a history file, estimated from a sample at its start.
  *
- * @param events about how many events it has
- * @param textBytes about how many bytes of text, uncompressed
+ * @param events the approximate number of events
+ * @param textBytes the approximate uncompressed size, in bytes
  */
 public record HistorySize(long events, long textBytes) {
 
   private static final int SAMPLE_BYTES = 1 << 20;
 
-  /** Small, so that little more is read than what the sample was made of. */
+  /** Kept small so that read-ahead barely inflates the count of compressed bytes in the sample. */
   private static final int GZIP_BUFFER_BYTES = 1 << 12;
 
   public static HistorySize of(Path file) throws IOException {

@@ -20,7 +20,7 @@ public final class IllegalHistoryException extends RuntimeException {
     return problem;
   }
 
-  /** Returns the member of the event that is at fault, such as {@code time}. */
+  /** Returns the name of the offending member of the event, such as {@code time}. */
   public String member() {
     return member;
   }

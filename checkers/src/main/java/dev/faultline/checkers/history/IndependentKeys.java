@@ -11,13 +11,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the values of a history have keys in front of them, {@code [key value]}, as
- * {@code jepsen.independent} has it, or beside them, {@code {:key :value}}.
+ * Detects whether the values of a history embed their keys, either as {@code [key value]} like
+ * {@code jepsen.independent}, or as a map with {@code :key} and {@code :value}.
  *
- * <p>They have if every invocation of a client has such a value: a read's own value is nil, and the
- * two values of a compare-and-set are no such pair. A read may also be invoked with the key alone.
- * An invocation with nil that did not end {@code ok} is no objection: it may be one that was made
- * when the keys had run out.
+ * <p>They do if every client invocation has such a value. A plain read has the value nil, and the
+ * two values of a plain compare-and-set do not count as such a pair. A read may also be invoked
+ * with only its key. An invocation with nil that did not complete {@code ok} is ignored, because it
+ * may have been generated after the keys ran out.
  */
 final class IndependentKeys {
 
@@ -49,25 +49,26 @@ final class IndependentKeys {
     }
   }
 
-  /** Tells whether all events that were seen have keys. */
+  /** Returns whether all events seen so far have embedded keys. */
   boolean found() {
     return any && !none;
   }
 
   /**
-   * Tells whether that is so beyond doubt: some were asked what a key holds, {@code [key null]}.
-   * JSON has a member for keys, so that a pair is more likely to be a value there.
+   * Like {@code found}, but also requires a keyed read such as {@code [key null]}. JSON histories
+   * have a separate member for the key, so a pair there is more likely to be a plain value.
    */
   private boolean foundInJson() {
     return found() && readsWithKey && !nullIsKey;
   }
 
   /**
-   * Tells whether all values of {@code history}, which was JSON, have keys, and no event has one.
+   * Returns whether all values of a history read from JSON embed their keys, and no event has an
+   * explicit key.
    */
   static boolean areIn(History history) {
     IndependentKeys keys = new IndependentKeys();
-    // Mostly the first operation tells that there are none.
+    // The first operation usually rules out embedded keys.
     for (int i = 0; i < history.size() && !keys.none; i++) {
       if (history.key(i) != null) {
         return false;
@@ -79,7 +80,10 @@ final class IndependentKeys {
     return keys.foundInJson();
   }
 
-  /** Gives each of {@code events} the key that stands in its value, as {@code named}. */
+  /**
+   * Moves the embedded key of each event from its value to its key, converting it with {@code
+   * named}.
+   */
   static void takeOut(List<PlacedEvent> events, Function<Json, @Nullable String> named) {
     Map<Integer, Json> asked = new HashMap<>();
     events.replaceAll(placed -> {
@@ -102,7 +106,7 @@ final class IndependentKeys {
     });
   }
 
-  /** Returns what an event calls {@code key}; null if that is nothing. */
+  /** Converts a JSON key to its string form, or to null if it is JSON null. */
   static @Nullable String name(Json key) {
     return switch (key) {
       case Json.Null() -> null;
@@ -111,7 +115,7 @@ final class IndependentKeys {
     };
   }
 
-  /** Returns the key and the value of an event; null and the value if it has no such pair. */
+  /** Splits a value into its key and its plain value. The key is JSON null if none is embedded. */
   static List<Json> parts(Json value) {
     if (value instanceof Json.Obj(Map<String, Json> members) && hasKey(members)) {
       return List.of(
@@ -120,7 +124,10 @@ final class IndependentKeys {
     return isPair(value) ? ((Json.Array) value).values() : List.of(Json.NULL, value);
   }
 
-  /** Returns the key if {@code value} is nothing else, with which a read is invoked; else null. */
+  /**
+   * Returns the key if {@code f} is a read and {@code value} consists of only a key. Otherwise
+   * returns null.
+   */
   private static @Nullable Json keyAlone(String f, Json value) {
     boolean names = value instanceof Json.Text || value instanceof Json.Int;
     if (!Synonyms.usual(f).equals("read")) {
@@ -138,7 +145,7 @@ final class IndependentKeys {
         && members.size() == (members.containsKey("value") ? PAIR : 1);
   }
 
-  /** Tells whether the value of an invocation looks like a key and a value. */
+  /** Returns whether the value of an invocation looks like a key-value pair. */
   private static boolean isKeyed(String f, Json value) {
     return (value instanceof Json.Obj(Map<String, Json> members) && hasKey(members))
         || (value instanceof Json.Array(List<Json> pair)

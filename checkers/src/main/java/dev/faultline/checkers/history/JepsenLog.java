@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the operations from what Jepsen logs, and from its {@code history.txt}. The layouts, oldest
- * first; after the value there may be an error, behind a tab:
+ * Reads operations from Jepsen's log output and from its {@code history.txt}. These are the
+ * supported layouts, oldest first. A tab and an error may follow the value.
  *
  * <pre>{@code
  * INFO  jepsen.util - 2  :invoke  :cas   [2 4]
@@ -26,11 +26,13 @@ import java.util.regex.Pattern;
  * 2  :invoke  :cas  [2 4]
  * }</pre>
  *
- * <p>In the first, as Porcupine takes it, a compare-and-set that failed without an error observed
- * another value, and a read that failed or timed out tells nothing. In the others, what failed did
- * not happen, as in {@code history.edn}. Other lines are skipped, also before the first operation,
- * where a console has what the build and the JVM say; but not one of a process whose type is none:
- * a misspelt invocation must not be lost. Times of a log are those of its writer and are not used.
+ * <p>The first layout is interpreted as Porcupine does: a compare-and-set that failed without an
+ * error observed a different value, and a read that failed or timed out carries no information. In
+ * the other layouts a failed operation did not take effect, as in {@code history.edn}.
+ *
+ * <p>Other lines are skipped, including build and JVM output before the first operation. An
+ * operation line with an unknown type is an error, so that a misspelled invocation is not lost. Log
+ * timestamps record when a line was written, and are ignored.
  */
 final class JepsenLog {
 
@@ -45,13 +47,13 @@ final class JepsenLog {
   private static final Pattern LISTED_FIRST =
       Pattern.compile("\\S+\\t:(invoke|ok|fail|info)\\t\\S+\\t.*", Pattern.DOTALL);
 
-  /** The beginning of a log, which need not be about operations yet. */
+  /** Matches the first line of a log, which need not be an operation. */
   private static final Pattern LOGGED_FIRST =
       Pattern.compile("[^{\\[(#;\\n][^\\n]{0,60}?\\b(INFO|WARN|ERROR|DEBUG)\\b.*", Pattern.DOTALL);
 
   private static final byte[] LOGGER = "jepsen.".getBytes(StandardCharsets.US_ASCII);
 
-  /** What gives text on a terminal its colour. */
+  /** Matches ANSI color escape sequences. */
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*m");
 
   private static final List<String> TYPES = List.of("invoke", "ok", "fail", "info");
@@ -68,7 +70,10 @@ final class JepsenLog {
     this.file = file;
   }
 
-  /** Tells whether a file that begins with {@code coloured} is a log, or a {@code history.txt}. */
+  /**
+   * Returns whether a file that starts with {@code coloured} is a Jepsen log or a {@code
+   * history.txt}. The text may contain color codes.
+   */
   static boolean isAt(String coloured) {
     String text = plain(coloured);
     return text.startsWith("INFO")
@@ -77,7 +82,10 @@ final class JepsenLog {
         || LOGGED_FIRST.matcher(text).matches();
   }
 
-  /** Tells whether {@code file}, which begins with {@code beginning}, logs an operation later. */
+  /**
+   * Returns whether any line of {@code file} is a logged operation. Returns false at once if {@code
+   * beginning}, the start of the file, is JSON or EDN.
+   */
   static boolean isIn(Path file, String beginning) throws IOException {
     if (HistoryFormat.DATA.matcher(beginning).lookingAt()) {
       return false;
@@ -100,7 +108,7 @@ final class JepsenLog {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput lines = new LineInput(in);
       boolean listed = false;
-      // The value of a last line that is cut off may have been longer.
+      // Skip a truncated last line, because its value may be incomplete.
       while (lines.next() && (lines.isTerminated() || !in.isCutOff())) {
         String line = plain(lines.text().stripTrailing());
         listed |= events.isEmpty() && LISTED_FIRST.matcher(line).matches();
@@ -137,7 +145,8 @@ final class JepsenLog {
     int tab = value.indexOf('\t');
     String argument = tab < 0 ? value : value.substring(0, tab);
     if (argument.indexOf('\ufffd') >= 0) {
-      throw HistoryInput.notUtf8(file); // Errors, which follow, may quote what a server sent.
+      // Only the value is checked: the error after it may quote raw bytes from a server.
+      throw HistoryInput.notUtf8(file);
     }
     Map<String, Json> map = new HashMap<>();
     EdnReader edn = new EdnReader(new StringReader(argument), keys);
@@ -163,7 +172,7 @@ final class JepsenLog {
     events.add(map, edn.hasTag(EdnEvents.TUPLE), mistakes, line.line(), column);
   }
 
-  /** Returns a mistake in the value with its place in the file. */
+  /** Converts the position of a syntax error in the value to a position in the file. */
   private static SyntaxException within(LineInput line, Matcher matcher, SyntaxException e) {
     return new SyntaxException(
         line.line(), matcher.start("value") + e.column(), e.problem(), e.remedyOr(""));
@@ -179,7 +188,7 @@ final class JepsenLog {
     }
   }
 
-  /** Returns what a process or an error is; what is no EDN is text. */
+  /** Parses a process or an error as EDN, or as a plain string if it is not valid EDN. */
   private static Json word(String text) throws IOException {
     try {
       Json word = new EdnReader(new StringReader(text)).next();

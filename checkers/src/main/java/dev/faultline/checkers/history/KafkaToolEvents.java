@@ -19,23 +19,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes events of what Kafka's verifiable producers and consumers told, as {@code kafka} judges it.
+ * Converts the output of Kafka's verifiable producers and consumers to events for the {@code kafka}
+ * checker.
  *
- * <p>A producer sends many messages at once and prints none before it is answered. So nothing tells
- * when a message was sent, and a message that no producer tells of may well have been sent by one
- * that was killed. Therefore the first poll of each consumer lasts as long as all sends, which are
- * in the order of their offsets, and the other polls follow.
+ * <p>A producer has many messages in flight and prints each only when it gets a response. Send
+ * times are therefore unknown, and a message that no producer reported may have come from a killed
+ * producer. To avoid false ordering constraints, each consumer's first poll is made concurrent with
+ * all sends. The sends are in offset order, and the remaining polls follow them.
  */
 final class KafkaToolEvents {
 
-  /** A message of a partition, or of a topic where nothing tells more. */
+  /** A message and its partition, or only its topic if the partition is unknown. */
   record Message(String log, Json value) {}
 
   record Sent(int tool, Message message, long offset) {}
 
   record Failed(int tool, Message message, String error) {}
 
-  /** What a consumer was given at once, by partition; null stands for another assignment. */
+  /**
+   * The messages that one poll returned, by partition. A null map denotes a new partition
+   * assignment.
+   */
   record Poll(int tool, @Nullable Map<String, List<Json>> given) {}
 
   private final Path file;
@@ -43,7 +47,10 @@ final class KafkaToolEvents {
   final List<Failed> failed = new ArrayList<>();
   final List<Poll> polls = new ArrayList<>();
 
-  /** The polls of which only a summary is known, until all that was acknowledged is. */
+  /**
+   * The polls for which only a summary was printed, by index. They are resolved once all
+   * acknowledged sends are known.
+   */
   final Map<Integer, List<Json>> summaries = new LinkedHashMap<>();
 
   KafkaToolEvents(Path file) {
@@ -54,7 +61,7 @@ final class KafkaToolEvents {
     return text(summary, "topic") + "-" + number(summary, "partition");
   }
 
-  /** Returns the events as lines of a history. */
+  /** Returns the events as NDJSON. */
   String lines() throws HistoryFormatException {
     sent.sort(
         Comparator.comparing((Sent each) -> each.message().log()).thenComparingLong(Sent::offset));
@@ -85,7 +92,10 @@ final class KafkaToolEvents {
     return events;
   }
 
-  /** Appends where the first poll of each consumer begins to {@code begun}, and the rest after. */
+  /**
+   * Appends each consumer's events up to the invocation of its first poll to {@code begun}, and the
+   * rest to {@code polled}.
+   */
   private void appendPolls(StringBuilder begun, StringBuilder polled) {
     Set<Integer> polling = new HashSet<>();
     for (Poll each : polls) {
@@ -106,8 +116,8 @@ final class KafkaToolEvents {
   }
 
   /**
-   * Returns what consumers were given and no producer tells of, by its topic, where an error of a
-   * producer has it.
+   * Returns the messages that were consumed but never acknowledged to a producer. They are keyed by
+   * topic and value, because producer errors do not name the partition.
    */
   private Map<Message, Message> untold(Set<Message> told) {
     Map<Message, Message> untold = new LinkedHashMap<>();
@@ -131,7 +141,7 @@ final class KafkaToolEvents {
     return untold;
   }
 
-  /** Finds out which messages a poll gave that tells only their number, and their offsets. */
+  /** Infers the messages of polls that reported only a count and an offset range. */
   private void findMessages() throws HistoryFormatException {
     Map<String, NavigableMap<Long, Json>> logs = new LinkedHashMap<>();
     for (Sent each : sent) {

@@ -23,12 +23,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code kafka-verifiable-producer} and {@code kafka-verifiable-consumer} print, any number of
- * them one after the other: the messages that were acknowledged, and those that were consumed.
+ * Parses the acknowledged and consumed messages from the output of {@code
+ * kafka-verifiable-producer} and {@code kafka-verifiable-consumer}. The outputs of any number of
+ * tools may be concatenated.
  *
- * <p>A consumer prints the messages themselves only if it is called with {@code --verbose}. Else it
- * tells the first and the last offset of a poll, and how many messages it was given: that can show
- * that some are missing, but not which.
+ * <p>A consumer prints individual messages only with {@code --verbose}. Otherwise it prints the
+ * first offset, last offset and message count of each poll. That can show that messages are
+ * missing, but not which ones.
  */
 final class KafkaToolOutput {
 
@@ -62,21 +63,21 @@ final class KafkaToolOutput {
     }
   }
 
-  /** Tells whether {@code file} is what one of the tools printed. */
+  /** Returns whether {@code file} is the output of one of these tools. */
   static boolean isIn(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return EVENT.matcher(new String(in.readNBytes(BEGINNING_BYTES), UTF_8)).find();
     }
   }
 
-  /** Reads the objects; between them there may be lines of a log. */
+  /** Reads the JSON lines, and skips any log lines between them. */
   private void read(LineInput lines) throws IOException {
     while (lines.next()) {
       if (lines.length() > 0 && lines.bytes()[0] == '{') {
         try {
           take(JsonReader.parse(lines.bytes(), 0, lines.length()), lines);
         } catch (SyntaxException e) {
-          if (lines.isTerminated()) { // Else its writer was killed.
+          if (lines.isTerminated()) { // An unterminated line means that the writer was killed.
             throw lines.malformed(
                 file, e, "expected one JSON object per line, as Kafka's verifiable tools print");
           }
@@ -123,11 +124,14 @@ final class KafkaToolOutput {
         events.polls.add(new KafkaToolEvents.Poll(tool, given));
         given = new LinkedHashMap<>();
       }
-      default -> {} // Nothing that moves a message.
+      default -> {} // Other events neither send nor deliver messages.
     }
   }
 
-  /** Returns where a message is; -1 if its producer did not wait to be told. */
+  /**
+   * Returns the offset of a sent message, or -1 if the producer did not wait for an
+   * acknowledgement.
+   */
   private static long offset(Json event) {
     return member(event, "offset") instanceof Json.Int(long offset) ? offset : -1;
   }

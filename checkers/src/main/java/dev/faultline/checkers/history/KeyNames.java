@@ -10,29 +10,29 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Names keys that have the same characters and are not the same: {@code :x}, {@code "x"} and {@code
- * x}.
+ * Assigns distinct names to EDN keys that have the same text but different types: {@code :x},
+ * {@code "x"} and {@code x}.
  *
- * <p>What comes first keeps its characters alone. Another that has the same ones is spelled with
- * its mark. The answer for one key is always the same.
+ * <p>The first such key is named by its plain text. Later ones also get their type marker (a colon
+ * or quotes). A given key always gets the same name.
  *
- * <p>As an editor it does so with the keys of transactions' micro-operations: {@code [:r :x nil]},
- * {@code [:r "x" nil]} and {@code [:r x nil]} are of three keys.
+ * <p>As a callback of the EDN reader, this class renames the keys of micro-operations, so that
+ * {@code [:r :x nil]}, {@code [:r "x" nil]} and {@code [:r x nil]} refer to three different keys.
  */
 final class KeyNames implements BiConsumer<List<Json>, CharSequence> {
 
   private static final List<String> MICRO_OPERATIONS = List.of("r", "w", "append");
 
-  /** What marks a string. */
+  /** The type marker of strings. */
   static final char STRING = '"';
 
-  /** What marks numbers and symbols: nothing. */
+  /** The type marker of numbers and symbols, which have no prefix. */
   static final char NONE = 0;
 
   private final Map<String, String> bySpelling = new HashMap<>();
   private final Set<String> taken = new HashSet<>();
 
-  /** Returns a name for {@code text} that no other text with another mark has. */
+  /** Returns a name that is unique to this combination of text and type marker. */
   String distinct(String text, char mark) {
     String spelling = EdnReader.withMark(text, mark);
     String known = bySpelling.get(spelling);

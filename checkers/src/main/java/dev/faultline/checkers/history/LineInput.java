@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Cuts a file into its lines, or into the JSON objects that stand in it: one after the other or in
- * one array, over as many lines as they like.
+ * Splits a stream into lines or into JSON objects. Objects may be concatenated or in one array, and
+ * may span several lines.
  *
- * <p>After {@link #next} or {@link #nextObject} returned true the piece is {@code
- * bytes()[0..length())}, until the next call.
+ * <p>After {@link #next} or {@link #nextObject} returns true, the current piece (line or object) is
+ * {@code bytes()[0..length())}. It is valid until the next call.
  */
 public final class LineInput {
 
@@ -30,7 +30,7 @@ public final class LineInput {
   private int startColumn;
   private boolean terminated;
 
-  /** Where the character stands that was read last. */
+  /** The position of the last character read. */
   private long line = 1;
 
   private int column;
@@ -38,12 +38,12 @@ public final class LineInput {
   private boolean closed;
   private boolean cutOff;
 
-  /** Begins at the beginning of {@code in}, which the caller closes. */
+  /** Creates a splitter for {@code in}. The caller must close the stream. */
   public LineInput(InputStream in) {
     this.in = in;
   }
 
-  /** Moves to the next line; false at the end. */
+  /** Advances to the next line. Returns false at the end of the input. */
   public boolean next() throws IOException {
     startLine++;
     startColumn = 1;
@@ -64,9 +64,9 @@ public final class LineInput {
   }
 
   /**
-   * Moves to the next object in {@code file}; false at the end.
+   * Advances to the next JSON object of {@code file}. Returns false at the end of the input.
    *
-   * @throws HistoryFormatException if something else is there
+   * @throws HistoryFormatException if the next item is not an object
    */
   boolean nextObject(Path file) throws IOException {
     int c = readAfterSpace();
@@ -101,7 +101,7 @@ public final class LineInput {
     return terminated;
   }
 
-  /** Takes an object that was begun; false if the file ends within it. */
+  /** Reads the rest of an object after its opening brace. Returns false if the input ends first. */
   private boolean isWhole() throws IOException {
     length = 0;
     int depth = 0;
@@ -132,7 +132,7 @@ public final class LineInput {
     return length;
   }
 
-  /** Returns the line on which the piece begins, from 1. */
+  /** Returns the line on which the current piece starts, counting from 1. */
   long line() {
     return startLine;
   }
@@ -162,12 +162,18 @@ public final class LineInput {
     return i == length;
   }
 
-  /** Tells whether the piece has its end, a line its line feed; only the last one may not. */
+  /**
+   * Returns whether the current piece is complete, which for a line means that it ends with a line
+   * feed. Only the last piece can be incomplete.
+   */
   boolean isTerminated() {
     return terminated;
   }
 
-  /** Tells, after the last object, whether the end came too early: within it, or the array. */
+  /**
+   * Returns whether the input ended inside an object or the enclosing array. Call this after the
+   * last object.
+   */
   boolean isCutOff() {
     return cutOff;
   }
@@ -177,8 +183,8 @@ public final class LineInput {
   }
 
   /**
-   * Tells of something at a line and a column of this piece, both from 1; in the row of a table, of
-   * the row.
+   * Returns an exception for a position within the current piece, given as a line and column that
+   * start at 1. For a table, it reports the start of the row.
    */
   HistoryFormatException malformed(
       Path file, long atLine, int atColumn, String problem, String remedy) {
@@ -206,7 +212,7 @@ public final class LineInput {
     if (c == '\n') {
       line++;
       column = 0;
-    } else if ((c & 0xc0) != 0x80) { // Continuation bytes begin no character.
+    } else if ((c & 0xc0) != 0x80) { // UTF-8 continuation bytes do not start a character.
       column++;
     }
     return c;

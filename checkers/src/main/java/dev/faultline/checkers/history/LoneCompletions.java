@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Operations of which only the completions were recorded, such as the examples of Elle.
+ * Synthesizes invocations for histories that record only completions, such as Elle's examples.
  *
- * <p>Nothing tells when they began. If they ended in the order of the file, each began, at the
- * earliest, when its process was done with the one before. But they can as well have run all at
- * once. What holds in both orders holds.
+ * <p>The start times are unknown. If the operations completed in file order, each started no
+ * earlier than the previous completion of its process. Alternatively, all of them may have been
+ * concurrent. A verdict is reported only if it holds under both interpretations.
  */
 final class LoneCompletions {
 
@@ -22,14 +22,17 @@ final class LoneCompletions {
   private static final List<String> ASKING =
       List.of("read", "dequeue", "drain", "pop", "generate", "acquire", "release");
 
-  /** What reads in a transaction. */
+  /** The names of micro-operations that read. */
   private static final List<String> READS = List.of("r", "read", "get");
 
   private static final List<String> WRITES = List.of("w", "append", "write", "put");
 
   private LoneCompletions() {}
 
-  /** Tells whether clients did something, and none of {@code events} is an invocation. */
+  /**
+   * Returns whether {@code events} has client events but no invocations, and the invocations can be
+   * reconstructed.
+   */
   static boolean are(List<PlacedEvent> events) {
     boolean anyClient = false;
     for (PlacedEvent placed : events) {
@@ -42,7 +45,7 @@ final class LoneCompletions {
     return anyClient;
   }
 
-  /** Returns the events with an invocation for each, as early as its process can have begun it. */
+  /** Adds an invocation for each completion, as early as its process's order allows. */
   static List<PlacedEvent> inTurn(List<PlacedEvent> events) {
     Map<Integer, Deque<PlacedEvent>> ahead = new LinkedHashMap<>();
     for (PlacedEvent placed : events) {
@@ -64,7 +67,7 @@ final class LoneCompletions {
     return all;
   }
 
-  /** Returns the events with an invocation for each, all before the first completion. */
+  /** Adds an invocation for each completion, all before the first completion. */
   static List<PlacedEvent> atOnce(List<PlacedEvent> events) {
     ProcessNames processes = new ProcessNames();
     events.forEach(placed -> processes.take(placed.event().process()));
@@ -97,7 +100,10 @@ final class LoneCompletions {
     return new PlacedEvent(invocation, completion.line(), completion.column());
   }
 
-  /** Returns what an operation was called with: in a transaction, no value that it read. */
+  /**
+   * Reconstructs an operation's argument from its result. In a transaction, the values that were
+   * read become null.
+   */
   private static Json argument(Json value) {
     return isTransaction(value)
         ? new Json.Array(
@@ -112,7 +118,10 @@ final class LoneCompletions {
         : value;
   }
 
-  /** Steps that are neither reads nor writes may be answered with more than they were given. */
+  /**
+   * Returns false for a transaction with a step that is neither a read nor a write, because its
+   * argument cannot be derived from its result.
+   */
   private static boolean hasPlainSteps(Json value) {
     return !isTransaction(value)
         || Members.elements(value).stream()

@@ -3,12 +3,12 @@ package dev.faultline.checkers.history;
 import java.util.Arrays;
 
 /**
- * Maps {@code long}s to numbers, by open addressing. Those of one {@link #LINE} lie side by side,
- * because what is counted up comes in order.
+ * A hash table from {@code long} keys to {@code int} values, with open addressing. Runs of {@link
+ * #LINE} consecutive keys use adjacent slots, which improves cache locality for sequential keys.
  */
 public final class LongTable {
 
-  /** No number that a key may have. */
+  /** Marks an absent key. Must not be used as a value. */
   public static final int NONE = Integer.MIN_VALUE;
 
   private static final int INITIAL_SLOTS = 16;
@@ -19,17 +19,17 @@ public final class LongTable {
   private int[] numbers = new int[INITIAL_SLOTS];
   private int size;
 
-  /** Begins empty. */
+  /** Creates an empty table. */
   public LongTable() {
     Arrays.fill(numbers, NONE);
   }
 
-  /** Returns the number of {@code key}, or {@link #NONE}. */
+  /** Returns the value for {@code key}, or {@link #NONE}. */
   public int get(long key) {
     return numbers[slot(key)];
   }
 
-  /** Adds a key that is not there. */
+  /** Adds a mapping. The key must not be present yet. */
   public void put(long key, int number) {
     if (2 * ++size > numbers.length) {
       grow();

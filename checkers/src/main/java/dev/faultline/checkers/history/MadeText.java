@@ -6,19 +6,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A text that is made of another one piece by piece, while it is read. */
+/** An input stream whose text is generated from another stream on demand, one piece at a time. */
 abstract class MadeText extends InputStream {
 
   private final InputStream source;
   private byte[] piece = new byte[0];
   private int position;
 
-  /** Begins with nothing made of {@code source}, which is closed with this. */
+  /** Creates a stream. Closing it also closes {@code source}. */
   MadeText(InputStream source) {
     this.source = source;
   }
 
-  /** Returns what comes next, or null at the end. */
+  /** Returns the next piece of text, or null at the end. */
   abstract @Nullable String next() throws IOException;
 
   @Override

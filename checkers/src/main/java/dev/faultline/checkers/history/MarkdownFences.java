@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history in a page of Markdown, such as the text of an issue: what stands in a fence. All else
- * becomes blank lines.
+ * Extracts a history from a fenced code block in Markdown, such as the text of an issue. All other
+ * lines are replaced by blank lines.
  */
 final class MarkdownFences extends MadeText {
 
@@ -57,7 +57,10 @@ final class MarkdownFences extends MadeText {
     return fence.matches() ? "\n" + content(fence.group(1)) : "\n";
   }
 
-  /** Returns what stands up to the end of a fence, as blank lines unless it is the history. */
+  /**
+   * Reads up to the closing fence. Returns the content if it is a history, and otherwise as many
+   * blank lines.
+   */
   private String content(String mark) throws IOException {
     long opened = lines.line();
     StringBuilder content = new StringBuilder();

@@ -10,68 +10,75 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a member of an event means, and what recorders call it.
+ * The meanings that a member (field) of an event can have, each with the names that recorders use
+ * for it.
  *
- * <p>This is the one table of names: events in JSON and in EDN and records of whole operations go
- * by it. A name counts in any case, without what is no letter or digit in it. The names of one
- * meaning begin with the surest: where an event has several, the first tells.
+ * <p>This single table applies to JSON events, EDN events and records of whole operations. Names
+ * are matched ignoring case and all characters except letters and digits. Each list is in order of
+ * priority: if an event has several of its names, the first one wins.
  */
 public enum Member {
-  /** Who did it. */
+  /** The process that performed the operation. */
   PROCESS(
       "process proc processid p client clientid worker workerid thread threadid session actor id"),
-  /** Whether it is an invocation or a completion, and how that ended. */
+  /** The event type: an invocation, or the kind of completion. */
   TYPE("type eventtype event kind stage phase action state status outcome"),
   /** The function. */
   F(
       "f function fn func op optype opname operation operationtype action method command cmd verb"
           + " kind type event"),
-  /** The object; all of them together where there are several, such as topic and partition. */
+  /**
+   * The key of the accessed object. Several such members, such as topic and partition, form a
+   * composite key.
+   */
   KEY(
       "key k keyname path topic partition register reg object obj variable var row resource lock"
           + " lockname queue queuename account znode"),
-  /** What the function is called with; in a completion, what came of it. */
+  /** The argument of an invocation, or the result of a completion. */
   VALUE(
       "value val v argument arg args arguments input param params payload data element elem item"
           + " body ops mops txn transaction operations"),
-  /** When a whole operation was called. */
+  /** The start time, in a record of a whole operation. */
   CALL("call calltime callns start starttime startns begin begintime invoke invokedat invoketime"),
-  /** When it returned. */
+  /** The end time, in a record of a whole operation. */
   RETURN(
       "return returntime returnns end endtime endns finish finishtime returnedat completedat"
           + " completetime"),
-  /** What came of it. */
+  /** The result of the operation. */
   ANSWER(
       "answer result results ret retval returnvalue returned return output out outputs response"
           + " resp reply res got observed readvalue balances"),
-  /** Whether it was done: {@code true} or {@code false}. */
+  /** Whether the operation succeeded: {@code true} or {@code false}. */
   SUCCESS(
       "success succeeded ok applied swapped committed acquired updated changed done granted accepted"
           + " exchanged"),
-  /** What a compare-and-set expects. */
+  /** The expected value of a compare-and-set. */
   OLD("old oldvalue from expected expect compare prev"),
-  /** What a compare-and-set writes. */
+  /** The new value of a compare-and-set. */
   NEW("new newvalue to next swap desired"),
-  /** When it happened. */
+  /** The timestamp of the event. */
   TIME("time t ts timestamp timens timenanos nanos nanotime timeunixnano at datetime date"),
-  /** The node that was asked. */
+  /** The node that received the request. */
   NODE("node server replica endpoint"),
-  /** What went wrong. */
+  /** The error that the operation returned. */
   ERROR("error err errormessage errmsg exception failure reason"),
-  /** What the events of one operation have in common. */
+  /** An identifier shared by the invocation and completion of one operation. */
   ID("id opid operationid requestid reqid callid uuid i seq"),
-  /** What a system told beside the value. */
+  /** Metadata that the system returned with the value. */
   META("meta"),
-  /** The number of the event. */
+  /** The sequence number of the event. */
   INDEX("index"),
-  /** Nothing on which a verdict depends. */
+  /** A member that is ignored because it cannot affect a verdict. */
   NOTHING(
       "host hostname addr address ip port pid threadname debug clock localtime latency duration"
           + " elapsed rtt took retry retries attempt attempts link via trace traceid span spanid"
           + " correlationid log logger level line seed run runid test testid rebalancelog"
           + " faultlinekey");
 
-  /** What remarks on an operation, unless its argument or its answer is nowhere else. */
+  /**
+   * Names of annotations. They are ignored unless the operation's argument or result is otherwise
+   * missing.
+   */
   private static final List<String> REMARKS =
       List.of(
           "comment",
@@ -90,39 +97,45 @@ public enum Member {
           "bytes",
           "extvalue");
 
-  /** Those that change nothing where another member already tells the same. */
+  /** Meanings for which additional matching members can safely be ignored. */
   private static final Set<Member> TOLD_ONCE =
       EnumSet.of(PROCESS, TIME, NODE, ERROR, ID, META, INDEX, CALL, RETURN, NOTHING);
 
-  /** How names end that tell a measure, a moment or a machine. */
+  /** Matches names whose suffix denotes a measurement, a timestamp or a host. */
   private static final Pattern DESCRIBES =
       Pattern.compile(
           "(?i:.*(latency|duration|elapsed|millis|micros|nanos|seconds|hostname|uuid|debug))"
               + "|(?i:.*[_-](ms|us|ns|secs?|time|at|ts|host|addr))|.*[a-z](Ms|Ns|Time|At|Host)");
 
-  @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
+  @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
   private final List<String> names;
 
   Member(String names) {
     this.names = List.of(names.split(" ", -1));
   }
 
-  /** Returns the word for this meaning; of what an event consists, also our own member's name. */
+  /**
+   * Returns the lower-case name of this meaning. For the components of an event, it is also the
+   * member's name in Faultline's format.
+   */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the meaning for which {@code word} stands. */
+  /** Returns the meaning with the lower-case name {@code word}, if there is one. */
   public static Optional<Member> named(String word) {
     return Arrays.stream(values()).filter(member -> member.word().equals(word)).findFirst();
   }
 
-  /** Returns the words of all meanings. */
+  /** Returns the lower-case names of all meanings. */
   public static List<String> words() {
     return Arrays.stream(values()).map(Member::word).toList();
   }
 
-  /** Returns how sure a sign {@code name} is of this, 0 the surest; -1 if it is none. */
+  /**
+   * Returns the priority of {@code name} for this meaning, where 0 is the highest, or -1 if it does
+   * not match.
+   */
   int rank(String name) {
     return names.indexOf(plain(name));
   }
@@ -131,7 +144,7 @@ public enum Member {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
   }
 
-  /** Tells whether this can be {@code value}. */
+  /** Returns whether {@code value} is valid for a member with this meaning. */
   boolean canBe(Json value) {
     return switch (this) {
       case TYPE -> value instanceof Json.Text(String word) && EventType.named(word) != null;
@@ -143,19 +156,20 @@ public enum Member {
     };
   }
 
-  /**
-   * Tells whether an event loses nothing if a member of this meaning is left out beside another.
-   */
+  /** Returns whether additional members with this meaning can safely be ignored. */
   boolean isToldOnce() {
     return TOLD_ONCE.contains(this);
   }
 
-  /** Tells whether {@code name} is that of a remark, which may be the value if none is told. */
+  /**
+   * Returns whether {@code name} denotes an annotation, which might hold the value if the event has
+   * none.
+   */
   static boolean remarks(String name) {
     return REMARKS.contains(plain(name));
   }
 
-  /** Tells whether {@code name} is that of a measure, a moment or a machine. */
+  /** Returns whether {@code name} denotes a measurement, a timestamp or a host. */
   static boolean describes(String name) {
     return DESCRIBES.matcher(name).matches();
   }

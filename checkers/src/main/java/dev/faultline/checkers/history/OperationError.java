@@ -1,15 +1,18 @@
 package dev.faultline.checkers.history;
 
 /**
- * The reason why an operation did not end {@code ok}.
+ * The reason why an operation did not complete with {@code ok}.
  *
- * @param code a short stable word, such as {@code compare-failed}, {@code timeout}, {@code
+ * @param code a short, stable identifier, such as {@code compare-failed}, {@code timeout} or {@code
  *     unavailable}
- * @param message what the system or the client said
+ * @param message the error message from the system or the client
  * @param definite whether the error proves that the operation had no effect and never will
  */
 public record OperationError(String code, String message, boolean definite) {
 
-  /** The code of a compare-and-set that was refused: an observation, not only a failure. */
+  /**
+   * The code of a compare-and-set whose comparison failed. Unlike other failures, this reveals
+   * something about the current value.
+   */
   public static final String COMPARE_FAILED = "compare-failed";
 }

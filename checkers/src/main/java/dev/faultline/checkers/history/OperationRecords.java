@@ -17,25 +17,25 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * Operations that are recorded with one record each, which tells when they were called and when
- * they returned, as Porcupine has them:
+ * Reads histories that have one record per operation, with its call and return times, as in
+ * Porcupine:
  *
  * <pre>{@code
  * {"ClientId":1,"Input":{"op":"write","key":"x","value":3},"Call":1200,"Output":null,"Return":1900}
  * }</pre>
  *
- * <p>Their times alone tell the order. Upper and lower case are one. What the input and the output
- * are is up to the user of Porcupine; those of {@linkplain EtcdRecord etcd's robustness tests} are
- * known, and else an object with a function, a key and a value. One without return, or with the
- * largest number there is, never returned. Operations of one client that overlap get processes of
- * their own.
+ * <p>Only the timestamps determine the order, and member names are case-insensitive. Porcupine
+ * leaves the input and output types to its user. This class supports those of {@linkplain
+ * EtcdRecord etcd's robustness tests}, and objects with a function, a key and a value. An operation
+ * whose return time is missing or {@code Long.MAX_VALUE} never returned. Overlapping operations of
+ * one client are assigned separate processes.
  */
 final class OperationRecords {
 
-  /** The events of an operation, without their process and times. */
+  /** The invocation and completion of an operation, before their process and times are assigned. */
   record Outcome(Event invocation, Event completion) {}
 
-  /** An operation; its times are what the record tells. */
+  /** An operation with its raw timestamps and its position in the file. */
   private record Operation(
       String client, Json call, Json end, Outcome outcome, long line, int column) {
 
@@ -46,10 +46,10 @@ final class OperationRecords {
 
   private record Timed(Operation operation, long call, long end) {}
 
-  /** A process that stands for one of the operations that a client has in flight. */
+  /** One of a client's processes, and the time at which its current operation ends. */
   private record Lane(int process, long busyUntil) {}
 
-  /** Functions that take no argument: one value in their record is the answer. */
+  /** Functions that take no argument, so that a single value in their record is the result. */
   private static final List<String> ASKING = List.of("read", "dequeue", "pop", "drain", "generate");
 
   private static final List<String> IN_BOTH = List.of("f", "key", "old", "new");
@@ -64,7 +64,10 @@ final class OperationRecords {
     maker = new EventMaker(Map.of(), IndependentKeys::name, EventWords::plain, true);
   }
 
-  /** Reads the history in {@code file}; empty if its first object is no such record. */
+  /**
+   * Reads the history in {@code file}, or returns empty if its first object is not an operation
+   * record.
+   */
   static Optional<History> read(Path file, Map<String, Member> told) throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput objects = new LineInput(in);
@@ -101,7 +104,7 @@ final class OperationRecords {
       return members.containsKey("call")
           && !Member.TYPE.canBe(members.getOrDefault("type", Json.NULL));
     } catch (SyntaxException unused) {
-      return false; // The parser of events will say so.
+      return false; // The event parser will report the error.
     }
   }
 
@@ -141,7 +144,7 @@ final class OperationRecords {
     return Json.NULL;
   }
 
-  /** Puts what an operation was called with, and what it answered, beside what else is told. */
+  /** Merges an operation's input and output into its top-level members. */
   private static void unite(Map<String, Json> members, Json input, Json output) {
     if (input instanceof Json.Obj(Map<String, Json> asked)) {
       asked.forEach(members::put);
@@ -152,7 +155,8 @@ final class OperationRecords {
       members.put("value", input);
     }
     if (!(output instanceof Json.Null && input instanceof Json.Null)) {
-      members.put("answer", output); // What stands in an input is no answer, even if that is null.
+      // Set even a null output, so that the input is not mistaken for the result.
+      members.put("answer", output);
     }
   }
 
@@ -191,7 +195,8 @@ final class OperationRecords {
     Map<String, PriorityQueue<Lane>> lanes = new HashMap<>();
     ProcessNames processes = new ProcessNames();
     for (Timed each : inTime) {
-      int unused = processes.number(each.operation().client()); // Before any other takes it.
+      // Reserve the clients' own numbers before assigning additional processes.
+      int unused = processes.number(each.operation().client());
     }
     List<PlacedEvent> events = new ArrayList<>();
     for (Timed each : inTime) {
@@ -216,7 +221,10 @@ final class OperationRecords {
     return events;
   }
 
-  /** Makes the two events of which the record consists, as others write them by themselves. */
+  /**
+   * Splits a record into an invocation and a completion, and parses them like events of any foreign
+   * format.
+   */
   private Outcome outcome(Map<String, Json> members, Map<String, Json> unread) {
     if (!(members.get("f") instanceof Json.Text(String told))) {
       throw malformed(

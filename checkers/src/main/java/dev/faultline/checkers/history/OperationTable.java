@@ -18,15 +18,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of events or of operations, as spreadsheets and scripts write it: a header, which names
- * the members of an event, and a row for each one. Between the columns there are commas,
- * semicolons, tabs or bars. A row becomes an object in JSON on the same line.
+ * Translates a table of events or operations, such as a CSV file, to NDJSON. The header names the
+ * members, and the delimiter may be a comma, semicolon, tab or vertical bar. Each row becomes a
+ * JSON object with the same line number.
  */
 final class OperationTable extends MadeText {
 
   private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
 
-  /** Before the header there may be a title, and what Excel is told about the delimiter. */
+  /**
+   * The number of lines searched for the header, which may follow a title or Excel's delimiter
+   * hint.
+   */
   private static final int LINES_TO_HEADER = 10;
 
   private static final int FEWEST_COLUMNS = 3;
@@ -40,10 +43,10 @@ final class OperationTable extends MadeText {
 
   private static final List<String> NOTHING = List.of("null", "nil", "NULL", "None");
 
-  /** A cell, and the character of its line at which it begins, from 1. */
+  /** A cell and the character position in its line at which it starts, counting from 1. */
   private record Cell(String text, int column) {}
 
-  /** What stands above the rows: the names of the columns, and what is between them. */
+  /** The column names and the delimiter. */
   private record Header(List<String> names, char delimiter) {}
 
   private final Path file;
@@ -65,13 +68,13 @@ final class OperationTable extends MadeText {
     if (!isOfMac) {
       return new OperationTable(file, text);
     }
-    try (text) { // Spreadsheets there still end lines so.
+    try (text) { // Spreadsheets on macOS still end lines with a carriage return.
       byte[] lines = new String(text.readAllBytes(), UTF_8).replace('\r', '\n').getBytes(UTF_8);
       return new OperationTable(file, new ByteArrayInputStream(lines));
     }
   }
 
-  /** Tells whether a text that begins like this is such a table. */
+  /** Returns whether one of the first lines of {@code beginning} is the header of such a table. */
   static boolean isAt(String beginning) {
     return beginning.lines().limit(LINES_TO_HEADER).anyMatch(line -> header(line) != null);
   }
@@ -132,7 +135,7 @@ final class OperationTable extends MadeText {
       String text = cells.get(i).text().strip();
       String name = i < header.names().size() ? header.names().get(i) : "";
       if (text.isEmpty()) {
-        continue; // As if the member were left out.
+        continue; // An empty cell is an absent member.
       }
       if (name.isEmpty()) {
         throw malformed(
@@ -184,7 +187,8 @@ final class OperationTable extends MadeText {
   }
 
   /**
-   * Returns the cells of a row; null if it ends within quotes, so that the next line belongs to it.
+   * Splits a row into cells. Returns null if it ends inside quotes, and so continues on the next
+   * line.
    */
   private static @Nullable List<Cell> cells(String row, char delimiter) {
     List<Cell> cells = new ArrayList<>();
@@ -198,7 +202,7 @@ final class OperationTable extends MadeText {
           return null;
         }
         if (c == '"' && i + 1 < row.length() && row.charAt(i + 1) == '"') {
-          i++; // Two stand for one.
+          i++; // A doubled quote is an escaped quote.
           cell.append(c);
         } else if (c == '"') {
           isQuoted = false;

@@ -6,9 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the invocation of each completion, and refuses events that cannot follow those before.
+ * Matches each completion with its invocation, and rejects events that cannot follow the previous
+ * ones.
  *
- * <p>It remembers only the operations in flight, so that a history of any length can pass through.
+ * <p>Only pending operations are retained, so histories of any length can be streamed.
  */
 final class Pairing {
 
@@ -31,10 +32,11 @@ final class Pairing {
   }
 
   /**
-   * Goes on after {@code event}, which has {@code index}; returns the invocation that it completes,
-   * or null if it completes none.
+   * Processes the next event. Returns the invocation that it completes, or null if it is not a
+   * completion.
    *
-   * @throws IllegalHistoryException if no history can go on like this; nothing is changed then
+   * @throws IllegalHistoryException if the event cannot follow the previous ones; the state is then
+   *     unchanged
    */
   @Nullable Waiting take(int index, Event event) {
     if (event.timeNanos() < lastTimeNanos && !anyTimes) {

@@ -6,11 +6,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of a file by other hands, and where it stands.
+ * An imported event and its position in the source file.
  *
- * @param event the event, with the time that the file tells
- * @param line its line, from 1
- * @param column its character in that line, from 1
+ * @param event the event, with its raw timestamp
+ * @param line the line number, starting at 1
+ * @param column the character within that line, starting at 1
  */
 record PlacedEvent(Event event, long line, int column) {
 
@@ -24,7 +24,10 @@ record PlacedEvent(Event event, long line, int column) {
     return new PlacedEvent(event.at(0), line, column);
   }
 
-  /** Returns the same event with the key that stands in its value, as {@code named}. */
+  /**
+   * Returns a copy with the embedded key moved from the value to the key, converted with {@code
+   * named}.
+   */
   PlacedEvent withOwnKey(Function<Json, @Nullable String> named) {
     List<Json> parts = IndependentKeys.parts(event.value());
     return with(named.apply(parts.getFirst()), parts.getLast());

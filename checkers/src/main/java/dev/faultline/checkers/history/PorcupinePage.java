@@ -23,10 +23,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The page on which Porcupine shows a history: all that the tests of MIT's 6.5840 leave of one.
+ * Extracts a history from Porcupine's HTML visualization, which is the only record that the tests
+ * of MIT's course 6.5840 leave.
  *
- * <p>It has the clients and the times of the operations, but what they did only {@linkplain
- * DescribedOperation in words}.
+ * <p>The page has the client and times of each operation, but the operation itself only as a
+ * {@linkplain DescribedOperation textual description}.
  */
 final class PorcupinePage {
 
@@ -76,7 +77,10 @@ final class PorcupinePage {
     return lines(all);
   }
 
-  /** Returns the events in the order of their times; what happened at the same time overlaps. */
+  /**
+   * Returns the events as NDJSON in timestamp order. Events with equal timestamps are treated as
+   * concurrent.
+   */
   private static String lines(List<Timed> operations) {
     operations.sort(Comparator.comparingLong(Timed::call));
     Map<String, Long> busyUntil = new HashMap<>();
@@ -124,13 +128,16 @@ final class PorcupinePage {
           "copy or generate the page again");
     }
     List<Json> operations = new ArrayList<>();
-    // Before there were annotations, the partitions stood alone.
+    // Versions of Porcupine without annotations store a bare array of partitions.
     (shown instanceof Json.Array(List<Json> alone) ? alone : elements(shown, "Partitions"))
         .forEach(partition -> operations.addAll(elements(partition, "History")));
     return operations;
   }
 
-  /** Returns a time as it was recorded; newer pages also have one that is made for browsers. */
+  /**
+   * Returns the originally recorded time. Newer pages also have a version that is adapted for
+   * browsers.
+   */
   private static long time(Json operation, String name) {
     String recorded = text(operation, "Original" + name);
     return recorded.isEmpty() ? number(operation, name) : Long.parseLong(recorded);

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Numbers for processes that a file calls by names: the digits at the end of the name, {@code 7}
- * for {@code client-7}, as long as no other process has that number.
+ * Assigns numbers to named processes. A name gets its trailing digits, such as {@code 7} for {@code
+ * client-7}, unless that number is taken.
  */
 final class ProcessNames {
 
@@ -18,21 +18,21 @@ final class ProcessNames {
 
   private final Map<String, Integer> numbers = new HashMap<>();
 
-  /** Greater numbers are kept like names: a set of bits would grow with them. */
+  /** Numbers from this limit on are handled like names, to bound the size of the bit set. */
   private static final int MOST_PLAIN = 1 << 24;
 
-  /** Processes that are called by their numbers. */
+  /** The processes that the file identifies by number. */
   private final BitSet plain = new BitSet();
 
   private final Set<Integer> taken = new HashSet<>();
   private int next;
 
-  /** Keeps {@code number}, which a process has that is called by it. */
+  /** Reserves {@code number} for a process that the file identifies by that number. */
   void take(int number) {
     taken.add(number);
   }
 
-  /** Returns the names that are more than numbers, by the numbers of their processes. */
+  /** Returns the process names by number, omitting names that equal their number. */
   Map<Integer, String> byNumber() {
     Map<Integer, String> names = new HashMap<>();
     numbers.forEach((name, number) -> {
@@ -48,8 +48,8 @@ final class ProcessNames {
   }
 
   /**
-   * Returns the number of the process that is called {@code number}: that, unless a process with a
-   * name has it already.
+   * Returns the number for the process that the file calls {@code number}. It is unchanged unless a
+   * named process has already taken it.
    */
   int number(int number) {
     if (number < MOST_PLAIN && plain.get(number)) {

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Other names that histories have for the functions of common objects: {@code lock} is {@code
+ * Alternative names for the functions of common data types. For example, {@code lock} means {@code
  * acquire}, and {@code increment} adds 1.
  *
- * <p>A name is taken for another one only where an object does not know it by itself: {@code put}
- * is a function of its own for a store that also appends.
+ * <p>A synonym applies only if the model does not define that name itself. For example, {@code put}
+ * is a separate function in a store that also supports appends.
  */
 public final class Synonyms {
 
@@ -47,7 +47,7 @@ public final class Synonyms {
           entry("deliver", "dequeue"),
           entry("consume", "dequeue"));
 
-  /** Functions that have no other name, so that they are known in capitals too. */
+  /** Canonical function names, which are also recognized in upper case. */
   private static final Set<String> PLAIN =
       Set.of(
           ("read write cas delete remove contains enqueue dequeue drain acquire"
@@ -56,7 +56,10 @@ public final class Synonyms {
 
   private Synonyms() {}
 
-  /** Returns the usual name of the function {@code f}, which is {@code f} for most. */
+  /**
+   * Returns the canonical name of the function {@code f}, or {@code f} itself if it is not a known
+   * synonym.
+   */
   public static String usual(String f) {
     String usual = USUAL.get(f);
     if (usual != null || PLAIN.contains(f)) {
@@ -66,7 +69,7 @@ public final class Synonyms {
     return PLAIN.contains(lower) ? lower : USUAL.getOrDefault(lower, f);
   }
 
-  /** Returns all names that are understood, for "did you mean". */
+  /** Returns all recognized names, for "did you mean" suggestions. */
   public static Set<String> names() {
     Set<String> names = new TreeSet<>(PLAIN);
     names.addAll(USUAL.keySet());
@@ -74,7 +77,8 @@ public final class Synonyms {
   }
 
   /**
-   * Returns what the usual function is called with where {@code f} is called with {@code value}.
+   * Converts the argument of {@code f} to that of its canonical function. Increments and decrements
+   * default to 1, and decrements are negated.
    */
   public static Json argument(String f, Json value) {
     if (!usual(f).equals(ADD) || f.equalsIgnoreCase(ADD)) {

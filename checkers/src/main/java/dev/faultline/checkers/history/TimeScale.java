@@ -15,20 +15,23 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * What the times of a history count, if that is not nanoseconds since the run began.
+ * The origin and unit of a history's timestamps, which need not be nanoseconds since the start of
+ * the run.
  *
- * <p>Others record the time since 1970, in the unit that their language has. Such numbers are told
- * by their size, and small ones also by how close they are: as nanoseconds they would say that
- * thousands of operations took place within a few microseconds.
+ * <p>Other tools record Unix time in their language's usual unit. The unit is inferred from the
+ * magnitude of the timestamps and, for seconds and milliseconds, also from their spacing: read as
+ * nanoseconds, they would put thousands of operations within a few microseconds.
  *
- * @param origin the time that is the beginning
- * @param nanos how many nanoseconds one is
+ * @param origin the raw timestamp that corresponds to the start of the run
+ * @param nanos the number of nanoseconds per unit
  */
 record TimeScale(long origin, long nanos) {
 
   static final TimeScale NANOS = new TimeScale(0, 1);
 
-  /** From 2001 to 2103, in seconds since 1970. */
+  /**
+   * The lower bound of plausible Unix times, in seconds. The range covers the years 2001 to 2103.
+   */
   private static final long EARLIEST = 1_000_000_000L;
 
   private static final long LATEST = 4_200_000_000L;
@@ -52,7 +55,10 @@ record TimeScale(long origin, long nanos) {
           .optionalEnd()
           .toFormatter(Locale.ROOT);
 
-  /** The longest time that passes between two events, on average. */
+  /**
+   * The maximum average interval between events for timestamps to be read as Unix seconds or
+   * milliseconds.
+   */
   private static final long LONGEST_GAP_SECONDS = 10;
 
   static TimeScale of(long first, long last, long events) {
@@ -74,11 +80,12 @@ record TimeScale(long origin, long nanos) {
   }
 
   /**
-   * Returns the moment that {@code time} tells, in the unit of its history; empty if it tells none.
-   * A date is nanoseconds since 1970. Numbers with a fraction are seconds, or milliseconds since
-   * 1970, and become nanoseconds.
+   * Parses a timestamp, or returns empty if {@code time} is not one. Integers keep the history's
+   * unit. Dates are converted to nanoseconds since 1970. Fractional numbers are taken as seconds,
+   * or as milliseconds since 1970, and are converted to nanoseconds.
    *
-   * @param fractions whether whole numbers are seconds too, since others have fractions
+   * @param fractions whether other timestamps have fractions, so that integers are converted in the
+   *     same way
    */
   static OptionalLong nanos(Json time, boolean fractions) {
     return switch (time) {
@@ -86,7 +93,7 @@ record TimeScale(long origin, long nanos) {
           OptionalLong.of(fractions ? ofSeconds(BigDecimal.valueOf(number)) : number);
       case Json.Real(double number) -> OptionalLong.of(ofSeconds(BigDecimal.valueOf(number)));
       case Json.Decimal(BigDecimal number) -> OptionalLong.of(ofSeconds(number));
-      // So do those write large numbers who think of JavaScript, as Protocol Buffers do.
+      // Protocol Buffers and others write large numbers as strings, for the sake of JavaScript.
       case Json.Text(String text) when NUMBER.matcher(text).matches() ->
           nanos(JsonReader.parse(text), fractions);
       case Json.Text(String text) when DATE.matcher(text).lookingAt() -> ofDate(text);

@@ -6,24 +6,25 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what other programs and people write into a text that a {@link HistoryFormat} can read.
+ * Converts a foreign input to text in a supported {@link HistoryFormat}.
  *
- * <p>{@link HistoryInput} asks each one for every file, so that all that works for histories works
- * for these too. What one makes can be the text of another: a fence in a page may hold a table.
+ * <p>{@link HistoryInput} offers every file to each translator, so all features work for translated
+ * inputs too. Translators can be chained: a Markdown code block may contain a table.
  */
 @FunctionalInterface
 interface Translator {
 
   /**
-   * Returns what {@code text} says, or null, and nothing is read, if it is none that this knows.
+   * Returns the translated text. If the format is not recognized, returns null without reading from
+   * {@code text}.
    *
-   * <p>What is kept as it was keeps its place, line and column.
+   * <p>Text that is passed through unchanged keeps its line and column.
    *
-   * @param file where the text is from, for messages
+   * @param file the source file, for error messages
    * @param beginning the first characters of the text
-   * @param text the whole text, which is closed with what is returned
-   * @throws HistoryFormatException if it is one that this knows, and says something that no history
-   *     can
+   * @param text the whole text, which is closed together with the returned stream
+   * @throws HistoryFormatException if the format is recognized but the content is not a valid
+   *     history
    */
   @Nullable InputStream translated(Path file, String beginning, InputStream text)
       throws IOException;

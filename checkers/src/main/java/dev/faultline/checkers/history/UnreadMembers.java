@@ -12,29 +12,31 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds out whether members that were not understood may carry something on which a verdict
- * depends.
+ * Decides whether unrecognized members of events could affect a verdict.
  *
- * <p>Such a member is harmless if it could be neither a key, nor an argument or an answer, nor say
- * that an operation was not done. So it is if it is the same everywhere, or another one for each
- * operation, or a measure; and if an answer was told without it.
+ * <p>A member is harmless if it cannot be a key, an argument, a result or a failure indicator. That
+ * is assumed if it is constant, unique to each operation, or a measurement, provided that the
+ * result was recorded elsewhere.
  */
 final class UnreadMembers {
 
-  /** So many operations do not each have a key of their own. */
+  /**
+   * A member with at least this many values, none of them repeated, is taken for an identifier
+   * rather than a key.
+   */
   private static final int MANY = 10;
 
-  /** Of the status codes of HTTP. */
+  /** The lowest HTTP status code that denotes an error. */
   private static final int FIRST_REFUSAL = 400;
 
-  /** What a key may hold that was never written. */
+  /** Plausible initial values of a key that was never written. */
   private static final List<Json> INITIAL =
       List.of(Json.NULL, Json.of(0), Json.of(""), Json.of(false));
 
-  /** More different values are not remembered. */
+  /** The maximum number of distinct values that are tracked. */
   private static final int MOST_VALUES = 10_000;
 
-  /** What was seen of one member, in one kind of event. */
+  /** The observed values of one member, in either invocations or completions. */
   private static final class Values {
     private final Set<Json> different = new HashSet<>();
     private boolean repeats;
@@ -43,7 +45,9 @@ final class UnreadMembers {
       repeats |= different.size() < MOST_VALUES && !different.add(value);
     }
 
-    /** Tells whether these may say what is meant by an operation. */
+    /**
+     * Returns whether these values divide the operations into groups, as a key or a status would.
+     */
     boolean divide() {
       return different.size() > 1 && (repeats || different.size() < MANY);
     }
@@ -53,13 +57,16 @@ final class UnreadMembers {
     private final Values invoked = new Values();
     private final Values done = new Values();
 
-    /** The functions whose arguments or answers it may tell. */
+    /** The functions whose missing argument or result this member might hold. */
     private final Set<String> unsaid = new HashSet<>();
 
-    /** What was written, with the values that this member had then. */
+    /** For each written value, the values that this member had in those writes. */
     private final Map<Json, Set<Json>> written = new HashMap<>();
 
-    /** Whether something was read under another value than it was ever written under. */
+    /**
+     * Whether a value was read with a different value of this member than it was ever written with.
+     * If so, the member is not a key.
+     */
     private boolean crosses;
 
     void wrote(Json what, Json under) {
@@ -84,16 +91,16 @@ final class UnreadMembers {
   private final Set<String> said = new HashSet<>();
 
   /**
-   * Begins.
+   * Creates a tracker.
    *
-   * @param ofRecords whether one record tells a whole operation, so that any member may be the
-   *     answer; else one that the invocation has too is none
+   * @param ofRecords whether each record describes a whole operation, so that any member may be the
+   *     result. Otherwise a member that repeats the invocation's is not a result.
    */
   UnreadMembers(boolean ofRecords) {
     this.ofRecords = ofRecords;
   }
 
-  /** Takes an invocation, which has {@code unread} beside what was understood. */
+  /** Records an invocation and its unrecognized members. */
   void invoked(Event invocation, Map<String, Json> unread) {
     open.put(invocation.process(), unread);
     boolean isSaid = !(invocation.value() instanceof Json.Null);
@@ -112,7 +119,7 @@ final class UnreadMembers {
     });
   }
 
-  /** Takes the completion of an operation that was done. */
+  /** Records an {@code ok} completion and its unrecognized members. */
   void done(Event completion, Map<String, Json> unread) {
     Map<String, Json> before = open.getOrDefault(completion.process(), Map.of());
     boolean answers = !EventMaker.needsArgument(completion.f());
@@ -134,19 +141,19 @@ final class UnreadMembers {
           && name.toLowerCase(Locale.ROOT).contains("status")) {
         member.done.add(Json.of(code < FIRST_REFUSAL));
       } else if (mayDivide(value) && (isKey(name) || !(value instanceof Json.Int))) {
-        member.done.add(value); // Other numbers are sizes, counts, revisions.
+        member.done.add(value); // Other integers are sizes, counts or revisions.
       }
     });
   }
 
-  /** Notes that an operation called {@code f} was answered, or called with an argument. */
+  /** Records that an operation with the function {@code f} had a recognized argument or result. */
   void said(String f) {
     said.add(f);
   }
 
   /**
-   * Returns what is not known for want of these members, if a verdict may depend on it. Where a
-   * value went from one key to another the member named no key, and what is valid is so.
+   * Returns the ambiguity that unrecognized members cause, if it may affect the verdict. A member
+   * across whose values data flowed is not a key, so it does not put a VALID verdict in doubt.
    */
   Optional<Doubt> doubt() {
     List<String> names = new ArrayList<>();
@@ -180,7 +187,10 @@ final class UnreadMembers {
     return Member.KEY.rank(name) >= 0;
   }
 
-  /** Fractions measure something, and lists and maps name no object. */
+  /**
+   * Returns whether the value could be a key or a status. Fractions, timestamps, lists and maps
+   * cannot.
+   */
   private static boolean mayDivide(Json value) {
     return value instanceof Json.Int
         || value instanceof Json.Bool

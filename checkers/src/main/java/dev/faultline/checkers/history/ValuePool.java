@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Keeps a value as one {@code long}, and only what does not fit as an object.
+ * Encodes each value as one {@code long}, and keeps objects only for values that do not fit.
  *
- * <p>The two lowest bits say what the other 62 hold: a constant, an integer, a pair of 31-bit
- * integers (the argument of a compare-and-set), or the place of an object in the pool. Equal values
- * have equal codes.
+ * <p>The two low bits are a tag for the other 62: a constant, an integer, a pair of 31-bit integers
+ * (the argument of a compare-and-set), or the index of an object in the pool. Equal values have
+ * equal codes.
  */
 public final class ValuePool {
 
@@ -59,7 +59,7 @@ public final class ValuePool {
     };
   }
 
-  /** Returns the lower half of a pair, with its sign. */
+  /** Returns the lower half of a pair, sign-extended. */
   private static long lowHalf(long body) {
     int shift = Long.SIZE - HALF_BITS;
     return (body << shift) >> shift;

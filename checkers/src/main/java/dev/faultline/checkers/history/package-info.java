@@ -1,12 +1,13 @@
 /**
- * The history of a run: what every process invoked and what came of it.
+ * The history of a run: the operations that each process invoked, and their outcomes.
  *
- * <p><b>Problem.</b> The history is the only witness. It is written while the system under test is
- * being broken, perhaps by a harness that is itself killed; it is read by checkers that need ten
- * million operations in memory, and by people and other tools who have nothing but the file.
+ * <p><b>Problem.</b> The history is the only evidence of what happened. It is written while faults
+ * are being injected, by a harness that may itself be killed. It is read by checkers that need ten
+ * million operations in memory, and by people and other tools that have only the file.
  *
- * <p><b>On disk</b> it is one JSON object a line. File order is the truth, {@code time}
- * (nanoseconds since the run began) never decreases, and the line number, from 0, is the index:
+ * <p><b>File format.</b> A history file has one JSON object per line. The file order is
+ * authoritative, {@code time} (nanoseconds since the start of the run) never decreases, and an
+ * event's index is its zero-based line number:
  *
  * <pre>{@code
  * {"index":0,"time":1200,"process":3,"type":"invoke","f":"cas","key":"k7","value":[1,2],"node":"n1"}
@@ -15,43 +16,45 @@
  * {"index":2,"time":9900,"process":"nemesis","type":"info","f":"start","value":{"id":"f1","fault":"kill"}}
  * }</pre>
  *
- * <p>Only {@code process}, {@code type}, {@code f} and {@code value} are required of a file that
- * others wrote, and not even those where they are plain. {@link
- * dev.faultline.checkers.history.HistoryLines} writes such lines, {@link
- * dev.faultline.checkers.history.HistoryReader} reads them back, plain or gzipped. A last line that
- * the writer did not finish is dropped; an operation that never completed is indeterminate.
- * Anything else that is wrong is a {@link dev.faultline.checkers.history.HistoryFormatException}
- * with file, line, column and remedy: a checker must never reason from a history that was misread.
+ * <p>Files from other tools need only {@code process}, {@code type}, {@code f} and {@code value},
+ * and may omit even those where they can be inferred. {@link
+ * dev.faultline.checkers.history.HistoryLines} writes this format, and {@link
+ * dev.faultline.checkers.history.HistoryReader} reads it, plain or gzipped. A truncated last line
+ * is dropped, and an operation that never completed is indeterminate. Any other defect causes a
+ * {@link dev.faultline.checkers.history.HistoryFormatException} with the file, line, column and a
+ * suggested fix, because a checker must never work on a misread history.
  *
- * <p><b>By other hands.</b> {@link dev.faultline.checkers.history.HistoryImport} reads what Jepsen,
- * Knossos, Porcupine and etcd's robustness tests write. In every format, {@code EventMaker} makes
- * each event of its members, by the names in {@link dev.faultline.checkers.history.Member}. What is
- * not understood and may carry meaning is a {@link dev.faultline.checkers.history.Doubt}, so that
- * no verdict rests on what was left out. Times may go back; {@code EventOrderResolver} tells what
- * then is known of the order, and never changes one.
+ * <p><b>Other formats.</b> {@link dev.faultline.checkers.history.HistoryImport} reads the output of
+ * Jepsen, Knossos, Porcupine and etcd's robustness tests. For every format, {@code EventMaker}
+ * builds each event from its members, using the names listed in {@link
+ * dev.faultline.checkers.history.Member}. Unrecognized data that may be significant is reported as
+ * an ambiguity, a {@link dev.faultline.checkers.history.Doubt}, so that no verdict depends on
+ * ignored data. Timestamps may go backwards. {@code EventOrderResolver} then determines what is
+ * known about the order, without changing any timestamp.
  *
- * <p>What is in another shape, such as a table or a page that Porcupine drew, is turned into one of
- * these formats while it is read: {@link dev.faultline.checkers.history.HistoryInput} asks each
- * {@code Translator} whether it knows the text. So all that works for histories works for these.
- * Another shape is another translator.
+ * <p>Other inputs, such as tables and Porcupine's HTML visualizations, are converted to one of
+ * these formats while they are read. {@link dev.faultline.checkers.history.HistoryInput} offers the
+ * text to each {@code Translator} in turn, so every feature works for these inputs too. To support
+ * another kind of input, add a translator.
  *
- * <p><b>In memory</b> ({@link dev.faultline.checkers.history.History}) it is columns: primitive
- * arrays in chunks of 16,384 events, strings interned to numbers, values as one {@code long} each
- * where they are small integers or pairs of them. An event takes 32 bytes, with {@code error} or
- * {@code meta} about 20 more. {@link dev.faultline.checkers.history.HistoryBuilder} fills the
- * columns and pairs each completion with its invocation on the way.
+ * <p><b>Memory layout.</b> A {@link dev.faultline.checkers.history.History} is stored in columns:
+ * primitive arrays in chunks of 16,384 events. Strings are interned as numbers, and a value that is
+ * a small integer or a pair of them is encoded in one {@code long}. An event takes 32 bytes, plus
+ * about 20 if it has an {@code error} or {@code meta}. {@link
+ * dev.faultline.checkers.history.HistoryBuilder} fills the columns and pairs each completion with
+ * its invocation.
  *
  * <pre>{@code
  * History history = HistoryReader.read(Path.of("history.ndjson"));
  * for (int i = 0; i < history.size(); i++) {
  *   if (history.type(i) == EventType.INVOKE && history.counterpart(i) < 0) {
- *     // never completed: it may still take effect, or never
+ *     // never completed: it may take effect later, or never
  *   }
  * }
  * }</pre>
  *
- * <p>The tests that hold it: {@code HistoryReaderTest}, {@code HistoryImportTest}, {@code
- * EventMembersTest} and {@code EventOrderResolverTest}.
+ * <p>Tested by {@code HistoryReaderTest}, {@code HistoryImportTest}, {@code EventMembersTest} and
+ * {@code EventOrderResolverTest}.
  */
 @NullMarked
 package dev.faultline.checkers.history;

@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON value, immutable.
+ * An immutable JSON value.
  *
- * <p>A number is its value, however it is written: {@code 1}, {@code 1.0} and {@code 1e0} are
- * equal, and none loses a digit on being read. An integer that fits a {@code long} is {@link Int},
- * another number that a {@code double} stands for is {@link Real}, and every other one is {@link
- * Decimal}. JSON has one kind of number. Clojure tells {@code 1} from {@code 1.0}; a system that
- * answers {@code 1.0} where {@code 1} was written has lost nothing, so that EDN is read alike.
+ * <p>Numbers are compared by value, so {@code 1}, {@code 1.0} and {@code 1e0} are equal, and
+ * parsing never loses precision. An integer that fits in a {@code long} is an {@link Int}. Another
+ * number that round-trips through a {@code double} is a {@link Real}, and any other number is a
+ * {@link Decimal}.
+ *
+ * <p>JSON has only one number type, whereas Clojure distinguishes {@code 1} from {@code 1.0}. EDN
+ * is nevertheless read in the same way, because a system that returns {@code 1.0} after {@code 1}
+ * was written has lost no data.
  */
 public sealed interface Json {
 
@@ -31,7 +34,7 @@ public sealed interface Json {
   /** A number with a fraction, or too large for a {@code long}. */
   record Real(double value) implements Json {}
 
-  /** A number that is no {@code long}, and has more digits than tell one {@code double}. */
+  /** A number that neither a {@code long} nor a {@code double} can hold without losing digits. */
   record Decimal(BigDecimal value) implements Json {
     public Decimal {
       value = value.stripTrailingZeros();
@@ -48,14 +51,17 @@ public sealed interface Json {
     }
   }
 
-  /** An object; members keep the order in which they were given. */
+  /** An object whose members keep their insertion order. */
   record Obj(Map<String, Json> members) implements Json {
     public Obj {
       members =
           java.util.Collections.unmodifiableMap(new java.util.LinkedHashMap<String, Json>(members));
     }
 
-    /** Returns this object with one more member, at its end, or another value for one it has. */
+    /**
+     * Returns a copy with the member {@code name} set to {@code value}. A new member is added at
+     * the end.
+     */
     public Obj with(String name, Json value) {
       Map<String, Json> more = new java.util.LinkedHashMap<>(members);
       more.put(name, value);
@@ -69,10 +75,10 @@ public sealed interface Json {
   }
 
   /**
-   * Returns the number that {@code digits} denote: an {@link Int} or a {@link Real} if that is the
-   * same number, otherwise a {@link Decimal}.
+   * Parses a decimal number. The result is an {@link Int} or a {@link Real} if that loses no
+   * digits, and otherwise a {@link Decimal}.
    *
-   * @throws NumberFormatException if they are not a decimal number
+   * @throws NumberFormatException if {@code digits} is not a decimal number
    */
   static Json decimal(String digits) {
     double nearest = Double.parseDouble(digits);
@@ -81,7 +87,7 @@ public sealed interface Json {
       try {
         return new Int(exact.longValueExact());
       } catch (ArithmeticException unused) {
-        // One of the few between the largest long and the double that is nearest to it.
+        // The value is just above Long.MAX_VALUE, but rounds to the same double.
       }
     }
     return Double.isFinite(nearest)

@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads strict JSON (RFC 8259) from UTF-8 bytes.
  *
- * <p>Stricter than the RFC asks in two points where leniency would lose something: a member given
- * twice and a number beyond the range of a {@code double} are errors. Depth is limited to {@value
- * #MAX_DEPTH}, so that no input can exhaust the stack.
+ * <p>To avoid losing data, the reader is stricter than the RFC in two ways: duplicate members and
+ * numbers beyond the range of a {@code double} are errors. Nesting is limited to {@value
+ * #MAX_DEPTH} levels, so that no input can overflow the stack.
  *
- * <p>Not safe for use by several threads. An instance can be reset onto the next text and keeps a
- * cache of short strings, which makes reading many similar lines cheap.
+ * <p>This class is not thread-safe. An instance can be reset for the next input. It caches short
+ * strings, which makes reading many similar lines cheap.
  */
 public final class JsonReader extends JsonScanner {
 
-  /** How deep arrays and objects may nest. */
+  /** The maximum nesting depth of arrays and objects. */
   public static final int MAX_DEPTH = 256;
 
-  /** A place in the text: line and character, both from 1. */
+  /** A position in the text. The line and the column both start at 1. */
   public record Place(int line, int column) {}
 
-  /** Creates a reader; {@link #reset} it onto a text before anything else. */
+  /** Creates a reader. Call {@link #reset} to supply its input before using it. */
   public JsonReader() {}
 
   /**
@@ -53,13 +53,13 @@ public final class JsonReader extends JsonScanner {
     return value;
   }
 
-  /** Adds the members of the object that comes next to {@code members}, which are none yet. */
+  /** Parses the next object into {@code members}, which must be empty. */
   public void readMembers(Map<String, Json> members) {
     skipSpace();
     boolean unused = members(members, 0, null);
   }
 
-  /** Checks that nothing but white space is left. */
+  /** Checks that only whitespace remains. */
   public void expectEnd() {
     skipSpace();
     if (peek() != END) {
@@ -68,9 +68,9 @@ public final class JsonReader extends JsonScanner {
   }
 
   /**
-   * Returns where the value of {@code member} begins in the object at the beginning of the text; if
-   * it is an array, and {@code element} is not negative, where that element does. An object without
-   * it is told by its own place.
+   * Returns the position of the value of {@code member} in the top-level object. If that value is
+   * an array and {@code element} is not negative, returns the position of that element. If the
+   * member is absent, returns the position of the object.
    */
   public Place placeOf(String member, int element) {
     restart();
@@ -80,7 +80,7 @@ public final class JsonReader extends JsonScanner {
       return placeAt(start);
     }
     for (int i = peek() == '[' ? 0 : element + 1; i <= element; i++) {
-      position++; // The bracket, or a comma.
+      position++; // Skip the bracket or comma.
       skipSpace();
       if (i < element) {
         Json unused = value(1);
@@ -129,7 +129,10 @@ public final class JsonReader extends JsonScanner {
     return new Json.Array(values);
   }
 
-  /** Reads an object, or only up to the value of {@code until}; tells whether that is there. */
+  /**
+   * Reads an object, stopping before the value of the member {@code until}. Returns whether that
+   * member was found.
+   */
   private boolean members(Map<String, Json> members, int depth, @Nullable String until) {
     enter('{', "an object", depth);
     while (peek() != '}') {

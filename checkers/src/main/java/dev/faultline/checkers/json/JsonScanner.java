@@ -12,11 +12,12 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads strings and numbers of JSON, and says where and why something else is malformed.
+ * Scans JSON strings and numbers, and reports syntax errors with their positions.
  *
- * <p>Most of a history are words that come again on every line ({@code "process"}, {@code
- * "invoke"}, {@code "k3"}) and integers of a few digits. Those words are found in a small
- * direct-mapped cache, and integers are added up on the way, so that neither becomes a text first.
+ * <p>A history consists mostly of strings that recur on every line ({@code "process"}, {@code
+ * "invoke"}, {@code "k3"}) and of small integers. Such strings are looked up in a small
+ * direct-mapped cache, and integers are accumulated digit by digit, so neither needs a temporary
+ * string.
  */
 abstract class JsonScanner {
 
@@ -25,7 +26,7 @@ abstract class JsonScanner {
   private static final int CACHE_SLOTS = 1024;
   private static final int LONGEST_CACHED = 24;
 
-  /** However large they are, so many digits fit a {@code long}. */
+  /** Any integer with this many digits fits in a {@code long}. */
   private static final int SAFE_DIGITS = 18;
 
   private final @Nullable String[] cache = new @Nullable String[CACHE_SLOTS];
@@ -35,7 +36,7 @@ abstract class JsonScanner {
   private int to;
   int position;
 
-  /** Starts over with {@code bytes[from..to)}, which must not change while they are read. */
+  /** Sets the input to {@code bytes[from..to)}, which must not change while it is being read. */
   public void reset(byte[] bytes, int from, int to) {
     this.bytes = bytes;
     this.from = from;
@@ -77,7 +78,7 @@ abstract class JsonScanner {
     return value;
   }
 
-  /** Reads a string, of which the first quote was read already. */
+  /** Reads the rest of a string after its opening quote. */
   final String string() {
     int start = position;
     int hash = 0;
@@ -87,7 +88,7 @@ abstract class JsonScanner {
         position = i + 1;
         return cached(start, i - start, hash);
       }
-      if (b < 0x20 || b == '\\') { // Also what is beyond ASCII.
+      if (b < 0x20 || b == '\\') { // Non-ASCII bytes are negative, so they also match.
         position = i;
         return unusualString(start);
       }
@@ -168,7 +169,7 @@ abstract class JsonScanner {
     };
   }
 
-  /** Returns the text from {@code start} to here. */
+  /** Decodes the bytes from {@code start} to the current position. */
   private CharSequence utf8(int start) {
     try {
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, position - start));
@@ -213,7 +214,7 @@ abstract class JsonScanner {
     return peek() == 'e' || peek() == 'E';
   }
 
-  /** Reads digits and returns their value, which is wrong if they are many. */
+  /** Reads digits and returns their value, which overflows silently if there are too many. */
   private long digits(String expected) {
     int i = position;
     long value = 0;
@@ -228,8 +229,8 @@ abstract class JsonScanner {
   }
 
   /**
-   * Reads an array of integers of usual length, written without a space, of which the bracket was
-   * read already. Returns null, and reads nothing, if it is another array.
+   * Fast path for the rest of an array, after its opening bracket, that has only short integers and
+   * no whitespace. For any other array, returns null without consuming input.
    */
   final @Nullable Integers integers() {
     int count = 0;
@@ -263,7 +264,7 @@ abstract class JsonScanner {
     String found = "the end";
     int c = peek();
     if (c != END) {
-      // A stray character may be of several bytes; decode it whole.
+      // The unexpected character may span several bytes, so decode all of it.
       String rest = new String(bytes, position, Math.min(4, to - position), UTF_8);
       found =
           c < 0x20 || c == 0x7f
@@ -285,7 +286,7 @@ abstract class JsonScanner {
       if (bytes[i] == '\n') {
         line++;
         column = 1;
-      } else if ((bytes[i] & 0xc0) != 0x80) { // Continuation bytes begin no character.
+      } else if ((bytes[i] & 0xc0) != 0x80) { // UTF-8 continuation bytes do not start a character.
         column++;
       }
     }
@@ -293,14 +294,14 @@ abstract class JsonScanner {
   }
 
   /**
-   * Integers as a list that never changes. Lists that transactions read are most of a history, and
-   * take a fifth of the room like this.
+   * An immutable list of integers, backed by a {@code long} array. Lists read by transactions make
+   * up most of a history, and this representation needs a fifth of the memory.
    */
   static final class Integers extends AbstractList<Json> implements RandomAccess {
 
     private final long[] numbers;
 
-    /** Keeps {@code numbers}, which no other code changes. */
+    /** Takes ownership of {@code numbers}, which the caller must not modify. */
     Integers(long[] numbers) {
       this.numbers = numbers;
     }

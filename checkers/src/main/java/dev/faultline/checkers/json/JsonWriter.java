@@ -5,7 +5,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** Writes {@link Json} in its shortest form: no white space, nothing escaped that need not be. */
+/** Writes {@link Json} in compact form, without whitespace or unnecessary escapes. */
 public final class JsonWriter {
 
   private static final int LONGEST_INTEGER = 100;
@@ -75,7 +75,7 @@ public final class JsonWriter {
     out.append(number);
   }
 
-  /** Returns an integer as it is usually written, if that is not too long. */
+  /** Formats a number. Integers are written without an exponent unless they are very long. */
   private static String digits(BigDecimal number) {
     boolean plain = number.scale() < 0 && number.precision() - number.scale() <= LONGEST_INTEGER;
     return plain ? number.toPlainString() : number.toString();

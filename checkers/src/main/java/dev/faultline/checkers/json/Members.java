@@ -3,12 +3,15 @@ package dev.faultline.checkers.json;
 import java.util.List;
 import java.util.Map;
 
-/** Reads members of objects that may lack them: what is missing, or of another type, is empty. */
+/**
+ * Lenient accessors for the members of JSON objects. A member that is missing or has the wrong type
+ * yields an empty value.
+ */
 public final class Members {
 
   private Members() {}
 
-  /** Returns the member {@code name} of {@code object}, or null as JSON has it. */
+  /** Returns the member {@code name} of {@code object}, or JSON null if it is absent. */
   public static Json member(Json object, String name) {
     return object instanceof Json.Obj(Map<String, Json> members)
         ? members.getOrDefault(name, Json.NULL)
@@ -19,7 +22,7 @@ public final class Members {
     return member(object, name) instanceof Json.Text(String text) ? text : "";
   }
 
-  /** Returns a whole number, or 0. */
+  /** Returns an integer member, or 0 if it is absent or not an integer. */
   public static long number(Json object, String name) {
     return member(object, name) instanceof Json.Int(long number) ? number : 0;
   }

@@ -2,7 +2,7 @@ package dev.faultline.checkers.json;
 
 import org.jspecify.annotations.Nullable;
 
-/** Signals text that is malformed: where, what is wrong there, and perhaps what to do. */
+/** Signals malformed text, with the position, the problem and optionally a suggested fix. */
 public final class SyntaxException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -13,11 +13,12 @@ public final class SyntaxException extends RuntimeException {
   private final @Nullable String remedy;
 
   /**
-   * Creates one.
+   * Creates an exception.
    *
-   * @param line line within the text, from 1
-   * @param column character within the line, from 1
-   * @param remedy what to do, or what was expected; null if the problem says it
+   * @param line the line within the text, starting at 1
+   * @param column the character within the line, starting at 1
+   * @param remedy the suggested fix or the expected input; null if the problem already makes it
+   *     clear
    */
   public SyntaxException(long line, int column, String problem, @Nullable String remedy) {
     super(
@@ -41,12 +42,12 @@ public final class SyntaxException extends RuntimeException {
     return problem;
   }
 
-  /** Tells whether it says what to do. */
+  /** Returns whether this exception has a suggested fix. */
   public boolean hasRemedy() {
     return remedy != null;
   }
 
-  /** Returns what to do; {@code usual} if it does not say so itself. */
+  /** Returns the suggested fix, or {@code usual} if there is none. */
   public String remedyOr(String usual) {
     return remedy == null ? usual : remedy;
   }

@@ -1,17 +1,16 @@
 /**
- * A small JSON tree with its own reader and writer, because this module depends on nothing.
+ * A small JSON tree with a reader and a writer, so that this module needs no dependencies.
  *
- * <p><b>Problem.</b> A history is millions of short lines, written by programs that may have been
- * killed in the middle of one, and a reader of such a file owes its user the place and the cause of
- * what is wrong with it. It must not be possible to exhaust the stack or to lose a digit of a
- * 64-bit value on the way.
+ * <p><b>Problem.</b> A history has millions of short lines, and its writer may have been killed in
+ * the middle of one. The reader must report the position and cause of any error. No input may
+ * overflow the stack, and 64-bit values must not lose precision.
  *
  * <p><b>Design.</b> {@link dev.faultline.checkers.json.Json} is an immutable tree. {@link
- * dev.faultline.checkers.json.JsonReader} is strict (RFC 8259, and each member at most once), works
- * on UTF-8 bytes, limits depth, and says line, column and what it expected. A caller that reads
- * many lines has the members of each put into one map of its own. {@link
- * dev.faultline.checkers.json.JsonWriter} appends to a {@code StringBuilder} that its caller
- * reuses.
+ * dev.faultline.checkers.json.JsonReader} is strict (RFC 8259, without duplicate members), parses
+ * UTF-8 bytes, limits the nesting depth, and reports the line, the column and what it expected. A
+ * caller that reads many lines can reuse one map for their members. {@link
+ * dev.faultline.checkers.json.JsonWriter} appends to a {@code StringBuilder} that the caller can
+ * reuse.
  *
  * <p><b>Example.</b>
  *
@@ -21,7 +20,7 @@
  * JsonReader.parse("[1,\n x]");       // SyntaxException: line 2, column 2: expected a value, found 'x'
  * }</pre>
  *
- * <p>The tests that hold it: {@code JsonTest}.
+ * <p>Tested by {@code JsonTest}.
  */
 @NullMarked
 package dev.faultline.checkers.json;

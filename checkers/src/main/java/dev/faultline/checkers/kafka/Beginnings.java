@@ -8,14 +8,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what is missing at the beginning of a log: messages that were acknowledged, and before the
- * first one that a consumer was given.
+ * Finds messages missing at the start of a log: acknowledged messages whose offsets precede the
+ * first polled message.
  *
- * <p>They are lost if consumers begin with the earliest message. Consumers can also be set to begin
- * with what is sent next, and then nothing is wrong. A history shows which of the two holds if it
- * has a message that was acknowledged before the first poll began, and that was given to a
- * consumer. That shows nothing if a transaction was open then, since consumers of what is committed
- * take the log to end before it.
+ * <p>They are lost if consumers start at the earliest offset, but not if consumers start at the
+ * latest. The history proves the former if a consumer received a message that was acknowledged
+ * before the first poll began. This does not apply if a transaction was open at that time, because
+ * for read-committed consumers the log ends before an open transaction.
  */
 final class Beginnings {
 
@@ -23,7 +22,7 @@ final class Beginnings {
   private final Complaints complaints;
   private final List<LogOperation> operations;
 
-  /** Polls that may have taken messages without telling which. */
+  /** Indeterminate polls, which may have consumed messages without reporting them. */
   private final List<LogOperation> untold;
 
   private @Nullable String undecided;
@@ -39,10 +38,11 @@ final class Beginnings {
   }
 
   /**
-   * Complains of what is missing.
+   * Reports the missing messages as lost writes.
    *
-   * @param earliest whether consumers begin with the earliest message
-   * @return what has to be known first, if it depends on that; or null
+   * @param earliest whether consumers are known to start at the earliest offset
+   * @return an explanation if the verdict depends on where consumers start and that is unknown;
+   *     otherwise null
    */
   @Nullable String check(boolean earliest) {
     boolean known = earliest || showsEarliest();
@@ -56,7 +56,7 @@ final class Beginnings {
   }
 
   private void check(Log log, Message first, boolean known) {
-    // One that was never answered can have taken messages, and others went on after it.
+    // An indeterminate poll may have consumed messages, after which other polls continued.
     int unanswered =
         untold.stream()
             .filter(poll -> poll.invocation() < first.polledBy)

@@ -12,9 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Looks for operations that were given what cannot have been committed yet: messages of each other
- * in a circle, or messages that stem, perhaps over others, from an operation that began only when
- * they had ended. Both are {@code G1c}, the latter in real time.
+ * Finds operations that polled messages which cannot have been committed yet. Either operations
+ * read each other's messages in a cycle, or a message depends, possibly transitively, on an
+ * operation that began after the reader completed. Both are reported as {@code G1c}; the second is
+ * its real-time variant.
  */
 record CommitOrder(History history, Partitions partitions, Complaints complaints) {
 
@@ -52,7 +53,7 @@ record CommitOrder(History history, Partitions partitions, Complaints complaints
 
   private void complain(Cycle cycle) {
     if (cycle.length() == 2 && cycle.anomaly() != Anomaly.G1C) {
-      return; // Told elsewhere, as a message that was read before it was sent.
+      return; // Already reported as a read of an unsent message.
     }
     List<String> steps = new ArrayList<>();
     int[] operations = new int[cycle.length()];

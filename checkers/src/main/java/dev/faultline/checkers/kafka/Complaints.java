@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what is wrong: all of it is counted, and a few of each kind are shown. */
+/** Collects violations. All are counted, but only the first few of each kind become findings. */
 final class Complaints {
 
-  /** More of one kind tell nothing new. */
+  /** The maximum number of findings per kind. More would add no information. */
   private static final int MOST_SHOWN = 3;
 
-  /** No offset around which a log would tell more. */
+  /** An offset value which means that the finding has no log excerpt. */
   static final long NOWHERE = Long.MIN_VALUE;
 
   private final Witness witness;
@@ -31,12 +31,12 @@ final class Complaints {
   }
 
   /**
-   * Takes note of a violation.
+   * Records a violation.
    *
-   * @param log where it is; null if it is in several
-   * @param offset around which that log tells more; {@link #NOWHERE} if it does not
-   * @param claim says what happened, if that will be shown
-   * @param events an event of each operation that proves it; negative ones are left out
+   * @param log the affected partition, or null if there are several
+   * @param offset the offset around which to show an excerpt of the log, or {@link #NOWHERE}
+   * @param claim supplies the description; called only if a finding is created
+   * @param events one event of each operation in the evidence; negative indexes are ignored
    */
   void add(LogAnomaly kind, @Nullable Log log, long offset, Supplier<String> claim, int... events) {
     List<Finding> shown = findings.computeIfAbsent(kind, unused -> new ArrayList<>());

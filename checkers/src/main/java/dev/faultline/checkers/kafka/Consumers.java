@@ -10,21 +10,21 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Follows each consumer from message to message, and finds where it went back or passed over
- * something.
+ * Tracks the position of each consumer, and detects where it moved backwards or skipped messages.
  *
- * <p>Within one poll a log is given in its order and without a gap. From one poll to the next that
- * holds too if the consumer was assigned its keys. One that subscribed may have lost a key to
- * another consumer in between, and got it back: what it passed over is lost only if no consumer was
- * ever given it, and none can have been, since no poll without an answer lies in between.
+ * <p>One poll must return a partition's messages in order and without gaps. The same holds across
+ * polls if the partitions were assigned manually. A subscribed consumer, however, may lose a
+ * partition in a rebalance and regain it later. A message that it skipped is lost only if no
+ * consumer received it and no indeterminate poll in between could have consumed it.
  *
- * <p>After a transaction that was aborted a consumer goes back to where that began.
+ * <p>After an aborted transaction, a consumer rewinds to its position at the start of that
+ * transaction.
  */
 final class Consumers {
 
   private record Position(long offset, int event) {}
 
-  /** A consumer between two changes of what it consumes. */
+  /** A consumer's state since its last assign or subscribe. */
   private static final class Session {
     private boolean assigned;
     private final Map<String, Position> positions = new HashMap<>();
@@ -35,10 +35,13 @@ final class Consumers {
   private final Complaints complaints;
   private final Map<Integer, Session> sessions = new HashMap<>();
 
-  /** By the invocation of each poll without an answer: the latest end of all up to it. */
+  /**
+   * Maps the invocation of each indeterminate poll to the latest completion of any such poll
+   * invoked up to then.
+   */
   private final NavigableMap<Integer, Integer> unanswered = new TreeMap<>();
 
-  /** How often a consumer that subscribed went back or ahead, as it may. */
+  /** The number of permitted jumps, backwards or forwards, by subscribed consumers. */
   long jumps;
 
   Consumers(History history, Partitions partitions, Complaints complaints) {
@@ -81,15 +84,15 @@ final class Consumers {
         }
       }
       if (!operation.isOk() && !operation.isAborted()) {
-        session.positions.clear(); // What was given and not told may have moved it.
+        session.positions.clear(); // Unreported messages may have advanced the position.
       }
     }
   }
 
   /**
-   * Judges one step of a consumer.
+   * Checks a consumer's move from one polled offset to the next.
    *
-   * @param firm whether the log must go on where it was
+   * @param firm whether the consumer must continue exactly where it left off
    */
   private void step(Log log, Position last, Position next, boolean firm) {
     if (next.offset() <= last.offset()) {
@@ -141,7 +144,7 @@ final class Consumers {
     }
   }
 
-  /** Tells whether a poll that was never answered can have taken something between two others. */
+  /** Returns whether an indeterminate poll may have consumed messages between these two polls. */
   private boolean canBeElsewhere(Position last, Position next) {
     Map.Entry<Integer, Integer> before = unanswered.lowerEntry(next.event());
     return before != null && before.getValue() > history.counterpart(last.event());

@@ -17,12 +17,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires of logs with offsets that no message is lost, invented or out of its order, and that
- * transactions are seen only once they are committed. See the package's essay.
+ * Checks that a Kafka-style log does not lose, invent or reorder messages, and that transactions
+ * are visible only after they commit. See the package documentation for details.
  *
- * @param settings how the clients are set: {@code idempotent} if producers that try again write a
- *     message only once; {@code read-uncommitted} if consumers read more than what is committed;
- *     {@code earliest} or {@code latest} for where consumers begin
+ * @param settings the client configuration: {@code idempotent} if producer retries cannot duplicate
+ *     a message; {@code read-uncommitted} if consumers also read uncommitted messages; {@code
+ *     earliest} or {@code latest} for the offset at which consumers start
  */
 public record KafkaChecker(List<String> settings) implements Checker {
 
@@ -33,7 +33,10 @@ public record KafkaChecker(List<String> settings) implements Checker {
   private static final String EARLIEST = "earliest";
   private static final String LATEST = "latest";
 
-  /** Returns one for clients with these settings, separated by commas; empty if one is unknown. */
+  /**
+   * Returns a checker for the comma-separated settings, or empty if one is unknown or they
+   * conflict.
+   */
   public static Optional<KafkaChecker> with(String settings) {
     List<String> all = settings.isEmpty() ? List.of() : List.of(settings.split(",", -1));
     return List.of(IDEMPOTENT, READ_UNCOMMITTED, EARLIEST, LATEST).containsAll(all)
@@ -46,12 +49,15 @@ public record KafkaChecker(List<String> settings) implements Checker {
     return new KafkaChecker(List.of());
   }
 
-  /** Tells whether an operation sends or polls: its function says so, or the steps in its value. */
+  /**
+   * Returns whether an operation sends or polls, according to its function or the steps in its
+   * value.
+   */
   public static boolean sendsOrPolls(String f, Json value) {
     return LogOperation.sendsOrPolls(f, value);
   }
 
-  /** Tells whether clients of logs have no other functions than these. */
+  /** Returns whether this checker supports all of {@code functions}. */
   public static boolean knows(Set<String> functions) {
     return functions.stream().allMatch(LogOperation::isKnown);
   }
@@ -123,7 +129,10 @@ public record KafkaChecker(List<String> settings) implements Checker {
         .by(NAME, startNanos);
   }
 
-  /** Returns what is said of operations that no log knows, or of no poll at all; or null. */
+  /**
+   * Returns why the history cannot be checked (an unsupported operation, or no polled message), or
+   * null if it can.
+   */
   private static @Nullable String missing(List<LogOperation> operations, long polled) {
     return operations.stream()
         .map(LogOperation::f)
@@ -139,7 +148,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
 
   private static void duplicates(Log log, Complaints complaints) {
     log.messages.values().stream()
-        // What no client of this history sent may have been sent twice.
+        // A message from outside this history may legitimately have been sent twice.
         .filter(message -> message.duplicated && message.sentBy >= 0)
         .forEach(message ->
             complaints.add(

@@ -15,10 +15,10 @@ final class Log {
   final Map<Json, Message> messages = new HashMap<>();
   final Map<Long, Message> byOffset = new HashMap<>();
 
-  /** The least offset that a producer was told. */
+  /** The lowest offset that was acknowledged to a producer. */
   long begin = Long.MAX_VALUE;
 
-  /** The greatest offset that was acknowledged, by the event after which it was. */
+  /** The highest acknowledged offset, keyed by the completion event at which it was reached. */
   final NavigableMap<Integer, Long> heads = new TreeMap<>();
 
   private long @Nullable [] sorted;
@@ -38,7 +38,9 @@ final class Log {
     return sorted;
   }
 
-  /** Returns the place of the first known offset after {@code offset}. */
+  /**
+   * Returns the index in {@code offsets()} of the first known offset greater than {@code offset}.
+   */
   int after(long offset) {
     int found = Arrays.binarySearch(offsets(), offset);
     return found < 0 ? -found - 1 : found + 1;

@@ -2,7 +2,7 @@ package dev.faultline.checkers.kafka;
 
 import dev.faultline.checkers.Finding;
 
-/** What can be wrong with a log, the worst first; with the names that Jepsen's reports use. */
+/** The anomalies of a message log, most severe first, named as in Jepsen's reports. */
 public enum LogAnomaly implements Finding.Kind {
   LOST_WRITE("lost-write", "Lost write"),
   INCONSISTENT_OFFSETS("inconsistent-offsets", "Inconsistent offsets"),

@@ -12,19 +12,19 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What an operation did to logs, as Jepsen's tests of Kafka record it: a list of {@code ["send",
- * key, value]}, answered with {@code ["send", key, [offset, value]]}, and {@code ["poll"]},
- * answered with {@code ["poll", {key: [[offset, value], …]}]}.
+ * The sends and polls of one operation. As in Jepsen's Kafka tests, its value is a list of steps:
+ * {@code ["send", key, value]}, which completes as {@code ["send", key, [offset, value]]}, and
+ * {@code ["poll"]}, which completes as {@code ["poll", {key: [[offset, value], …]}]}.
  *
- * <p>One alone may stand for itself: a send of a value to the event's key, answered with its offset
- * or {@code [offset, value]}, and a poll, answered with the map.
+ * <p>A single step may also be written without the list. A send then uses the event's key and
+ * returns its offset or {@code [offset, value]}, and a poll returns the map.
  *
- * @param completion the event that ended it; {@link Integer#MAX_VALUE} if none did
- * @param outcome {@code INFO} if it is unknown
- * @param isPolling whether it polls, also if it does more
- * @param sent the messages that it sent, in its order
- * @param polled the messages that it is known to have been given, in its order. A consumer is given
- *     what is committed even where its own transaction is aborted later
+ * @param completion the index of the completion, or {@link Integer#MAX_VALUE} if there is none
+ * @param outcome the type of the completion; {@code INFO} if the outcome is unknown
+ * @param isPolling whether the operation includes a poll
+ * @param sent the messages that it sent, in order
+ * @param polled the messages that it is known to have received, in order. A consumer receives
+ *     committed messages even if its own transaction aborts later.
  */
 record LogOperation(
     String f,
@@ -44,24 +44,27 @@ record LogOperation(
   static final String SUBSCRIBE = "subscribe";
   private static final String TRANSACTION = "txn";
 
-  /** What sends and polls; a transaction does both. */
+  /** The functions that send or poll messages. A transaction can do both. */
   private static final Set<String> MOVING = Set.of(SEND, POLL, TRANSACTION);
 
-  /** What Jepsen's clients are also told to do, and what changes no log. */
+  /** The other functions of Jepsen's Kafka clients, which do not change any log. */
   private static final Set<String> BESIDE =
       Set.of(ASSIGN, SUBSCRIBE, "crash", "debug-topic-partitions");
 
-  /** A message that was sent; the client need not know its offset. */
+  /** A sent message. Its offset may be {@code UNKNOWN}. */
   record Sent(String key, Json value, long offset) {}
 
   /**
-   * A message that an operation was given.
+   * A message that an operation received.
    *
-   * @param poll which poll of the operation it was, from 0
+   * @param poll identifies the poll by its zero-based position within the operation
    */
   record Polled(int poll, String key, long offset, Json value) {}
 
-  /** Returns what clients did, in the order in which it ended, or began if it never ended. */
+  /**
+   * Returns the client operations in completion order. One that never completed is placed at its
+   * invocation.
+   */
   static List<LogOperation> of(History history) {
     return IntStream.range(0, history.size())
         .filter(event ->
@@ -106,7 +109,10 @@ record LogOperation(
         polled);
   }
 
-  /** Adds what a poll was given by key; a list alone is of the key that the event names. */
+  /**
+   * Adds the messages of one poll result, which is a map by key, or a bare list for the event's
+   * key.
+   */
   private static void addPolled(int poll, String key, Json given, List<Polled> polled) {
     Map<String, Json> logs =
         given instanceof Json.Obj(Map<String, Json> members) ? members : Map.of(key, given);
@@ -125,7 +131,7 @@ record LogOperation(
   }
 
   /**
-   * Tells whether it was a transaction that was aborted, so that what it polled is to come again.
+   * Returns whether this is an aborted transaction, whose polled messages will be delivered again.
    */
   boolean isAborted() {
     return outcome == EventType.FAIL && f.equals(TRANSACTION);
@@ -139,14 +145,15 @@ record LogOperation(
     return moves(f) || BESIDE.contains(f);
   }
 
-  /** Tells whether an operation sends or polls: its function says so, or the steps in its value. */
+  /**
+   * Returns whether an operation sends or polls, according to its function or the steps in its
+   * value.
+   */
   static boolean sendsOrPolls(String f, Json value) {
     return f.equals(SEND) || f.equals(POLL) || hasSteps(value);
   }
 
-  /**
-   * Returns the steps that an event's value tells of, also if it is a single one without a list.
-   */
+  /** Returns the steps in an event's value, wrapping a bare send or poll in a list. */
   private static List<Json> steps(String f, String key, Json value) {
     if (moves(f) && hasSteps(value)) {
       return parts(value);
@@ -174,14 +181,17 @@ record LogOperation(
     return value instanceof Json.Array(List<Json> parts) ? parts : List.of();
   }
 
-  /** Returns where a message is, as the client was told; what was not done may repeat its value. */
+  /**
+   * Returns the offset that was reported to the producer, or {@code UNKNOWN}. An unsuccessful send
+   * may merely repeat its value, which is not an offset.
+   */
   private static long toldOffset(EventType outcome, Json message, Json told) {
     List<Json> pair = parts(told);
     boolean tells = outcome == EventType.OK || (pair.size() == 2 && pair.getLast().equals(message));
     return tells ? offset(told) : UNKNOWN;
   }
 
-  /** Returns the offset in {@code [offset, value]}, or one that stands alone. */
+  /** Extracts the offset from {@code [offset, value]} or from a bare integer. */
   private static long offset(Json told) {
     List<Json> pair = parts(told);
     Json offset = pair.size() == 2 ? pair.getFirst() : told;

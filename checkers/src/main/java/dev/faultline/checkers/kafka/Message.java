@@ -2,7 +2,10 @@ package dev.faultline.checkers.kafka;
 
 import dev.faultline.checkers.json.Json;
 
-/** A message of one key. Events are places in the history, or -1. */
+/**
+ * The known state of one message in a partition. Events are given as history indexes, or -1 if
+ * there is none.
+ */
 final class Message {
   final Json value;
   int sentBy = -1;
@@ -11,21 +14,21 @@ final class Message {
   /** Whether every attempt to send it failed. */
   boolean failed = true;
 
-  /** Whether clients sent it more than once, so that it may well be there twice. */
+  /** Whether clients sent it more than once, so that duplicates are legitimate. */
   boolean repeated;
 
-  /** Whether it was found at two offsets, though it was sent once. */
+  /** Whether it appeared at two offsets although it was sent only once. */
   boolean duplicated;
 
   long offset = LogOperation.UNKNOWN;
 
-  /** The event that told first at which offset it is. */
+  /** The first event that reported its offset. */
   int toldBy = -1;
 
-  /** The end of the operation that was given it first, unless that was aborted. */
+  /** The completion of the first operation that polled it and did not abort. */
   int polledBy = -1;
 
-  /** Whether an operation was given it that was aborted. */
+  /** Whether an aborted operation polled it. */
   boolean polledInVain;
 
   boolean lost;

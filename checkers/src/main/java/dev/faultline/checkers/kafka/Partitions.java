@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 
 /**
- * What is known of every log: the message at each offset, who sent it, and whether a consumer was
- * given it. What contradicts itself here is told to {@link Complaints}.
+ * Collects what is known about each partition: the message at each offset, its sender, and whether
+ * it was polled. Contradictions are reported to {@link Complaints}.
  */
 final class Partitions {
-  /** A message that was said to be where another one was said to be too. */
+  /** A message that was reported at the same offset as another message, {@code there}. */
   private record Replaced(Log log, long offset, Message message, int toldBy, Message there) {}
 
   private final List<Replaced> replaced = new ArrayList<>();
@@ -33,7 +33,7 @@ final class Partitions {
     return logs.computeIfAbsent(key, Log::new);
   }
 
-  /** Takes note of what an operation sent; they are to come in the order of their completions. */
+  /** Records the sends of an operation. Operations must be passed in completion order. */
   void sends(LogOperation operation) {
     int completion = operation.completion();
     Map<String, Long> before = new HashMap<>();
@@ -63,7 +63,10 @@ final class Partitions {
     });
   }
 
-  /** What was acknowledged before this was sent, or was sent before it, has a smaller offset. */
+  /**
+   * Checks that a send's offset exceeds those acknowledged before it was invoked, and those of
+   * earlier sends in the same operation.
+   */
   private void mustFollow(Log log, long offset, Map<String, Long> before, int completion) {
     Long own = before.merge(log.key, offset, Math::max);
     Map.Entry<Integer, Long> head = log.heads.lowerEntry(history.counterpart(completion));
@@ -83,7 +86,10 @@ final class Partitions {
     }
   }
 
-  /** Takes note of what an operation was given, once all that was sent is known. */
+  /**
+   * Records and checks the messages that an operation polled. All sends must have been recorded
+   * first.
+   */
   void polls(LogOperation operation) {
     int completion = operation.completion();
     for (LogOperation.Polled each : operation.polled()) {
@@ -102,8 +108,8 @@ final class Partitions {
   }
 
   /**
-   * Takes note of a transaction without an answer if consumers of what is committed were given a
-   * part of it: then all that it sent is there, at the offsets that its client was told.
+   * Treats an indeterminate transaction as committed if a read-committed consumer received one of
+   * its messages. All of its messages must then exist at the offsets reported to its producer.
    */
   void isCommittedIfSeen(LogOperation crashed) {
     boolean seen =
@@ -147,7 +153,10 @@ final class Partitions {
     }
   }
 
-  /** Finds what was acknowledged and never given, because another message is at its offset. */
+  /**
+   * Reports acknowledged messages that were never polled because another message was polled at
+   * their offset.
+   */
   void findReplaced() {
     for (Replaced each : replaced) {
       Message message = each.message();
@@ -176,7 +185,10 @@ final class Partitions {
     }
   }
 
-  /** Takes note that a message is at an offset, as {@code event} tells. */
+  /**
+   * Records that {@code event} reported {@code message} at {@code offset}, and detects conflicts
+   * and duplicates.
+   */
   private void is(Log log, long offset, Message message, int event) {
     Message other = log.byOffset.putIfAbsent(offset, message);
     if (other != null && other != message) {

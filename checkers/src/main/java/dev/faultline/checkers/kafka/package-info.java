@@ -1,56 +1,58 @@
 /**
- * Logs as Kafka and the systems that speak its protocol have them: messages with offsets, sent by
- * producers and polled by consumers, perhaps in transactions.
+ * Checks the message logs of Kafka and compatible systems: producers send messages, which are
+ * assigned offsets, and consumers poll them, optionally in transactions.
  *
- * <p><b>Problem.</b> Such a log is no queue and no list that is read as a whole. A message that was
- * acknowledged need not be polled soon, offsets have gaps where transactions leave their marks, and
- * a consumer whose partitions are dealt out anew may jump. So no order of the operations is sought.
- * What must hold is less, and each part of it is told by a few operations.
+ * <p><b>Problem.</b> Such a log is neither a queue nor a list that is read as a whole. An
+ * acknowledged message need not be polled soon, transaction markers leave gaps in the offsets, and
+ * a consumer's position may jump after a rebalance. The checker therefore does not search for a
+ * total order of operations. It checks weaker properties, each of which can be refuted by a few
+ * operations.
  *
- * <p><b>What must hold</b>, of each key, which stands for one partition of a topic:
+ * <p><b>Properties.</b> Each key denotes one partition of a topic. For each key:
  *
  * <ul>
- *   <li>An offset has one message ({@code inconsistent-offsets}).
- *   <li>What was polled was sent, and not in vain ({@code unsent-read}, {@code G1a}). A message
- *       below all that were acknowledged may be left from before.
- *   <li>Who sends after another one's message was acknowledged gets a greater offset ({@code
+ *   <li>An offset holds only one message ({@code inconsistent-offsets}).
+ *   <li>Every polled message was sent, and its send did not fail ({@code unsent-read}, {@code
+ *       G1a}). A message below all acknowledged offsets may predate the history.
+ *   <li>A send that starts after another was acknowledged gets a higher offset ({@code
  *       nonmonotonic-send}).
- *   <li>A poll has the messages in their order ({@code nonmonotonic-poll}), and passes over none
- *       that is there ({@code poll-skip}); so do polls one after the other, if their consumer was
- *       assigned its keys and keeps them.
- *   <li>A message that was acknowledged, that a consumer passed over or found another one in the
- *       place of, and that no consumer was ever given is lost ({@code lost-write}). So is one
- *       before the first that was given, if consumers begin with the earliest message ({@link
+ *   <li>A poll returns messages in offset order ({@code nonmonotonic-poll}) and skips none ({@code
+ *       poll-skip}). The same holds across consecutive polls while a consumer keeps its manually
+ *       assigned partitions.
+ *   <li>An acknowledged message is lost if no consumer ever received it, and a consumer skipped its
+ *       offset or found another message there ({@code lost-write}). If consumers start at the
+ *       earliest offset, so is one that precedes the first polled message ({@link
  *       dev.faultline.checkers.kafka.Beginnings}).
- *   <li>Transactions are seen once they are committed: not by themselves ({@code
- *       precommitted-read}), and not by each other or before they began ({@code G1c}). One without
- *       an answer was committed if anything of it was seen. One that was aborted consumed nothing,
- *       and its consumer goes back; what it was given is there nevertheless.
+ *   <li>A transaction's messages are visible only after it commits. It cannot read its own messages
+ *       ({@code precommitted-read}). Transactions cannot read from each other in a cycle, or from
+ *       one that has not started ({@code G1c}). An indeterminate transaction counts as committed if
+ *       any of its messages was read. An aborted transaction consumes nothing and its consumer
+ *       rewinds, but the messages that it polled are still known to exist.
  * </ul>
  *
- * <p><b>What rests on settings</b> is counted and is no violation. A consumer that subscribed may
- * jump where partitions were dealt out anew. A producer that tries again may write a message twice;
- * {@code kafka=idempotent} says that it does not. Consumers are taken to read what is committed;
- * {@code kafka=read-uncommitted} says that they read all. {@code kafka=earliest} and {@code
- * kafka=latest} say where consumers begin, if the history does not. Taken for granted: producers
- * wait for all replicas ({@code acks=all}), and no message is deleted by retention or compaction.
+ * <p><b>Configuration-dependent behavior</b> is counted but is not a violation. A subscribed
+ * consumer may jump after a rebalance. A producer that retries may write a message twice, unless
+ * {@code kafka=idempotent} is set. Consumers are assumed to read only committed messages, unless
+ * {@code kafka=read-uncommitted} is set. {@code kafka=earliest} and {@code kafka=latest} specify
+ * where consumers start, if the history does not show it. The checker assumes that producers wait
+ * for all replicas ({@code acks=all}), and that retention and compaction delete no messages.
  *
- * <p><b>Design.</b> {@link dev.faultline.checkers.kafka.LogOperation} is what an operation sent and
- * was given. Three walks over the history follow, each in about linear time: {@link
- * dev.faultline.checkers.kafka.Partitions} gathers what is at each offset, {@link
- * dev.faultline.checkers.kafka.Consumers} follows each process from poll to poll, and {@link
- * dev.faultline.checkers.kafka.CommitOrder} looks for circles of operations that were given each
- * other's messages, with the search that transactions have.
+ * <p><b>Design.</b> {@link dev.faultline.checkers.kafka.LogOperation} holds the messages that an
+ * operation sent and polled. Three passes over the history follow, each in roughly linear time.
+ * {@link dev.faultline.checkers.kafka.Partitions} collects the message at each offset. {@link
+ * dev.faultline.checkers.kafka.Consumers} tracks each process's position from poll to poll. {@link
+ * dev.faultline.checkers.kafka.CommitOrder} finds cycles of operations that polled each other's
+ * messages, using the transaction checker's cycle search.
  *
  * <p><b>Example.</b>
  *
  * <pre>
- *   process 0  send k 7   ok, offset 4
- *   process 1  poll       3 → 6
- *   process 1  poll       5 → 8      4 → 7 was passed over; if no process is ever given 7, it is lost
+ * process 0  send k 7   ok, offset 4
+ * process 1  poll       3 → 6
+ * process 1  poll       5 → 8      4 → 7 was skipped; if no process ever polls 7, it is lost
  * </pre>
  *
- * <p>The tests that hold it: {@code KafkaCheckerTest}.
+ * <p>Tested by {@code KafkaCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.kafka;

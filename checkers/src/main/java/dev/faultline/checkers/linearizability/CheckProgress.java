@@ -1,20 +1,20 @@
 package dev.faultline.checkers.linearizability;
 
 /**
- * A listener that is told how far a check came; several threads may call, so that it may go
- * backwards.
+ * Receives progress updates from a check. Several threads may call it concurrently, so the reported
+ * count can decrease.
  */
 @FunctionalInterface
 public interface CheckProgress {
 
-  /** Does nothing. */
+  /** A listener that ignores all updates. */
   CheckProgress SILENT = (unused, unused2) -> {};
 
   /**
-   * Tells that some keys are done.
+   * Reports how many keys have been checked.
    *
-   * @param keysDone how many
-   * @param keys how many there are
+   * @param keysDone the number of keys checked so far
+   * @param keys the total number of keys
    */
   void advanced(int keysDone, int keys);
 }

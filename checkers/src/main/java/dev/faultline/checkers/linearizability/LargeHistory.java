@@ -28,14 +28,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a history file that is too large for memory: reads it again and again, each time with as
- * many keys as fit.
+ * Checks a history file that is too large for memory by reading it in several passes, each of which
+ * loads as many keys as fit.
  *
- * <p>Keys are independent, so that nothing is lost by it, and nothing is written to a disk. The
- * first reading counts the events of the keys, so that each part has as many as memory holds; one
- * that takes more than was thought is halved, and a key that does not fit by itself is UNKNOWN, and
- * says so. All parts report to one {@link Report}, and their events know their places in the whole,
- * so that verdict, findings and words are those of a history in memory.
+ * <p>Keys are independent, so this does not affect the verdict. No temporary files are written. The
+ * first pass counts the events per key in order to divide the keys into parts that fit in memory. A
+ * part that needs more memory than estimated is halved, and a key that does not fit on its own is
+ * reported as UNKNOWN with that reason. All parts share one {@link Report}, and events keep their
+ * positions in the full history, so the verdict, findings and messages are the same as for an
+ * in-memory check.
  *
  * <pre>{@code
  * LargeHistory history = LargeHistory.survey(file, Set.of(), budget);
@@ -43,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * CheckResult result = history.check(new LinearizabilityChecker(model));
  * }</pre>
  *
- * <p>The time of the budget is that of all readings and checks together, its memory that of one
- * part. Not safe for use by several threads.
+ * <p>The budget's time limit covers all passes and checks together; its memory limit applies to
+ * each part. This class is not thread-safe.
  */
 public final class LargeHistory {
 
-  /** The keys of some buckets. */
+  /** A set of hash buckets whose keys are loaded together, and their total number of events. */
   private record Part(BitSet buckets, long size) {
 
     boolean has(@Nullable String key) {
@@ -66,7 +67,7 @@ public final class LargeHistory {
   private @Nullable String outOfTime;
   private long eventsLeft;
 
-  /** How many keys the parts have that were checked; told by several threads. */
+  /** The number of keys in the parts checked so far. Written by several threads. */
   private volatile int keysDone;
 
   private LargeHistory(
@@ -80,18 +81,19 @@ public final class LargeHistory {
   }
 
   /**
-   * Tells whether {@code file} is better not read into {@code memoryBytes} of memory as a whole.
+   * Returns whether {@code file} is estimated to be too large to check as a whole in {@code
+   * memoryBytes} of memory.
    */
   public static boolean isTooLarge(Path file, long memoryBytes) throws IOException {
     return HistorySize.of(file).events() > memoryBytes / PartSizes.MEMORY_AN_EVENT;
   }
 
   /**
-   * Reads {@code file}, which is in this project's own format, for the first time.
+   * Makes the first pass over {@code file}, which must be in Faultline's own history format.
    *
-   * @param keys the only keys to look at; all if empty
-   * @throws dev.faultline.checkers.history.HistoryFormatException if it is malformed
-   * @throws IOException if it cannot be read
+   * @param keys the keys to check, or an empty set for all keys
+   * @throws dev.faultline.checkers.history.HistoryFormatException if the file is malformed
+   * @throws IOException if the file cannot be read
    */
   public static LargeHistory survey(Path file, Set<String> keys, Budget budget) throws IOException {
     return survey(file, keys, budget.time(), PartSizes.within(budget), System::nanoTime);
@@ -120,38 +122,43 @@ public final class LargeHistory {
     return survey.recogniser.recognition();
   }
 
-  /** Returns how many operations clients invoked, of any key and outcome. */
+  /** Returns the number of client invocations, regardless of key and outcome. */
   public long operations() {
     return survey.operations;
   }
 
-  /** Returns how many events the file has, of all keys together. */
+  /** Returns the total number of events in the file. */
   public int size() {
     return survey.events;
   }
 
-  /** Tells whether the file {@linkplain History#isCutOff ends too early}. */
+  /** Returns whether the file {@linkplain History#isCutOff is truncated}. */
   public boolean isCutOff() {
     return survey.isCutOff;
   }
 
-  /** Returns how many events are looked at. */
+  /** Returns the number of client events on the selected keys. */
   public long events() {
     return IntStream.of(survey.sizes).asLongStream().sum();
   }
 
-  /** Returns those of the keys asked for that do not occur. */
+  /**
+   * Returns the requested keys that do not occur in the file, or an empty set if the first pass
+   * timed out.
+   */
   public Set<String> absentKeys() {
     return outOfTime == null ? survey.absent : Set.of();
   }
 
-  /** Returns the keys that do occur, if they are not too many to be kept. */
+  /**
+   * Returns the keys that occur in the file, or only the first ones if there are too many to store.
+   */
   public Set<String> someKeys() {
     return survey.known;
   }
 
   /**
-   * Checks it.
+   * Checks the history with {@code checker}, one part at a time.
    *
    * @throws IOException if the file cannot be read again
    */
@@ -179,7 +186,10 @@ public final class LargeHistory {
     return survey.doubt == null ? report.result() : report.result().doubted(survey.doubt);
   }
 
-  /** Returns the events that the findings name and those of the nemesis, as an excerpt. */
+  /**
+   * Returns an excerpt of the history with the nemesis events and the events that the findings
+   * refer to.
+   */
   public History evidence() {
     Map<Integer, Event> events = new TreeMap<>(survey.faults);
     events.putAll(shown);
@@ -191,7 +201,7 @@ public final class LargeHistory {
     return builder.buildExcerpt(places, survey.timed);
   }
 
-  /** Checks as many buckets at once as fit; those that are soon done come first. */
+  /** Checks the buckets in parts that fit in memory, smallest buckets first. */
   private void checkParts(LinearizabilityChecker checker, Report report) throws IOException {
     int[] buckets =
         Operations.sorted(
@@ -215,7 +225,10 @@ public final class LargeHistory {
     }
   }
 
-  /** Returns the next buckets that have at most so many events, or one that has more. */
+  /**
+   * Returns the longest run of buckets from index {@code next} that has at most {@code most}
+   * events, or a single bucket if that alone has more.
+   */
   private Part part(int[] buckets, int next, long most) {
     BitSet some = new BitSet(Survey.BUCKETS);
     long size = 0;
@@ -230,7 +243,7 @@ public final class LargeHistory {
     return new Part(some, size);
   }
 
-  /** Checks {@code part}; false if it does not fit into memory. */
+  /** Loads and checks {@code part}. Returns false if it does not fit in memory. */
   private boolean fits(Part part, LinearizabilityChecker checker, Report report)
       throws IOException {
     if (sizes.isHopeless(part.size())) {
@@ -249,7 +262,7 @@ public final class LargeHistory {
       for (Finding finding : report.findings()) {
         for (int place : finding.events()) {
           int index = history.indexOf(place);
-          if (index >= 0) { // Else it is of another part.
+          if (index >= 0) { // Otherwise it belongs to another part.
             shown.put(place, history.event(index));
           }
         }
@@ -257,7 +270,7 @@ public final class LargeHistory {
       return true;
     } catch (HistoryTooLargeException | OutOfMemoryError unused) {
       keysDone = before;
-      return false; // All that was begun is garbage by now.
+      return false; // The partial results can now be collected.
     }
   }
 
@@ -280,7 +293,10 @@ public final class LargeHistory {
     return builder.buildExcerpt(places, survey.timed);
   }
 
-  /** Returns what a part may spend: its share of the time that is left, and at least half of it. */
+  /**
+   * Returns the limits for a part of {@code events} events: its proportional share of the remaining
+   * time, but at least half of that time.
+   */
   private Limits share(long events) {
     long now = clock.getAsLong();
     long left = deadlineNanos - now;

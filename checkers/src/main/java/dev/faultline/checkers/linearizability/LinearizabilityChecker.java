@@ -16,33 +16,33 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Proves or refutes that a history is linearizable with respect to a {@link Model}.
+ * Checks whether a history is linearizable with respect to a {@link Model}.
  *
- * <p>Keys are independent and checked in parallel, small ones first, each with an equal share of
- * what is left of the time. Those that need more get what the others have left. One violation is
- * enough for INVALID, but every key is looked at, so that the findings say how far the damage goes.
- * See the package's essay for the algorithm.
+ * <p>Keys are independent and are checked in parallel, smallest first, each with an equal share of
+ * the remaining time. Keys that time out are retried with the time that the others left unused. One
+ * violation makes the history INVALID, but every key is checked so that the findings show the
+ * extent of the problem. See the package documentation for the algorithm.
  */
 public final class LinearizabilityChecker implements Checker {
 
-  /** Why a history of which no client did anything is UNKNOWN. */
+  /** The reason for the UNKNOWN verdict on a history without client operations. */
   static final String NO_OPERATION = "the history contains no client operations";
 
   final Model<?> model;
 
-  /** The only keys to look at; all if empty. */
+  /** The keys to check, or an empty set for all keys. */
   final Set<String> keys;
 
-  /** Is told now and then how far the check came. */
+  /** Receives progress updates. */
   final CheckProgress progress;
 
   private final boolean order;
   final int threads;
 
-  /** The time in nanoseconds. */
+  /** A monotonic clock, in nanoseconds. */
   final LongSupplier clock;
 
-  /** Creates a checker against {@code model}. */
+  /** Creates a checker that uses {@code model} as the sequential specification. */
   public LinearizabilityChecker(Model<?> model) {
     this(
         model,
@@ -68,31 +68,31 @@ public final class LinearizabilityChecker implements Checker {
     this.clock = clock;
   }
 
-  /** Returns a checker that looks only at the keys {@code only}. */
+  /** Returns a copy of this checker that checks only the given keys. */
   public LinearizabilityChecker onlyKeys(Set<String> only) {
     Set<String> wanted = Collections.unmodifiableSet(new LinkedHashSet<>(only));
     return new LinearizabilityChecker(model, wanted, progress, order, threads, clock);
   }
 
-  /** Returns a checker that tells {@code told} how far it came. */
+  /** Returns a copy of this checker that reports its progress to {@code told}. */
   public LinearizabilityChecker reportingTo(CheckProgress told) {
     return new LinearizabilityChecker(model, keys, told, order, threads, clock);
   }
 
   /**
-   * Returns a checker that also shows an order of every key that has one: the detail {@code orders}
-   * holds for each key the places of the invocations, without those of operations that need not
-   * have happened.
+   * Returns a copy of this checker that also outputs a linearization of each linearizable key. The
+   * result's detail {@code orders} maps each key to the history positions of its invocations, in
+   * linearization order. Indeterminate operations that the linearization does not need are omitted.
    */
   public LinearizabilityChecker withOrder() {
     return new LinearizabilityChecker(model, keys, progress, true, threads, clock);
   }
 
   /**
-   * Returns a checker in which at most {@code most} threads work at once; without this, as many as
-   * there are processors.
+   * Returns a copy of this checker that uses at most {@code most} threads. The default is the
+   * number of available processors.
    *
-   * @throws IllegalArgumentException if there is not at least one
+   * @throws IllegalArgumentException if {@code most} is less than 1
    */
   public LinearizabilityChecker withThreads(int most) {
     if (most < 1) {
@@ -101,12 +101,14 @@ public final class LinearizabilityChecker implements Checker {
     return new LinearizabilityChecker(model, keys, progress, order, most, clock);
   }
 
-  /** Has no effect any more: a key is checked by one thread. */
+  /**
+   * Returns this checker unchanged. The option is obsolete: each key is checked by a single thread.
+   */
   public LinearizabilityChecker withThreadsWithinKeys() {
     return this;
   }
 
-  /** Tells whether it also shows orders. */
+  /** Returns whether this checker outputs linearizations. */
   public boolean showsOrder() {
     return order;
   }
@@ -137,7 +139,7 @@ public final class LinearizabilityChecker implements Checker {
       return unknown(
           report, "the check timed out before it examined any operation; give the check more time");
     } catch (OutOfMemoryError unused) {
-      // All that was begun is garbage by now.
+      // The partial results can now be garbage-collected.
       return unknown(
           report,
           "the check ran out of memory before it examined any operation; give the JVM more memory (-Xmx)");
@@ -149,16 +151,16 @@ public final class LinearizabilityChecker implements Checker {
     return report.result();
   }
 
-  /** Returns what one check gathers its findings in. */
+  /** Creates an empty report that collects the results of one check. */
   Report report() {
     return new Report(name(), model, clock);
   }
 
   /**
-   * Checks a part of a history, and puts what it finds into {@code report}.
+   * Checks part of a history and adds the results to {@code report}.
    *
-   * @param told is told how far it came
-   * @throws BudgetSpentException if there is no time to look at any operation
+   * @param told receives progress updates
+   * @throws BudgetSpentException if time runs out before any operation is examined
    */
   void checkPart(History part, Limits limits, CheckProgress told, Report report) {
     new ParallelKeyCheck(part, reportingTo(told), limits, report).check();

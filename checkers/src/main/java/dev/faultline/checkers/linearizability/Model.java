@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sequential object: the specification that a concurrent history is held against.
+ * The sequential specification of an object, against which a concurrent history is checked.
  *
- * <p>Implementations are pure, immutable and safe for use by several threads. A state is an
- * immutable value with {@code equals} and {@code hashCode}; the search interns states and remembers
- * transitions, so that {@link #step} is called once for each distinct pair and need not be fast.
+ * <p>Implementations must be pure, immutable and thread-safe. A state must be an immutable value
+ * with {@code equals} and {@code hashCode}. The search interns states and caches transitions, so
+ * {@link #step} is called once for each distinct pair of state and call, and need not be fast.
  *
- * <p>A counter, for example:
+ * <p>For example, a counter:
  *
  * <pre>{@code
  * record Counter() implements Model<Long> {
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * @param <S> the states
+ * @param <S> the type of the states
  */
 public interface Model<S> {
 
@@ -38,118 +38,128 @@ public interface Model<S> {
   S initial();
 
   /**
-   * Returns the state after {@code call} took effect in {@code state}, or null if it cannot have
-   * taken effect there with this answer. An {@code UNKNOWN} call is asked what it does if it takes
-   * effect; that it may also never do so is the search's business.
+   * Returns the state after applying {@code call} to {@code state}, or null if the call and its
+   * result are illegal in that state. For an {@code UNKNOWN} call, returns the state that results
+   * if the call takes effect; the search handles the possibility that it never does.
    */
   @Nullable S step(S state, Call call);
 
   /**
-   * Tells whether a refusal of {@code call} with {@code compare-failed} tells something of the
-   * state: that a condition, which the call names, did not hold.
+   * Returns whether a {@code compare-failed} error for {@code call} is an observation of the state,
+   * namely that the call's condition was false.
    *
-   * <p>If so, {@link #step} is asked about the {@link Call.Answer#REFUSED} call: it returns the
-   * state as it is where the condition does not hold, and null where it holds. Otherwise the
-   * operation definitely failed and is left out, as after any other definite failure.
+   * <p>If so, {@link #step} receives the call as {@link Call.Answer#REFUSED}. It must return the
+   * state unchanged if the condition is false in that state, and null if it is true. Otherwise the
+   * operation is ignored, like any other definite failure.
    */
   default boolean observesRefusals(Call call) {
     return false;
   }
 
   /**
-   * Tells whether {@code call}, which ended {@code ok}, was answered with a no, such as a
-   * compare-and-set that returned false. It counts as one that was refused with {@code
-   * compare-failed}. The call is as the history has it, not {@linkplain #understood understood}.
+   * Returns whether {@code call} completed {@code ok} but with a negative result, such as a
+   * compare-and-set that returned false. Such a call is treated as if it had failed with {@code
+   * compare-failed}. The call is passed as recorded in the history, before it is {@linkplain
+   * #understood normalized}.
    */
   default boolean isRefused(Call call) {
     return false;
   }
 
-  /** Tells whether {@code call} leaves every state as it is. A refused call always does. */
+  /**
+   * Returns whether {@code call} leaves every state unchanged. A refused call is always treated as
+   * read-only.
+   */
   boolean isReadOnly(Call call);
 
   /**
-   * Returns why {@code call} is none that this object understands, such as an unknown function or a
-   * malformed argument, or null if it is fine. Only fine calls reach the other methods.
+   * Validates {@code call}. Returns an error message if this model does not support it, for example
+   * because of an unknown function or a malformed argument, or null if it is valid. Only valid
+   * calls are passed to the other methods.
    */
   @Nullable String problem(Call call);
 
   /**
-   * Returns the part of the object that {@code call} is about, if the object is made of independent
-   * parts, such as the elements of a set; null if it is about more than one.
+   * Returns the partition that {@code call} accesses, if the object consists of independent
+   * partitions such as the elements of a set. Returns null if the call accesses more than one.
    *
-   * <p>If every call of a history is about one part, each part is checked by itself, which is much
-   * faster. Each must then be an object of this model, with the initial state of the whole.
+   * <p>If every call in a history accesses a single partition, the partitions are checked
+   * separately, which is much faster. Each partition must then behave as an instance of this model
+   * that starts in the model's initial state.
    */
   default @Nullable Object part(Call call) {
     return null;
   }
 
   /**
-   * Returns {@code call} in this object's own words, as every other method is to get it: a history
-   * may call a function or write an argument in another way, or it may matter who called.
+   * Normalizes {@code call} to the form that the other methods expect. A model overrides this to
+   * accept alternative function names or argument formats, or to include the calling process in the
+   * call.
    *
-   * @param call the function, argument and result as the history has them
-   * @param process the process that invoked it
+   * @param call the function, argument and result as recorded in the history
+   * @param process the process that invoked the call
    */
   default Call understood(Call call, int process) {
     return call;
   }
 
-  /** Tells whether {@link #understood} looks at the process. */
+  /** Returns whether the result of {@link #understood} depends on the calling process. */
   default boolean asksWhoCalled() {
     return false;
   }
 
   /**
-   * Returns what {@link Call#result} shall be for an operation that ended {@code ok}.
+   * Computes {@link Call#result} for an operation that completed {@code ok}.
    *
    * @param value the value of the completion
-   * @param meta what the system told beside it, such as {@code revision}; null if nothing
+   * @param meta the metadata that the system returned with the value, such as {@code revision};
+   *     null if there is none
    */
   default Json observed(Json value, Json.@Nullable Obj meta) {
     return value;
   }
 
-  /** Tells whether {@link #observed} looks at what the system told beside the value. */
+  /** Returns whether {@link #observed} uses the completion's metadata. */
   default boolean observesMeta() {
     return false;
   }
 
   /**
-   * Tells whether {@code call} is possible in every state, so that its answer tells nothing, such
-   * as a write. The search may then put it where no operation can notice it.
+   * Returns whether {@code call} is blind: legal in every state, so that its result reveals nothing
+   * about the state. A write is an example. The search may linearize a blind call at a point where
+   * no operation observes its effect.
    */
   default boolean isBlind(Call call) {
     return false;
   }
 
   /**
-   * Tells whether {@code call} is {@linkplain #isBlind blind} and leads from every state to the
-   * same one: no operation notices what happened directly before it.
+   * Returns whether {@code call} is {@linkplain #isBlind blind} and takes every state to the same
+   * state, so that no operation can observe the effect of the operation directly before it.
    */
   default boolean overwrites(Call call) {
     return false;
   }
 
   /**
-   * Returns {@code call} seen as an access to a register, or null if it is none. Unless every call
-   * of a history is one and the states are {@link Json} values, the object is not taken for a
-   * register.
+   * Describes {@code call} as a register access, or returns null if it is not one. The object is
+   * treated as a register only if every call in the history is a register access and the states are
+   * {@link Json} values.
    *
-   * <p>Where this is told, the search is faster, counterexamples become smaller and are put in
-   * words that name the anomaly. It must agree with {@link #step}.
+   * <p>Implementing this method makes the search faster and counterexamples smaller, and lets
+   * findings name the anomaly. The result must be consistent with {@link #step}.
    */
   default @Nullable RegisterAccess access(Call call) {
     return null;
   }
 
   /**
-   * Returns this object as a history of {@code calls} can know it: an object with the same answers
-   * to the question which orders of them are possible, but perhaps with fewer states.
+   * Returns a model specialized to a history of {@code calls}. It must accept exactly the same
+   * sequences of those calls as this model, but may have fewer states.
    *
-   * <p>Two states may be one if no calls of this history, in any order, tell them apart, such as
-   * two texts that no read found. The search is then faster, because it follows each state once.
+   * <p>Two states may be merged if no sequence of the given calls distinguishes them, such as two
+   * strings that are not a prefix of anything that a read returned. This speeds up the search,
+   * which explores the merged state only once.
    */
   default Model<?> knowing(List<Call> calls) {
     return this;

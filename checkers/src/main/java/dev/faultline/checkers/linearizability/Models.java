@@ -31,15 +31,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The models that can be chosen by name. */
+/** The registry of built-in models, which are selected by name. */
 public final class Models {
 
   /**
-   * A row of the table of models.
+   * An entry in the registry.
    *
-   * @param operations what its functions and values look like
-   * @param make makes the model with a parameter, {@link Json#NULL} if none is given; nothing if it
-   *     does not suit
+   * @param operations a description of the model's functions and values
+   * @param make creates the model from its parameter, which is {@link Json#NULL} if none was given;
+   *     returns empty if the parameter is invalid
    */
   private record Row(
       String name, String operations, Function<Json, Optional<? extends Model<?>>> make) {}
@@ -122,7 +122,10 @@ public final class Models {
         : Optional.empty();
   }
 
-  /** Returns how many permits a semaphore has; any number will do unless it is told. */
+  /**
+   * Parses a semaphore's number of permits, which is unlimited by default. Returns empty if it is
+   * invalid.
+   */
   private static Optional<Integer> permits(Json given) {
     return switch (given) {
       case Json.Null unused -> Optional.of(Semaphore.UNLIMITED);
@@ -133,12 +136,13 @@ public final class Models {
   }
 
   /**
-   * Returns the model called {@code name}, if there is one.
+   * Returns the model called {@code name}, or empty if the name or its parameter is invalid.
    *
-   * <p>Some take a parameter after their name: registers the value that they begin with, otherwise
-   * null ({@code cas-register=0}), or {@code cas-register=found} if each key began with what was
-   * read first; banks what all accounts hold together, otherwise what the first read finds ({@code
-   * bank=100}); semaphores their permits, otherwise any number ({@code semaphore=3}).
+   * <p>Some models accept a parameter after the name. For a register it is the initial value
+   * ({@code cas-register=0}), which defaults to null; {@code cas-register=found} infers each key's
+   * initial value from the first value read. For a bank it is the total balance ({@code bank=100}),
+   * which defaults to the total of the first read. For a semaphore it is the number of permits
+   * ({@code semaphore=3}), which defaults to unlimited.
    */
   public static Optional<Model<?>> named(String name) {
     int equals = name.indexOf('=');
@@ -157,19 +161,19 @@ public final class Models {
   }
 
   /**
-   * Returns what is wrong with an operation that {@code process} recorded, in any spelling, if
-   * {@code model} is to judge it; null if nothing is.
+   * Normalizes and validates a call recorded by {@code process}. Returns an error message if {@code
+   * model} does not support the call under any of its synonyms, or null if the call is valid.
    */
   public static @Nullable String problem(Model<?> model, Call call, int process) {
     return model.problem(KeyHistory.understood(model, call, process));
   }
 
-  /** Returns the names of all models, for lists and for "did you mean". */
+  /** Returns the names of all models, for listings and spelling suggestions. */
   public static List<String> names() {
     return ROWS.stream().map(Row::name).toList();
   }
 
-  /** Returns each model's name with its operations. */
+  /** Returns a map from each model's name to a description of its operations. */
   public static Map<String, String> descriptions() {
     Map<String, String> descriptions = new LinkedHashMap<>();
     ROWS.forEach(row -> descriptions.put(row.name(), row.operations()));
@@ -177,17 +181,18 @@ public final class Models {
   }
 
   /**
-   * Returns the name of the model that {@code history} looks like; a register if it looks like
-   * none.
+   * Returns the name of the model that best matches the operations in {@code history}, or {@code
+   * cas-register} if none matches.
    *
-   * <p>Of several it is the least demanding, so that nothing is refuted that another one would
-   * allow. {@link dev.faultline.checkers.automatic.AutomaticChecker} looks at all of them.
+   * <p>If several models match, returns the most permissive one, so that no history is rejected
+   * that another match would accept. {@link dev.faultline.checkers.automatic.AutomaticChecker}
+   * considers all matches.
    */
   public static String suggestedFor(History history) {
     return suggestedFor(Recogniser.recognise(history));
   }
 
-  /** Returns the name of the model that suits what was recognised. */
+  /** Returns the name of the most permissive model among the candidates of {@code recognition}. */
   static String suggestedFor(Recognition recognition) {
     return recognition.candidates().stream()
         .flatMap(candidate ->

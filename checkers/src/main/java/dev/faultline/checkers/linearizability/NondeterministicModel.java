@@ -7,16 +7,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sequential object that may choose: a call can lead to one of several states, and the answer
- * does not tell to which.
+ * A nondeterministic sequential specification: a call can lead to one of several states, and its
+ * result does not reveal which.
  *
- * <p>{@link #asModel} makes it one that does not choose: its state is the set of the states that
- * are possible (the powerset construction), so that the search goes through all of them at once.
+ * <p>{@link #asModel} converts it to a deterministic model whose state is the set of possible
+ * states (the powerset construction), so that the search follows all of them at once.
  *
- * <p>Refusals tell it nothing: they are definite failures. Nor is it ever a register, whose state
- * is one value. What else a {@link Model} may tell of itself it can tell as well.
+ * <p>A nondeterministic model treats refusals as definite failures that observe nothing, and it is
+ * never treated as a register, whose state is a single value. It supports the other properties of a
+ * {@link Model} that are declared below.
  *
- * @param <S> the states, immutable values with {@code equals} and {@code hashCode}
+ * @param <S> the type of the states, which must be immutable values with {@code equals} and {@code
+ *     hashCode}
  */
 public interface NondeterministicModel<S> {
 
@@ -26,80 +28,90 @@ public interface NondeterministicModel<S> {
   /** Returns the states that are possible before any operation. */
   Set<S> initial();
 
-  /** Returns the states that {@code call} can lead to from {@code state}; none if impossible. */
+  /**
+   * Returns the states that {@code call} can lead to from {@code state}, or an empty set if the
+   * call is illegal in that state.
+   */
   Set<S> step(S state, Call call);
 
-  /** Tells whether {@code call} leaves every state, in which it is possible, as it is. */
+  /** Returns whether {@code call} leaves unchanged every state in which it is legal. */
   boolean isReadOnly(Call call);
 
-  /** Returns why {@code call} is none that this object understands, or null if it is fine. */
+  /**
+   * Returns an error message if this model does not support {@code call}, or null if the call is
+   * valid.
+   */
   @Nullable String problem(Call call);
 
   /**
-   * Tells whether {@code call} is possible in every state with every answer, and the answer makes
-   * no difference to the states that it leads to; see {@link Model#isBlind}.
+   * Returns whether {@code call} is legal in every state with any result, and the result does not
+   * affect its successor states; see {@link Model#isBlind}.
    *
-   * <p>Passed on: where it is possible in each state, it is possible in every set of them.
+   * <p>The deterministic model inherits this property: a call that is legal in every state is legal
+   * in every set of states.
    */
   default boolean isBlind(Call call) {
     return false;
   }
 
   /**
-   * Tells whether {@code call} is {@linkplain #isBlind blind} and leads from every state to the
-   * same ones, one or several; see {@link Model#overwrites}.
+   * Returns whether {@code call} is {@linkplain #isBlind blind} and has the same set of successors
+   * in every state; see {@link Model#overwrites}.
    *
-   * <p>Passed on: what leads to the same states from each state leads to one set from every set.
+   * <p>The deterministic model inherits this property: if every state has the same successors, so
+   * does every set of states.
    */
   default boolean overwrites(Call call) {
     return false;
   }
 
   /**
-   * Returns the part that {@code call} is about, if the object is made of parts that are
-   * independent in what they choose, too; see {@link Model#part}.
+   * Returns the partition that {@code call} accesses, if the object consists of partitions whose
+   * states and nondeterministic choices are independent; see {@link Model#part}.
    *
-   * <p>Passed on: the possible states are then the product of those of the parts, so that a call is
-   * possible in some of them if and only if it is in some state of its part.
+   * <p>The deterministic model inherits this property: the set of possible states is the product of
+   * those of the partitions, so a call is legal in some possible state if and only if it is legal
+   * in some possible state of its partition.
    */
   default @Nullable Object part(Call call) {
     return null;
   }
 
   /**
-   * Returns {@code call} in this object's own words; see {@link Model#understood}.
+   * Normalizes {@code call}; see {@link Model#understood}.
    *
-   * <p>Passed on: it says what a call is, before any state is asked.
+   * <p>The deterministic model delegates to this method, because normalization does not depend on
+   * the state.
    */
   default Call understood(Call call, int process) {
     return call;
   }
 
-  /** Tells whether {@link #understood} looks at the process. */
+  /** Returns whether the result of {@link #understood} depends on the calling process. */
   default boolean asksWhoCalled() {
     return false;
   }
 
   /**
-   * Returns what {@link Call#result} shall be; see {@link Model#observed}.
+   * Computes {@link Call#result} from a completion; see {@link Model#observed}.
    *
-   * <p>Passed on: it says what a call is, before any state is asked.
+   * <p>The deterministic model delegates to this method, because it does not depend on the state.
    */
   default Json observed(Json value, Json.@Nullable Obj meta) {
     return value;
   }
 
-  /** Tells whether {@link #observed} looks at what the system told beside the value. */
+  /** Returns whether {@link #observed} uses the completion's metadata. */
   default boolean observesMeta() {
     return false;
   }
 
-  /** Returns this object with sets of possible states for states. */
+  /** Returns an equivalent deterministic model whose states are sets of possible states. */
   default Model<Set<S>> asModel() {
     return new Determinized<>(this);
   }
 
-  /** See {@link #asModel}. */
+  /** The powerset construction that {@link #asModel} returns. */
   record Determinized<S>(NondeterministicModel<S> object) implements Model<Set<S>> {
 
     @Override
@@ -125,8 +137,9 @@ public interface NondeterministicModel<S> {
     }
 
     /**
-     * A call that changes no state still rules out those in which it is impossible. It rules out
-     * none if it is possible in all, or if it has no answer and so may not have happened.
+     * Returns whether {@code call} leaves the set of possible states unchanged. A read-only call
+     * still eliminates the states in which it is illegal. It eliminates none if it is legal in all
+     * states, or if it is indeterminate and so may not have taken effect.
      */
     @Override
     public boolean isReadOnly(Call call) {

@@ -27,13 +27,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Checks the keys of one history under one budget, as many at once as there are processors. */
+/** Checks the keys of one history in parallel, within a shared time and memory budget. */
 final class ParallelKeyCheck {
 
-  /** With more than this, a table of the search could outgrow the longest array. */
+  /**
+   * The upper bound on the memory budget. Above it, a search table could exceed the maximum array
+   * length.
+   */
   private static final long MOST_MEMORY_BYTES = 8L << 30;
 
-  /** About what an operation takes in columns while an algorithm walks over all of them. */
+  /** The approximate memory per operation, in columnar form, while an algorithm processes it. */
   private static final long BYTES_AN_OPERATION = 48;
 
   private final History history;
@@ -47,7 +50,7 @@ final class ParallelKeyCheck {
   private final LinearizabilityChecker checker;
   private final AtomicInteger done = new AtomicInteger();
 
-  /** Whether to give up, because a check failed or the caller does not wait any more. */
+  /** Set to cancel the remaining work when a check throws or the calling thread is interrupted. */
   private volatile boolean stopped;
 
   ParallelKeyCheck(History history, LinearizabilityChecker checker, Limits limits, Report report) {
@@ -88,13 +91,13 @@ final class ParallelKeyCheck {
   }
 
   /**
-   * A key whose share of the time was over. Among many keys that is less than a pause of the JVM
-   * may take, so it gets what the others have left.
+   * A key that exceeded its time share. With many keys a share can be shorter than a JVM pause, so
+   * the key is retried with the time that the other keys left unused.
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Unfinished(int[] invocations, KeyResult result, long shareNanos) {}
 
-  /** What a key may spend: it and the keys that are left share what is left of the time. */
+  /** The budget of one key. The remaining time is divided equally among the remaining keys. */
   private record Share(long nanos, Limits limits) {}
 
   private <K> void forEach(List<K> wanted, BiConsumer<K, Share> checking) {
@@ -107,7 +110,7 @@ final class ParallelKeyCheck {
               checking.accept(wanted.get(i), share(wanted.size() - i, threads));
             }
           } catch (RuntimeException e) {
-            stopped = true; // The model is broken; what the others find is of no interest any more.
+            stopped = true; // The model is faulty, so the other results are useless.
             throw e;
           }
         };
@@ -148,7 +151,10 @@ final class ParallelKeyCheck {
     }
   }
 
-  /** Checks one key; {@code outOfTime} is told in place of the report if its search needs more. */
+  /**
+   * Checks one key. If its search times out, passes the result to {@code outOfTime} instead of the
+   * report.
+   */
   private void check(int[] key, Share share, Consumer<KeyResult> outOfTime) {
     Limits limits = share.limits();
     try {
@@ -162,7 +168,7 @@ final class ParallelKeyCheck {
     } catch (BudgetSpentException unused) {
       report.searched(gaveUp(key, false));
     } catch (OutOfMemoryError unused) {
-      // The budget promised more than there is. All that this key took is garbage by now.
+      // The budget exceeded the available heap. This key's memory can now be collected.
       report.searched(gaveUp(key, true));
     }
   }
@@ -216,12 +222,15 @@ final class ParallelKeyCheck {
           report.explained(
               evidence.ofViolation(operations, completion, whole, report::shrunk), rank);
         }
-        report.searched(key); // Not before: memory may end while it is explained.
+        report.searched(key); // Record it last: explaining may run out of memory.
       }
     }
   }
 
-  /** Small keys come first, as in {@link #check()}; of equals, what began first. */
+  /**
+   * Returns a sort key that orders keys by size, as in {@link #check()}, and then by first
+   * invocation.
+   */
   private long rank(int[] invocations) {
     return ((long) invocations.length << Integer.SIZE) + history.place(invocations[0]);
   }

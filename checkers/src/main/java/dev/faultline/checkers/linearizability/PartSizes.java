@@ -3,21 +3,21 @@ package dev.faultline.checkers.linearizability;
 import dev.faultline.checkers.Budget;
 
 /**
- * The size of the parts in which a large history is checked.
+ * The memory limits that determine how a large history is divided into parts.
  *
- * @param memoryBytes what checking one part may take
- * @param heapBytes how much memory there is at most
- * @param memoryAnEvent about how many bytes an event takes while it is checked
+ * @param memoryBytes the memory available for checking one part
+ * @param heapBytes the maximum heap size
+ * @param memoryAnEvent the estimated bytes per event during a check
  */
 record PartSizes(long memoryBytes, long heapBytes, int memoryAnEvent) {
 
-  /** About how many bytes an event takes in memory while it is checked, and what is left free. */
+  /** The estimated bytes per event during a check, including headroom. */
   static final int MEMORY_AN_EVENT = 80;
 
-  /** What it takes in columns at least. */
+  /** The minimum bytes per event in columnar storage. */
   private static final int LEAST_MEMORY_AN_EVENT = 32;
 
-  /** Returns those for {@code budget}; no more than half of the heap can be had. */
+  /** Returns the limits for {@code budget}, using at most half of the heap. */
   static PartSizes within(Budget budget) {
     return within(budget.memoryBytes(), Runtime.getRuntime().maxMemory(), MEMORY_AN_EVENT);
   }
@@ -30,7 +30,7 @@ record PartSizes(long memoryBytes, long heapBytes, int memoryAnEvent) {
     return memoryBytes / memoryAnEvent;
   }
 
-  /** Tells whether a part of {@code events} cannot even be read into memory. */
+  /** Returns whether a part with {@code events} events is too large even to load. */
   boolean isHopeless(long events) {
     return events * LEAST_MEMORY_AN_EVENT > heapBytes;
   }

@@ -5,19 +5,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call seen as an access to a register: one that needs a value, leaves a value or both, or one
- * that refutes a value and does nothing else.
+ * Describes a call as a register access. An access either requires a value, writes a value or both
+ * (a read, write or compare-and-set), or it only observes that the register does not hold a value
+ * (a refused compare-and-set).
  *
- * @param needs the value that the register must have when the call takes effect, or null if any
- * @param refutes the value that the register must not have then, or null if any
- * @param leaves the value that the register has afterwards, or null if the call changes nothing
+ * @param needs the value that the register must hold when the call takes effect, or null for any
+ *     value
+ * @param refutes the value that the register must not hold at that point, or null for no such
+ *     constraint
+ * @param leaves the value that the call writes, or null if it writes nothing
  */
 public record RegisterAccess(@Nullable Json needs, @Nullable Json refutes, @Nullable Json leaves) {
 
   /**
-   * Makes one.
+   * Validates the components.
    *
-   * @throws IllegalArgumentException if it refutes a value and also needs or leaves one
+   * @throws IllegalArgumentException if {@code refutes} is combined with {@code needs} or {@code
+   *     leaves}
    */
   public RegisterAccess {
     if (refutes != null && (needs != null || leaves != null)) {

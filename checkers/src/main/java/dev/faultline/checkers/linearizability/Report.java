@@ -24,14 +24,17 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what the searches of one check found; several threads may report. */
+/** Collects the per-key results of one check. Thread-safe. */
 final class Report {
 
-  /** The verdict on a history of which every operation was refused or may not have happened. */
+  /** The verdict on a history in which every operation failed or is indeterminate. */
   static final Verdict.Unknown NOTHING_TESTED =
       new Verdict.Unknown("no operation is known to have succeeded, so nothing was tested");
 
-  /** How many violations are shrunk and explained; of further ones the keys are counted. */
+  /**
+   * The maximum number of violations to shrink and explain. Further violating keys are only
+   * counted.
+   */
   private static final int EXPLAINED_KEYS = 5;
 
   private final String checker;
@@ -39,7 +42,9 @@ final class Report {
   private final LongSupplier clock;
   private final long startNanos;
 
-  /** The violations that are explained, by rank; a finding comes later. */
+  /**
+   * The violations selected for explanation, by rank. A value is empty until its finding is ready.
+   */
   private final TreeMap<Long, Optional<Finding>> explained = new TreeMap<>();
 
   private final List<Finding> losses = new ArrayList<>();
@@ -89,9 +94,9 @@ final class Report {
   }
 
   /**
-   * Tells whether a violation shall be explained: it is among the first by {@code rank} that are
-   * known. Those that others push out later are left out in the end, so that the same ones are
-   * shown whichever thread was faster.
+   * Registers a violation and returns whether to explain it, that is, whether its {@code rank} is
+   * among the lowest so far. A later violation with a lower rank can evict it, so the final
+   * selection does not depend on thread scheduling.
    */
   synchronized boolean explains(long rank) {
     explained.put(rank, Optional.empty());
@@ -105,7 +110,10 @@ final class Report {
     explained.replace(rank, Optional.of(finding));
   }
 
-  /** Returns what is understood fastest first; of equals, what happened first. */
+  /**
+   * Returns the findings, those with the fewest events first. Ties go to the finding whose last
+   * event is earliest.
+   */
   synchronized List<Finding> findings() {
     return Stream.concat(explained.values().stream().flatMap(Optional::stream), losses.stream())
         .sorted(
@@ -114,7 +122,9 @@ final class Report {
         .toList();
   }
 
-  /** Takes a violation though every operation has its place. */
+  /**
+   * Records a lost message, which is a violation even though the key's operations are linearizable.
+   */
   synchronized void lost(Finding finding) {
     violations++;
     losses.add(finding);
@@ -127,7 +137,10 @@ final class Report {
     orders.put(key == null ? "" : key, order);
   }
 
-  /** Takes note that there is an order of one key's operations, but that none was found to show. */
+  /**
+   * Records that {@code key} is linearizable, but that no linearization could be produced for the
+   * output.
+   */
   synchronized void orderNotFound(@Nullable String key) {
     withoutOrder.add(Json.of(key == null ? "" : key));
   }
@@ -188,7 +201,7 @@ final class Report {
                     + " redelivered, which the model allows"));
   }
 
-  /** Returns the name of the object, with the value that it begins with if that is one. */
+  /** Returns the model's name, followed by its initial value if that is a non-null JSON value. */
   private String object() {
     return model.initial() instanceof Json initial
             && !(initial instanceof Json.Null)
@@ -241,6 +254,6 @@ final class Report {
         result.outOfMemory() ? "memory" : "time");
   }
 
-  /** How the search of one key ended; the key is null where the workload has none. */
+  /** The search result for one key. The key is null if the workload does not use keys. */
   record KeyResult(@Nullable String key, int operations, SearchResult result) {}
 }

@@ -14,16 +14,19 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Learns from a history that is read once, event by event, what only the whole can tell. */
+/**
+ * Collects global statistics, such as the keys and their event counts, in one streaming pass over a
+ * history.
+ */
 final class Survey implements HistoryReader.EventVisitor {
 
-  /** How many keys are remembered, for counting them and for "did you mean". */
+  /** The maximum number of key names to store, for messages and spelling suggestions. */
   private static final int MOST_KEYS = 50_000;
 
-  /** More than this many faults, each with start and stop, explain nothing. */
+  /** The maximum number of nemesis events to store. More would not help to explain a violation. */
   private static final int MOST_FAULTS = 100_000;
 
-  /** Into so many buckets the keys are dealt; hardly ever do two large ones share one. */
+  /** The number of hash buckets for keys. It is large enough that two large keys rarely collide. */
   static final int BUCKETS = 1 << 20;
 
   private final Set<String> wanted;
@@ -32,7 +35,7 @@ final class Survey implements HistoryReader.EventVisitor {
   final Recogniser recogniser = new Recogniser();
   final Map<Integer, Event> faults = new TreeMap<>();
 
-  /** How many events each bucket has of the keys that are wanted. */
+  /** The number of events in each bucket, counting only the selected keys. */
   final int[] sizes = new int[BUCKETS];
 
   private final Limits limits;
@@ -43,7 +46,7 @@ final class Survey implements HistoryReader.EventVisitor {
   @Nullable Doubt doubt;
   private @Nullable String lastKey;
 
-  /** Begins; only the keys {@code wanted} are looked at, all if there are none. */
+  /** Creates a survey of the keys in {@code wanted}, or of all keys if the set is empty. */
   Survey(Set<String> wanted, Limits limits) {
     this.wanted = wanted;
     this.absent = new TreeSet<>(wanted);
@@ -88,12 +91,12 @@ final class Survey implements HistoryReader.EventVisitor {
     return wanted.isEmpty() || (key != null && wanted.contains(key));
   }
 
-  /** Returns about how many keys are looked at. */
+  /** Estimates the number of selected keys by counting non-empty buckets. */
   int keys() {
     return (int) IntStream.of(sizes).filter(size -> size > 0).count();
   }
 
-  /** Returns the bucket of {@code key}; operations without one have the first for themselves. */
+  /** Returns the hash bucket of {@code key}. Bucket 0 is reserved for operations without a key. */
   static int bucket(@Nullable String key) {
     return key == null ? 0 : 1 + Math.floorMod(key.hashCode() * 0x9e3779b9, BUCKETS - 1);
   }

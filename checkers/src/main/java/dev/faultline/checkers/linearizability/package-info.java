@@ -1,85 +1,93 @@
 /**
- * Linearizability: did every operation seem to take effect at one instant between its invocation
- * and its completion?
+ * Checks linearizability: whether every operation appears to take effect atomically at some instant
+ * between its invocation and its completion.
  *
- * <p><b>Problem.</b> Given what concurrent clients saw, find an order of all operations that agrees
- * with real time (what completed before another was invoked comes first) and that the sequential
- * object, a {@link dev.faultline.checkers.linearizability.Model}, could have produced; or prove
- * that there is none (Herlihy &amp; Wing 1990). The problem is NP-complete (Gibbons &amp; Korach
- * 1997), and chaos tests make the hard instances: an operation whose answer was lost may take
- * effect at any later moment or never, so it stays concurrent with everything that follows.
+ * <p><b>Problem.</b> Given a concurrent history, find a <em>linearization</em> or prove that none
+ * exists (Herlihy &amp; Wing 1990). A linearization is a total order of the operations that
+ * respects real-time order (an operation that completed before another was invoked comes first) and
+ * is legal for the sequential specification, a {@link
+ * dev.faultline.checkers.linearizability.Model}. The problem is NP-complete (Gibbons &amp; Korach
+ * 1997), and fault injection produces hard instances: an operation whose response was lost may take
+ * effect at any later time or never, so it stays concurrent with everything that follows.
  *
- * <p><b>Where to find what.</b> This package has what programs use and what goes through a whole
- * history. Below it, {@code operations} is the form in which algorithms see one key; {@code
- * objects} has the models with the algorithms that know them and the words for what they did wrong;
- * {@code search} decides the rest; and {@code evidence} explains a violation. Who knows Porcupine
- * finds its {@code model.go} in {@code Model} and {@code Models}, and its {@code checker.go} in
- * {@code search}: begin at {@code Linearization} and {@code Search}.
+ * <p><b>Package layout.</b> This package contains the public API and the code that processes a
+ * whole history. Among the subpackages, {@code operations} encodes the operations of one key for
+ * the algorithms; {@code objects} contains the models, with their specialized algorithms and
+ * descriptions of their anomalies; {@code search} decides all other cases; and {@code evidence}
+ * explains a violation. Porcupine's {@code model.go} corresponds to {@code Model} and {@code
+ * Models}, and its {@code checker.go} to {@code search}: start at {@code Linearization} and {@code
+ * Search}.
  *
- * <p><b>To add an object</b>, write its model, give it a row in {@link
- * dev.faultline.checkers.linearizability.Models} and its calls to the test {@code Vocabulary}; then
- * {@code ModelOracleTest} holds it against all permutations. The search decides every model. An
- * algorithm and words of its own ({@link
- * dev.faultline.checkers.linearizability.operations.ObjectAlgorithm}) are worth it where that takes
- * too long, or where the evidence reads badly.
+ * <p><b>To add an object</b>, write its model, register it in {@link
+ * dev.faultline.checkers.linearizability.Models}, and add its calls to the test class {@code
+ * Vocabulary}. {@code ModelOracleTest} then compares its verdicts with a brute-force search of all
+ * permutations. The general search works for every model. A specialized algorithm and explanation
+ * ({@link dev.faultline.checkers.linearizability.operations.ObjectAlgorithm}) are worthwhile only
+ * if the search is too slow or the generic explanation is hard to read.
  *
- * <p><b>What counts.</b> {@code ok} happened, with its result. {@code info} may take effect at any
- * moment after its invocation, once, or never. {@code fail} did not happen and is left out, with
- * one exception, for models that say so ({@link
- * dev.faultline.checkers.linearizability.Model#observesRefusals}): a compare-and-set refused with
- * code {@code compare-failed} observed that the value was not the expected one at some moment of
- * its interval. An indeterminate read constrains nothing.
+ * <p><b>Outcomes.</b> An {@code ok} operation took effect, with the recorded result. An {@code
+ * info} operation is indeterminate: it may take effect once at any time after its invocation, or
+ * never. A {@code fail} operation did not take effect and is ignored, with one exception for models
+ * that opt in ({@link dev.faultline.checkers.linearizability.Model#observesRefusals}): a
+ * compare-and-set refused with the code {@code compare-failed} observed that the value differed
+ * from the expected one at some point in its interval. An indeterminate read imposes no constraint.
  *
- * <p><b>Algorithms of one object</b> come first where there is one, because they take near-linear
- * time however many operations are in flight. Each says ordered, contradiction, or undecided, which
- * hands on to the search. Registers whose values are written once have {@link
- * dev.faultline.checkers.linearizability.objects.ZoneAlgorithm}: the search decides all of 120
- * recorded histories too, in five times the time. Queues, locks, growing sets, banks and ids have
- * theirs because the search does not decide thousands of operations on them. So have counters whose
- * additions tell the sum. Other counters, and objects that tell versions or tokens ({@link
- * dev.faultline.checkers.linearizability.objects.ChangeOrder}), are only refuted.
+ * <p><b>Specialized algorithms</b> run first, because they take near-linear time however many
+ * operations are in flight. Each finds a linearization, finds a contradiction, or leaves the
+ * history undecided for the search. Registers whose values are written only once use {@link
+ * dev.faultline.checkers.linearizability.objects.ZoneAlgorithm}; the search also decides all of 120
+ * recorded histories, but takes five times as long. Queues, locks, grow-only sets, banks and unique
+ * IDs have algorithms because the search cannot decide thousands of operations on them. So do
+ * counters whose additions return the sum. For other counters, and for objects that return versions
+ * or tokens ({@link dev.faultline.checkers.linearizability.objects.ChangeOrder}), the algorithms
+ * can only refute a history.
  *
- * <p><b>Search</b> decides the rest. Histories are split by key, which loses nothing
- * (P-compositionality: Horn &amp; Kroening 2015). For one key the events are walked in order, and
- * an operation is placed only when it must be, at its completion (just-in-time linearization: Lowe
- * 2017). What is carried along is a <em>frontier</em>: all configurations that some order of what
- * completed so far can have led to. A <em>configuration</em> is a state and, for each operation in
- * flight, whether it still <em>may</em> be used and whether it still <em>must</em> be; of the
- * indeterminate operations, how many of each kind were used. Six reductions keep frontiers small
- * without changing the answer:
+ * <p><b>The search</b> decides the remaining cases. Histories are partitioned by key, which
+ * preserves the verdict (P-compositionality: Horn &amp; Kroening 2015). The events of one key are
+ * processed in order, and an operation is linearized only when it has to be, at its completion
+ * (just-in-time linearization: Lowe 2017). The search maintains a <em>frontier</em>: the set of
+ * configurations reachable by some linearization of the operations completed so far. A
+ * <em>configuration</em> consists of a model state; two flags for each operation in flight, which
+ * record whether it <em>may</em> and whether it <em>must</em> still be linearized; and the number
+ * of indeterminate operations of each kind that have been used. Six reductions keep the frontier
+ * small without changing the verdict:
  *
  * <ul>
- *   <li>an operation that would not change the state loses its obligation on the spot, but may
- *       still be used later;
- *   <li>so does a blind one (a write) whenever something that overwrites it is placed: it can be
- *       put directly before that, where no operation sees it;
- *   <li>of operations with equal calls the one that completes first goes first: they could trade
- *       places. Indeterminate ones are only counted;
- *   <li>a configuration goes if another one of equal state may use all that it may, must use no
- *       more than it must, and used no more: the other can still do all that the one can;
- *   <li>a register goes only to values that some operation still needs;
- *   <li>states that no call of the history can tell apart are one, where a model says which ({@link
- *       dev.faultline.checkers.linearizability.Model#knowing}): all texts that no get found are.
+ *   <li>An operation that would not change the current state is no longer required, because it can
+ *       be linearized immediately. It may still be linearized later instead.
+ *   <li>The same holds for a blind operation (a write) whenever an overwriting operation is
+ *       linearized: it can go directly before that one, where no operation observes it.
+ *   <li>Among operations with equal calls, the one that completes first is linearized first,
+ *       because they are interchangeable. Indeterminate operations are only counted.
+ *   <li>A configuration is discarded if another one dominates it: the other has the same state,
+ *       permits at least the same operations, requires at most the same operations, and has used no
+ *       more indeterminate ones. The other then has all of its continuations.
+ *   <li>A register moves only to values that some operation still needs.
+ *   <li>States that no call in the history can distinguish are merged, if the model identifies them
+ *       ({@link dev.faultline.checkers.linearizability.Model#knowing}). An example is the strings
+ *       that are not a prefix of any string that a get returned.
  * </ul>
  *
- * <p>Frontiers can still grow beyond all bounds. So two passes with a bounded width share the work.
- * One <em>drops</em> the configurations that have spent most: if it arrives at the end, there is an
- * order. Where it dies, the other one comes after it, which <em>joins</em> configurations of equal
- * state into one that is as good as both: if even that dies, there is no order. If that survives,
- * both go back some way, with more width each time, until one of them proves something. A width
- * that was never exceeded proves either.
+ * <p>The frontier can still grow too large, so two passes of bounded width share the work. The
+ * first under-approximates it by <em>dropping</em> the least promising configurations: if it
+ * reaches the end of the history, a linearization exists. If its frontier becomes empty, the second
+ * pass runs up to the same point. It over-approximates the frontier by <em>joining</em>
+ * configurations of equal state into one that dominates both: if its frontier also becomes empty,
+ * no linearization exists. Otherwise both passes backtrack and retry with increasing width until
+ * one of them is conclusive. A pass that never exceeded its width is exact and can prove either
+ * verdict.
  *
- * <p><b>Budget.</b> Keys are checked in parallel, each within its share of the time. Time and
- * memory are looked at every 16 configurations. What does not fit is UNKNOWN, saying how far it
- * came.
+ * <p><b>Budget.</b> Keys are checked in parallel, each within its share of the time. The time and
+ * memory limits are checked every 16 configurations. A check that exceeds them returns UNKNOWN and
+ * reports its progress.
  *
- * <p><b>Evidence.</b> A violation is first cut off at the operation that cannot be placed. Many
- * algorithms name the few operations that contradict each other. Otherwise they are found by delta
- * debugging (Zeller &amp; Hildebrandt 2002). A write is removed only where no operation that is
- * kept could have seen it, so that the rest is not merely unexplained but refutes the whole
- * history.
+ * <p><b>Evidence.</b> A violating history is first truncated at the operation that cannot be
+ * linearized. Many specialized algorithms identify a small set of contradictory operations.
+ * Otherwise such a set is found by delta debugging (Zeller &amp; Hildebrandt 2002). A write is
+ * removed only if no remaining operation could have observed it, so the remaining operations refute
+ * the whole history and do not merely lack the writes that would explain them.
  *
- * <p><b>Example.</b> A register, at first null; time runs to the right:
+ * <p><b>Example.</b> A register, initially null; time runs to the right:
  *
  * <pre>{@code
  * p0  |-- write 17 --|
@@ -88,17 +96,18 @@
  * p3                                      |-- read -> 17 --|
  * }</pre>
  *
- * <p>At the completion of write 17 the frontier is one configuration with state 17. At that of
- * write 18 it is one with state 18, and p2's read, which is in flight and fits, has no obligation
- * left. At the completion of p3's read that one must go to 17, and nothing in flight leads there:
- * the frontier dies, without ever having been thinned, so the history is INVALID and p3's read is
- * the operation that cannot be placed. Shrinking drops p2's read. What is left is a stale read of
- * three operations: {@code Stale read: client 3 read k=17 at 12.402 s, 14 ms after k=18 was
- * acknowledged}.
+ * <p>When write 17 completes, the frontier is a single configuration with state 17. When write 18
+ * completes, it is a single configuration with state 18; p2's read is in flight and matches that
+ * state, so it is no longer required. When p3's read completes, the register must reach 17, but no
+ * operation in flight writes 17. The frontier becomes empty although no configuration was dropped,
+ * so the history is INVALID and p3's read is the operation that cannot be linearized. Shrinking
+ * removes p2's read. The remaining three operations show a stale read: {@code Stale read: client 3
+ * read k=17 at 12.402 s, 14 ms after k=18 was acknowledged}.
  *
- * <p><b>Tests.</b> {@code OracleTest} and {@code ModelOracleTest} hold verdicts against all
- * permutations, {@code ObjectAlgorithmTest} the algorithms of single objects, {@code
- * KnownVerdictsTest} those of recorded histories, and {@code SearchCostTest} what a search costs.
+ * <p><b>Tests.</b> {@code OracleTest} and {@code ModelOracleTest} compare verdicts with a
+ * brute-force search of all permutations. {@code ObjectAlgorithmTest} covers the specialized
+ * algorithms, {@code KnownVerdictsTest} the verdicts on recorded histories, and {@code
+ * SearchCostTest} the cost of the search.
  */
 @NullMarked
 package dev.faultline.checkers.linearizability;

@@ -9,15 +9,16 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what programs have left beside a history. */
+/** Lists the log files and other files that programs wrote during a run. */
 public final class LogFiles {
 
   private LogFiles() {}
 
   /**
-   * Returns what is in {@code directory}, in order; nothing if that is null or no directory.
+   * Returns the matching entries of {@code directory}, sorted. The list is empty if it is null or
+   * not a directory.
    *
-   * @param glob the names of what is wanted, such as {@code *.log}
+   * @param glob the pattern for file names, such as {@code *.log}
    */
   public static List<Path> in(@Nullable Path directory, String glob) throws IOException {
     List<Path> paths = new ArrayList<>();

@@ -197,16 +197,19 @@ public final class LogsChecker implements Checker {
   }
 
   /**
-   * Finds requests that a node answered with a mistake in its own program.
+   * Finds requests that failed because of a bug in the node.
    *
-   * <p>A system may refuse, time out and lose connections under faults, and a client's library may
-   * call any of that an internal error. So two things are asked for: the error names a throwable
-   * that stands for a broken assumption of the program, not for its surroundings, and the node's
-   * own log tells of the same.
+   * <p>Under faults, a system may reject requests, time out and lose connections, and a client
+   * library may call any of these an internal error. Two conditions are therefore required: the
+   * error names a throwable that indicates a programming error rather than an environment problem,
+   * and the node's own log contains the same error.
    */
   private static final class InternalErrors {
 
-    /** A run may have thousands of them; the first few kinds say it all. */
+    /**
+     * The maximum number of distinct errors. A run may have thousands, but the first few are
+     * enough.
+     */
     private static final int MOST = 10;
 
     private static final int LONGEST_TEXT = 200;
@@ -220,8 +223,8 @@ public final class LogsChecker implements Checker {
                 + "|slice bounds out of range|integer divide by zero)");
 
     /**
-     * What an {@code IllegalStateException} says where it is no mistake: many programs refuse a
-     * request with one while they have no leader, begin or end.
+     * Matches an {@code IllegalStateException} that is an ordinary rejection rather than a bug.
+     * Many programs throw one while they have no leader, are starting or are shutting down.
      */
     private static final Pattern REFUSAL =
         Pattern.compile(

@@ -16,13 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what deserves a look in the log files of one node. */
+/** Finds panics, stack traces and fatal messages in the log files of one node. */
 final class NodeAlarms {
 
   private static final int GROUPS_KEPT = 50;
   private static final int LONGEST_LINE = 400;
 
-  /** Java: a line that names a throwable, as uncaught exceptions and logged ones begin. */
+  /** Matches the first line of an uncaught or logged Java exception. */
   private static final Pattern THROWABLE =
       Pattern.compile(
           "(^|\\s|\")(Exception in thread |([\\w$]+\\.)+[A-Z][\\w$]*"
@@ -33,10 +33,10 @@ final class NodeAlarms {
       Pattern.compile(
           "(^|\\s)(panic: |fatal error: |panicked at )|\"level\":\"(panic|dpanic|fatal)\"");
 
-  /** A level or an exclamation; {@code non-fatal} is neither. */
+  /** Matches "fatal" as a log level or message prefix, but not {@code non-fatal}. */
   private static final Pattern FATAL = Pattern.compile("(?<![\\w-])(FATAL|(?i:fatal)(?=[: ]))");
 
-  /** What goes on with the stack trace of the line before it. */
+  /** Matches a line that continues a stack trace. */
   private static final Pattern CONTINUATION =
       Pattern.compile(
           "^\\s+(at |\\.\\.\\. \\d+ more|Suppressed: )|^Caused by: |^goroutine \\d+ |^\\t");
@@ -63,7 +63,7 @@ final class NodeAlarms {
     return all;
   }
 
-  /** Returns what deserves a look, grouped, in order of first appearance. */
+  /** Returns the errors in the logs, grouped by similarity, in order of first appearance. */
   List<AlarmGroup> alarms() throws IOException {
     Map<String, AlarmGroup> groups = new LinkedHashMap<>();
     for (Path file : files) {
@@ -87,7 +87,10 @@ final class NodeAlarms {
     return List.copyOf(last);
   }
 
-  /** Returns the first line that holds {@code text}, with what follows of its stack trace. */
+  /**
+   * Returns the first line that contains {@code text} and the stack trace after it, or an empty
+   * list.
+   */
   List<String> around(String text) throws IOException {
     for (Path file : files) {
       try (BufferedReader reader = reader(file)) {
@@ -116,8 +119,8 @@ final class NodeAlarms {
         number++;
         String line = bounded(whole);
         if (!isContinuation(line)) {
-          // Programs log the cause of a warning on lines of its own, such as a connection that
-          // broke.
+          // Ignore an exception on the line after a warning: it is the warning's cause, such as a
+          // broken connection.
           boolean isAlarm = isAlarm(line) && !(expected && isCause(line));
           expected = WARNING_AT_MOST.matcher(line).find();
           current = isAlarm ? count(line, file.getFileName() + ":" + number, groups) : null;
@@ -128,7 +131,10 @@ final class NodeAlarms {
     }
   }
 
-  /** Alarms are alike whose lines differ only in what varies. */
+  /**
+   * Adds an error line to the group of lines that differ from it only in numbers and identifiers.
+   * Returns the group, or null if there are too many groups.
+   */
   private @Nullable AlarmGroup count(String line, String place, Map<String, AlarmGroup> groups) {
     String message = VARYING.matcher(line).replaceAll("#");
     AlarmGroup known = groups.get(message);
@@ -152,8 +158,9 @@ final class NodeAlarms {
   }
 
   /**
-   * Tells whether {@code line} is no more than the name of an exception and what it says. An error
-   * is none that a program expects: a JVM without memory names it alone.
+   * Returns whether {@code line} starts with the name of an exception. An {@code Error} does not
+   * count, because it is never expected, and a JVM that runs out of memory prints it on a line by
+   * itself.
    */
   private static boolean isCause(String line) {
     Matcher throwable = THROWABLE.matcher(line);
@@ -165,12 +172,13 @@ final class NodeAlarms {
   }
 
   private static BufferedReader reader(Path file) throws IOException {
-    // Unlike Files.newBufferedReader this replaces what is not UTF-8: a crash may write anything.
+    // Unlike Files.newBufferedReader, this tolerates invalid UTF-8, which a crashing node may
+    // write.
     return new BufferedReader(
         new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
   }
 
-  /** Alarms of one node that say the same; the lines of the first are kept. */
+  /** A group of similar errors from one node. Only the lines of the first occurrence are kept. */
   static final class AlarmGroup {
 
     private static final int LINES_KEPT = 12;

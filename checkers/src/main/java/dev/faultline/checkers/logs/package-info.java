@@ -1,17 +1,17 @@
 /**
- * Did a node complain in its log, or end without being asked to?
+ * Checks node logs for serious errors, and detects nodes that exited unexpectedly.
  *
- * <p>A panic, an exception with its stack trace or a line of level fatal does not prove a broken
- * promise (a killed node may log one in good order), so it is a warning, with its lines. A node
- * that exited unasked is a violation: systems must survive what the nemesis does to their
- * surroundings. So is an answer that names a mistake in the node's program, if its log tells of the
- * same: a null pointer, an assumption that did not hold.
+ * <p>A panic, an exception with a stack trace, or a fatal log line does not prove a violation,
+ * because a node that is being killed may legitimately log one. It is reported as a warning, with
+ * its lines. An unexpected exit is a violation, because systems must survive the faults that are
+ * injected into their environment. So is an error response that indicates a bug in the node, such
+ * as a null pointer or a failed assertion, if the node's log confirms it.
  *
  * <p>{@link dev.faultline.checkers.logs.LogsChecker} reads {@code logs/<node>/*.log} line by line.
- * Alarms that differ only in numbers, addresses and identifiers are one finding with a count, and
- * what is kept of them is bounded, because a crash loop can write gigabytes of the same trace.
+ * Errors that differ only in numbers, addresses and identifiers are merged into one finding with a
+ * count. Memory use is bounded, because a crash loop can write gigabytes of the same stack trace.
  *
- * <p>The tests that hold it: {@code LogsCheckerTest}.
+ * <p>Tested by {@code LogsCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.logs;

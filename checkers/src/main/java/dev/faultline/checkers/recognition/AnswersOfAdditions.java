@@ -8,16 +8,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds out whether additions are answered with the sum.
+ * Infers whether a counter's additions return the counter's value.
  *
- * <p>Many clients repeat what was added. A number that was not to be added is something else: the
- * sum, before or after, or what the counter does not care about, such as how many rows were
- * changed. It is no sum if it is less than all that was ever added; otherwise no history says which
- * of these it is.
+ * <p>Many clients echo the amount that was added. A result that is not one of the amounts may be
+ * the value before or after the addition, or something unrelated, such as the number of changed
+ * rows. A positive result below every amount cannot be the value. In other cases the history does
+ * not show which it is.
  */
 final class AnswersOfAdditions {
 
-  /** After so many different amounts a number that was none of them would be chance. */
+  /**
+   * The maximum number of distinct amounts to track. Beyond that, a result that matches none of
+   * them could be a coincidence.
+   */
   private static final int MOST_AMOUNTS = 10_000;
 
   private final Set<Json> amounts = new HashSet<>();
@@ -28,10 +31,10 @@ final class AnswersOfAdditions {
   private long least = Long.MAX_VALUE;
 
   /**
-   * Looks at an addition that begins.
+   * Records the invocation of an addition.
    *
-   * @param amount how much is added
-   * @param told the value of the event, which may leave that out
+   * @param amount the amount that is added
+   * @param told the event's raw value, which is null if the amount is implicit
    */
   void asked(Json amount, Json told) {
     anyWithAmount |= !(told instanceof Json.Null);
@@ -49,7 +52,10 @@ final class AnswersOfAdditions {
     }
   }
 
-  /** Returns {@code model}, before it the one whose additions tell the sum, if they may do so. */
+  /**
+   * Returns {@code model}, preceded by its variant whose additions return the value, if that
+   * variant fits.
+   */
   List<Candidate> candidates(String model, String reason) {
     List<Candidate> all = new ArrayList<>();
     if (toldOthers && !toldLess) {

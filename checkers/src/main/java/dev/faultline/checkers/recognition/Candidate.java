@@ -3,27 +3,27 @@ package dev.faultline.checkers.recognition;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.transactions.Workload;
 
-/** An object that a history can be about. */
+/** A model that may apply to a history. */
 public sealed interface Candidate {
 
-  /** Returns what it was recognised by, as a clause. */
+  /** Returns the reason why the model fits, as a clause. */
   String reason();
 
-  /** Returns the name by which users choose it. */
+  /** Returns the name by which users select the model. */
   String name();
 
   /**
-   * An object whose keys are each to be linearizable.
+   * A model in which each key is a linearizable object.
    *
-   * @param name the name of its model, with an initial value if that is another than usual, such as
-   *     {@code cas-register=0}
+   * @param name the model's name, with its initial value if that is not the default, such as {@code
+   *     cas-register=0}
    */
   record Linearizable(String name, String reason) implements Candidate {}
 
   /**
-   * Something that has a checker of its own, such as locks that leases hold.
+   * A model with its own checker, such as lease-based locks.
    *
-   * @param checker judges the whole history
+   * @param checker the checker for the whole history
    */
   record Special(Checker checker, String reason) implements Candidate {
 
@@ -34,9 +34,9 @@ public sealed interface Candidate {
   }
 
   /**
-   * Lists or registers that transactions work on.
+   * A model of transactions over lists or registers.
    *
-   * @param workload what the transactions are made of
+   * @param workload the kind of micro-operations in the transactions
    */
   record Transactional(Workload workload, String reason) implements Candidate {
 

@@ -8,24 +8,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the fencing token in what a lock answered: {@code 5}, {@code "5"}, {@code {"fence": 5}}.
+ * Extracts the fencing token from the result of acquiring a lock, such as {@code 5}, {@code "5"} or
+ * {@code {"fence": 5}}.
  */
 public final class FencingToken {
 
-  /** What others call it, without what stands between the words. */
+  /** The member names used for tokens, in lower case and without separators. */
   private static final List<String> NAMES =
       List.of("fence", "token", "fencingtoken", "fencetoken", "fencing", "revision", "version");
 
   private static final Pattern SEPARATORS = Pattern.compile("[-_. ]");
 
-  /** What begins with a zero, such as 007, is a name. */
+  /** Matches a numeric string. One with a leading zero, such as 007, is a name instead. */
   private static final Pattern NUMBER = Pattern.compile("\\s*-?(0|[1-9]\\d*)(\\.\\d+)?\\s*");
 
   private FencingToken() {}
 
   /**
-   * Returns the number in {@code answer}, which need not be a whole one; null if there is none, or
-   * several of which none is called a token.
+   * Returns the number in {@code answer}, which need not be an integer. Returns null if there is
+   * none, or if there are several and none is named as a token.
    */
   public static @Nullable Json in(Json answer) {
     return switch (answer) {

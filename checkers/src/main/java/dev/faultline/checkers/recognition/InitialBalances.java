@@ -10,16 +10,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The balances that the accounts of a bank held at first, if only one read tells of it.
+ * Infers the initial balances of a bank history that has only one read.
  *
- * <p>Two reads show whether money was made or lost; one does not, unless it is known what there
- * was. Banks begin with the same in each account or with everything in one. Where no such beginning
- * and nothing that was transferred explains a lone read, and the accounts are numbered from 0, the
- * bank is taken for Jepsen's, in which there are 100.
+ * <p>Two reads show whether money was created or lost, but one read does so only if the initial
+ * total is known. Bank tests start with equal balances or with all money in one account. If neither
+ * initial state and the recorded transfers can explain the single read, and the accounts are
+ * numbered from 0, the history is assumed to come from Jepsen's bank test, whose total is 100.
  */
 final class InitialBalances {
 
-  /** What Jepsen's banks hold unless told otherwise. */
+  /** The default total of Jepsen's bank test. */
   static final long USUAL_TOTAL = 100;
 
   private final Map<String, Long> received = new HashMap<>();
@@ -62,7 +62,7 @@ final class InitialBalances {
     return balances;
   }
 
-  /** Tells whether a lone read is explained by none of the beginnings that banks have. */
+  /** Returns whether there is a single read that none of the usual initial states can explain. */
   boolean beganOddly() {
     if (seen == null || readFirst || seen.isEmpty() || !areNumbered(seen.keySet())) {
       return false;
@@ -82,7 +82,10 @@ final class InitialBalances {
         .allMatch(accounts::contains);
   }
 
-  /** Tells whether the read can follow if each account held {@code beginning} at first. */
+  /**
+   * Returns whether the transfers could lead from the initial balances {@code beginning} to the
+   * balances that were read.
+   */
   private boolean explains(ToLongFunction<String> beginning) {
     return seen != null
         && seen.entrySet().stream()

@@ -9,21 +9,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value that registers began with, which no history says.
+ * Infers the initial value of registers, which histories do not record.
  *
- * <p>It is null, or one that stands for nothing: 0, an empty string, false. What was read before
- * anything was written tells it. Where no read came so early, and none found null either, a value
- * that stands for nothing may be it. Another value may be it too if all who read so early found it.
- * Where they found several values, in different registers, the database may have been in use.
+ * <p>The initial value is usually null or an empty value, such as 0, an empty string or false. A
+ * read that returns one before any write determines it. If there is no such read and null was never
+ * read, an empty value read later is also a candidate. So is a non-empty value that all reads
+ * before the first write returned. If such reads returned different values for different registers,
+ * the database may have contained data already.
  */
 final class InitialValue {
 
-  /** With more registers than this only the first ones are looked at. */
+  /** The maximum number of registers that are examined. */
   private static final int MOST_REGISTERS = 50_000;
 
   private final Set<Object> written = new HashSet<>();
 
-  /** The values other than nothing that were read from registers before they were changed. */
+  /** The non-empty values that were read from registers before their first write. */
   private final Map<Object, Json> found = new HashMap<>();
 
   private @Nullable Json told;
@@ -58,7 +59,7 @@ final class InitialValue {
     }
   }
 
-  /** Returns the values that it can have been, the likeliest first. */
+  /** Returns the possible initial values, most likely first. */
   List<Json> values() {
     Set<Json> different = new HashSet<>(found.values());
     return told == null
@@ -70,7 +71,10 @@ final class InitialValue {
         : valuesForNothing();
   }
 
-  /** Returns the same without those that stand for something, which some registers never have. */
+  /**
+   * Returns only the possible initial values that are null or empty, for models that allow no
+   * others.
+   */
   List<Json> valuesForNothing() {
     if (told != null) {
       return List.of(told);
@@ -82,8 +86,8 @@ final class InitialValue {
   }
 
   /**
-   * Tells whether registers can have begun with values of their own, which were read first. Where
-   * one was empty, the database was new.
+   * Returns whether each register may have had its own initial value, which its first read
+   * returned. An empty register indicates a new database, and rules this out.
    */
   boolean maySeveralBe() {
     return told == null && !contradicts && found.size() > 1;

@@ -6,13 +6,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The words for what the micro-operations of transactions do. */
+/** Collects the function names of the micro-operations in a history's transactions. */
 final class MicroOperationNames {
 
   private final Set<String> words = new HashSet<>();
   private boolean readValues;
 
-  /** Looks at a transaction; {@code initial} is told what it read or is about to write. */
+  /**
+   * Records a transaction's invocation or result, and passes its reads and writes to {@code
+   * initial}.
+   */
   void see(Json transaction, boolean answers, InitialValue initial) {
     for (Json operation : ((Json.Array) transaction).values()) {
       List<Json> parts = ((Json.Array) operation).values();
@@ -30,12 +33,12 @@ final class MicroOperationNames {
     }
   }
 
-  /** Tells whether something was read that is no list. */
+  /** Returns whether any read returned a value other than a list or null. */
   boolean readValues() {
     return readValues;
   }
 
-  /** Tells whether there are no others than these. */
+  /** Returns whether all names seen so far are among {@code known}. */
   boolean areAmong(String... known) {
     return List.of(known).containsAll(words);
   }

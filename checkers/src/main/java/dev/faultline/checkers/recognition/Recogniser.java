@@ -41,19 +41,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out from the events of a history, one after the other, what kind of object it is about.
+ * Infers the possible models of a history from a single pass over its events.
  *
- * <p>See the package's essay. Not safe for use by several threads.
+ * <p>See the package documentation. This class is not thread-safe.
  */
 public final class Recogniser {
 
   private static final Set<ValueForm> LISTS = EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST);
 
-  /** What no register is read as into which nothing like it was written. */
+  /** The shapes that a register can return only if a compound value was written to it. */
   private static final Set<ValueForm> COMPOUND =
       EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST, MAP);
 
-  /** What a register with versions can answer a read with. */
+  /** The shapes that a read of a versioned register can return. */
   private static final Set<ValueForm> VERSIONS = EnumSet.of(VERSIONED, UNVERSIONED, NOTHING);
 
   private static final Candidate UNORDERED =
@@ -63,7 +63,7 @@ public final class Recogniser {
       new Linearizable(
           "at-least-once-queue", "values are delivered in any order, possibly more than once");
 
-  /** The last one is what a lock is taken for where only one can be named. */
+  /** The lock models. The last is the default where only one can be chosen. */
   private static final List<Candidate> LOCKS =
       List.of(
           new Linearizable("owned-mutex", "one holder, and only the holder may release"),
@@ -74,17 +74,17 @@ public final class Recogniser {
 
   private static final Set<String> CHANGES = Set.of("write", "cas", "delete");
 
-  /** What clients call where changes are watched. */
+  /** The functions of a watch workload. */
   private static final List<String> WATCHED =
       List.of("write", "watch", "read", "local-read", "compact", "register", "renew", "leave");
 
-  /** By the usual names of the functions. */
+  /** The shapes of each function's arguments and results, by canonical function name. */
   private final SortedMap<String, ValueForm.FunctionSignature> shapes = new TreeMap<>();
 
-  /** The functions as the history calls them. */
+  /** The function names as they appear in the history. */
   private final SortedSet<String> functions = new TreeSet<>();
 
-  /** The forms of what registers were to hold. */
+  /** The shapes of the values written to registers. */
   private final Set<ValueForm> written = EnumSet.noneOf(ValueForm.class);
 
   private boolean sendsOrPolls;
@@ -106,11 +106,11 @@ public final class Recogniser {
   }
 
   /**
-   * Looks at the next event of a client.
+   * Records the next client event.
    *
-   * @param called its function
-   * @param key the key that it is about, or null
-   * @param told its argument or answer
+   * @param called the event's function
+   * @param key the operation's key, or null
+   * @param told the argument or result
    */
   public void see(EventType type, String called, @Nullable String key, Json told) {
     if (type != EventType.INVOKE && type != EventType.OK) {
@@ -150,7 +150,7 @@ public final class Recogniser {
     }
   }
 
-  /** Returns what the history can be about, as far as it was seen. */
+  /** Returns the models that fit the events seen so far. */
   public Recognition recognition() {
     boolean isComplete =
         !calls("read", "write", "cas", "delete") || !readsRows() || tellsVersions(shape("write"));
@@ -305,7 +305,7 @@ public final class Recogniser {
       return registers;
     }
     if (calls("read") || read.answersAny(EnumSet.of(MAP))) {
-      // Balances are plain to see; lists that no client wrote can be anything.
+      // Maps can be recognized as balances, but lists that no client wrote could be anything.
       return calls("read") && read.answersOnly(EnumSet.of(MAP, NOTHING)) ? bank() : List.of();
     }
     List<Candidate> candidates = new ArrayList<>();
@@ -320,14 +320,18 @@ public final class Recogniser {
   }
 
   /**
-   * Tells whether reads answer with more than what was written. That can be all that was written,
-   * but also the rows of a table in which each write changes every one.
+   * Returns whether reads return compound values although only simple ones were written. A result
+   * may then be the set of all written values, or the rows of a table in which each write updates
+   * every row.
    */
   private boolean readsRows() {
     return shape("read").answersAny(COMPOUND) && written.stream().noneMatch(COMPOUND::contains);
   }
 
-  /** Tells whether arguments are {@code [null, v]}, as jepsen.etcd writes them. */
+  /**
+   * Returns whether arguments have the form {@code [null, v]}, in which jepsen.etcd leaves room for
+   * a version.
+   */
   private boolean leavesRoomForVersions() {
     Set<ValueForm> arguments = EnumSet.noneOf(ValueForm.class);
     shapes.values().forEach(shape -> arguments.addAll(shape.arguments));
@@ -368,7 +372,10 @@ public final class Recogniser {
             new EventualChecker(EventualChecker.BOTH_WAYS, Duration.ZERO));
   }
 
-  /** Adds the object whose reads may be late, if there is nothing but additions and reads. */
+  /**
+   * Adds the eventually consistent model to the candidates if the history has only additions and
+   * reads.
+   */
   private List<Candidate> orInTheEnd(List<Candidate> upToDate, Checker inTheEnd) {
     List<Candidate> all = new ArrayList<>(upToDate);
     if (calls("add", "read") && !calls("add")) {

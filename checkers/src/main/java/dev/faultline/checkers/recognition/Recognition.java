@@ -5,13 +5,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The objects that a history can be about.
+ * The models that fit a history.
  *
- * @param candidates every object that fits, the most demanding first: what it allows the others
- *     allow too, as far as one implies the other; empty if none is known that fits
- * @param functions the functions that clients called, by name
- * @param isComplete whether it can be about nothing else, so that what all candidates forbid is
- *     forbidden in any case
+ * @param candidates all fitting models, strictest first, as far as they are comparable; empty if no
+ *     known model fits
+ * @param functions the names of the functions that clients called
+ * @param isComplete whether no other model could be intended, so that a history which all
+ *     candidates reject is certainly invalid
  */
 public record Recognition(
     List<Candidate> candidates, SortedSet<String> functions, boolean isComplete) {
@@ -20,7 +20,7 @@ public record Recognition(
     candidates = List.copyOf(candidates);
   }
 
-  /** Returns that a history is about {@code candidate}, as the user said. */
+  /** Returns a result with only {@code candidate}, for a model that the user specified. */
   public static Recognition of(Candidate candidate) {
     return new Recognition(List.of(candidate), new TreeSet<>(), true);
   }

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The form of an argument or an answer, as far as it tells objects apart. */
+/** The shape of an argument or result, in enough detail to distinguish models. */
 enum ValueForm {
   NOTHING,
   INTEGER,
   TEXT,
-  /** Any other value without parts. */
+  /** Any other scalar value. */
   SCALAR,
-  /** What can be a version and a value: {@code [7, x]}. */
+  /** A pair that may be a version and a value: {@code [7, x]}. */
   VERSIONED,
-  /** Room for a version beside a value: {@code [null, x]}. */
+  /** A pair with a null placeholder for the version: {@code [null, x]}. */
   UNVERSIONED,
-  /** A list without elements, which can be a transaction too. */
+  /** An empty list, which may also be an empty transaction. */
   EMPTY,
   LIST,
   /** A list of micro-operations: {@code [["r", k, null], ["w", k, v]]}. */
@@ -74,13 +74,13 @@ enum ValueForm {
         && WORDS.contains(EventWords.microOperation(word));
   }
 
-  /** The forms that the arguments of one function have, and what it was answered with. */
+  /** The shapes of one function's arguments and results. */
   static final class FunctionSignature {
 
     final Set<ValueForm> arguments = EnumSet.noneOf(ValueForm.class);
     final Set<ValueForm> answers = EnumSet.noneOf(ValueForm.class);
 
-    /** Tells whether it was answered, and with nothing but these forms. */
+    /** Returns whether the function had results, and all of them had one of these shapes. */
     boolean answersOnly(Set<ValueForm> forms) {
       return !answers.isEmpty() && forms.containsAll(answers);
     }

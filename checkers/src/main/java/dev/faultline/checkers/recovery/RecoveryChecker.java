@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Requires that the phase {@code heal} is followed by {@code recovered}, of a cluster that answered
- * an operation at all.
+ * Checks that the phase {@code heal} is followed by {@code recovered}. A failure to recover is a
+ * violation only if the cluster served at least one operation.
  */
 public final class RecoveryChecker implements Checker {
 
@@ -47,13 +47,22 @@ public final class RecoveryChecker implements Checker {
     }
   }
 
-  /** A harness as late as this shares its machine with nodes that get as little time. */
+  /**
+   * If the harness was delayed this long, the nodes on the same machine were probably starved of
+   * CPU too.
+   */
   private static final long TOO_LATE_NANOS = 1_000_000_000;
 
-  /** More than any cluster here needs by itself; each node then gets a fraction of its time. */
+  /**
+   * The number of runnable tasks per processor at which the machine counts as overloaded. No test
+   * cluster causes this load by itself.
+   */
   private static final long TOO_MANY_TASKS = 6;
 
-  /** Other phases, such as a change of leader, come and go while recovery is awaited. */
+  /**
+   * The phases that end the wait for recovery. Others, such as leader changes, may occur during the
+   * wait.
+   */
   private static final Set<String> END_OF_THE_WAIT =
       Set.of(Phase.UNRECOVERED, Phase.FINAL, Phase.END);
 
@@ -126,7 +135,10 @@ public final class RecoveryChecker implements Checker {
         .orElseGet(() -> unknown("the history ends before the wait for recovery was over"));
   }
 
-  /** What another tool breaks while recovery is awaited is not for the system to get over. */
+  /**
+   * Returns an inconclusive outcome if a fault from another tool was active during the wait,
+   * because the system cannot be expected to recover then.
+   */
   private static Optional<Judgement> othersGoOn(
       History history, FaultWindows faults, Phase heal, Phase next) {
     return faults.windows().stream()

@@ -1,13 +1,14 @@
 /**
- * Did the cluster come back when everything was healed, and how soon after each fault?
+ * Checks that the cluster recovered after all faults were healed, and measures how soon it resumed
+ * service after each fault.
  *
- * <p>A system may refuse service while it is broken, but not for ever afterwards. The run heals all
- * faults (phase {@code heal}) and waits until recovery is observed (phase {@code recovered}) or its
- * deadline passes. {@link dev.faultline.checkers.recovery.RecoveryChecker} is INVALID if the run
- * went on without recovery, UNKNOWN if the history ends before anyone could tell, as it does when
- * the harness is killed, and reports the availability around each fault on the way.
+ * <p>A system may be unavailable during a fault, but must recover afterwards. The run heals all
+ * faults (phase {@code heal}), and waits until it observes recovery (phase {@code recovered}) or
+ * times out. {@link dev.faultline.checkers.recovery.RecoveryChecker} returns INVALID if the run
+ * continued without recovery. It returns UNKNOWN if the history ends before the wait is over, for
+ * example because the harness was killed. It also reports the availability around each fault.
  *
- * <p>The tests that hold it: {@code RecoveryCheckerTest}.
+ * <p>Tested by {@code RecoveryCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.recovery;

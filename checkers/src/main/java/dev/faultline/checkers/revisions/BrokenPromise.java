@@ -4,7 +4,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Witness;
 
-/** Ends the judgement of an operation that shows that a promise was broken. */
+/** A violated guarantee. It is thrown to stop checking the operation that revealed it. */
 final class BrokenPromise extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -15,11 +15,11 @@ final class BrokenPromise extends RuntimeException {
   private final int[] events;
 
   /**
-   * Tells of it.
+   * Creates a violation.
    *
-   * @param claim what happened, in one sentence
-   * @param about the revisions that matter, and what keys held there
-   * @param events an event of each operation that shows it; negative ones are left out
+   * @param claim a one-sentence description
+   * @param about the relevant revisions, and the values of keys at those revisions
+   * @param events one event of each operation in the evidence; negative indexes are ignored
    */
   BrokenPromise(RevisionAnomaly kind, String claim, About about, int... events) {
     super(claim, null, false, false);

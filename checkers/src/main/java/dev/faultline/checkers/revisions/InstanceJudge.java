@@ -19,37 +19,39 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what clients found against the leases of instances: none that lives is missing, and none is
- * there that left long ago.
+ * Checks service discovery against the leases of registered instances: a live instance must not be
+ * missing, and one that left long ago must not be listed.
  *
- * <p>The history's clock is compared with the store's, of which is assumed that it does not go
- * faster than {@link #PACE} allows. Where the history tells of clocks that were put wrong, nothing
- * is concluded from times.
+ * <p>The history's clock is compared with the store's, which is assumed to run no faster than
+ * {@link #PACE} allows. Once the history records a clock fault, the time-based checks are disabled.
  *
- * <p>A lease may well last longer than its time to live: the store does not end it while there is
- * no leader, and a new leader counts from the beginning of its reign. So that an instance is there
- * too long is said only after a calm of twice the time to live and {@link #PATIENCE_NANOS}, which
- * leaves room for a change of leader that no client saw. It is calm while no fault lasts, no client
- * is turned away, and answers come that a leader must have given.
+ * <p>A lease may outlast its time to live, because the store does not expire leases while it has no
+ * leader, and a new leader restarts them. An instance is therefore reported as stale only after a
+ * stable period of twice the time to live plus {@link #PATIENCE_NANOS}, which allows for a leader
+ * change that no client noticed. The cluster is stable while no fault is active, no request fails,
+ * and responses that require a leader keep arriving.
  */
 final class InstanceJudge {
 
-  /** The part of a time to live that surely has not passed by a clock that is a little fast. */
+  /**
+   * The fraction of a time to live that is relied on, to allow for a store clock that runs slightly
+   * fast.
+   */
   private static final double PACE = 0.95;
 
   private static final String GONE = "not-found";
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /** How long clients may be without an answer while there is a leader; elections take longer. */
+  /** The longest gap between responses that still counts as stable. Elections take longer. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * An instance that registered a key under a lease, as far as its own operations tell.
+   * An instance that registered a key under a lease, as known from its own operations.
    *
-   * <p>A lease that was renewed lasts for its whole time to live after the store has looked at the
-   * renewal, which it did after that was sent. So it is safe to say that the lease is there until
-   * the time to live has passed since the last renewal was sent that succeeded.
+   * <p>A renewal extends the lease by its time to live from when the store processes it, which is
+   * after it was sent. The lease is therefore guaranteed to exist for the time to live after the
+   * last successful renewal was sent.
    */
   private static final class Instance {
     private final String name;
@@ -59,7 +61,10 @@ final class InstanceJudge {
     private int lastRenewal;
     private long safeUntilNanos;
 
-    /** Until when the store may have heard of it; it may at any time while it speaks. */
+    /**
+     * The latest time at which the store may have received a renewal. It does not apply while a
+     * renewal is pending.
+     */
     private long lastWordNanos;
 
     private boolean isSpeaking;
@@ -82,7 +87,7 @@ final class InstanceJudge {
 
   private final History history;
 
-  /** The names that were registered more than once, of which it is unknown whose lease counts. */
+  /** The names that were registered more than once, so that it is unknown which lease applies. */
   private final Set<String> shared = new HashSet<>();
 
   private final SortedMap<String, Instance> instances = new TreeMap<>();
@@ -135,7 +140,7 @@ final class InstanceJudge {
 
   private void completed(int event) {
     String f = history.f(event);
-    if (!f.equals("watch")) { // Which any node can answer alone.
+    if (!f.equals("watch")) { // Any node can serve a watch without a leader.
       answered(event);
     }
     int sent = history.counterpart(event);
@@ -158,7 +163,7 @@ final class InstanceJudge {
       case Json.Array(List<Json> parts) when f.equals("watch") ->
           parts.forEach(part -> told(event, Part.of(part)));
       default -> {
-        // Says nothing of who is there now.
+        // Other operations reveal nothing about current registrations.
       }
     }
   }
@@ -235,7 +240,8 @@ final class InstanceJudge {
           problem = "did not find %s at %s, " + renewal(instance);
         } else if (!isSafe(instance, sent)
             && history.timeNanos(sent) - instance.lastWordNanos > 2 * instance.ttlNanos) {
-          // No read must find it, lest every read look at all there ever were.
+          // No read is required to find it any more. Forget it, so that reads need not examine
+          // every past instance.
           instances.remove(instance.name);
         }
       } else if (instance.leftRevision != Write.UNKNOWN && revision >= instance.leftRevision) {
@@ -254,9 +260,9 @@ final class InstanceJudge {
   }
 
   /**
-   * Tells what the process of {@code event} met with.
+   * Records a violation observed by the process of {@code event}.
    *
-   * @param what that, with room for the name of {@code instance} and the moment
+   * @param what a format string whose arguments are the name of {@code instance} and the time
    */
   private void violated(RevisionAnomaly kind, int event, String what, Instance instance) {
     String moment = Times.moment(history.timeNanos(event));
@@ -266,7 +272,7 @@ final class InstanceJudge {
     violations.add(new BrokenPromise(kind, claim, about, other, history.counterpart(event)));
   }
 
-  /** Tells whether {@code instance} must be there until {@code event}. */
+  /** Returns whether {@code instance} is guaranteed to be registered until {@code event}. */
   private boolean isSafe(Instance instance, int event) {
     long slowNanos = (long) (instance.ttlNanos * (1 - PACE));
     return !clocksAreWrong

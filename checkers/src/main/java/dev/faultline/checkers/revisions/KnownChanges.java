@@ -12,17 +12,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What happened at which revision, as far as clients were told. */
+/** The changes at each revision, as far as clients observed them. */
 final class KnownChanges {
 
   /**
-   * A change of a key.
+   * A change of one key.
    *
-   * @param value what it was set to; null, as JSON has it, if it was deleted
-   * @param invocation the operation that tells of it: the write, or else a watch
-   * @param process who did, or was told
-   * @param isWrite whether that is the write
-   * @param isEvent whether a watcher is surely told: not of a deletion that may have found nothing
+   * @param value the new value, or JSON null for a deletion
+   * @param invocation the operation that revealed the change: the write if known, and otherwise a
+   *     watch
+   * @param process the process of that operation
+   * @param isWrite whether that operation is the write
+   * @param isEvent whether watches must deliver the change; false for a deletion whose key may
+   *     already have been absent
    */
   record Change(
       long revision, Json value, int invocation, int process, boolean isWrite, boolean isEvent) {}
@@ -31,16 +33,19 @@ final class KnownChanges {
   private final SortedMap<String, NavigableMap<Long, Change>> byKey = new TreeMap<>();
   private final Map<Long, Write> owners = new HashMap<>();
 
-  /** Who was to set a key to a value. */
+  /** The write of each key-value pair. */
   private final Map<Map.Entry<String, Json>, Write> writers = new HashMap<>();
 
-  /** The writes of each key after which it may be gone without a word of it. */
+  /**
+   * For each key, the writes after which it may disappear unacknowledged: leased writes and
+   * indeterminate deletions.
+   */
   private final Map<String, List<Write>> ends = new HashMap<>();
 
-  /** The first write of a value that its key may have had before; null if there is none. */
+  /** The first write that repeats a value of its key, or null if all values are unique. */
   private @Nullable Write repetition;
 
-  /** Begins with {@code writes} of which it is not known yet when they happened. */
+  /** Indexes {@code writes}. Their revisions are recorded later. */
   KnownChanges(List<Write> writes) {
     for (Write write : writes) {
       write.changes.forEach((key, value) -> {
@@ -49,7 +54,7 @@ final class KnownChanges {
         }
         Write other = write.deletes(key) ? null : writers.putIfAbsent(Map.entry(key, value), write);
         if (other != null && other.hasFailed()) {
-          writers.put(Map.entry(key, value), write); // Who was refused may have tried again.
+          writers.put(Map.entry(key, value), write); // A failed write may have been retried.
         } else if (other != null && !write.hasFailed() && repetition == null) {
           repetition = write;
         }
@@ -61,7 +66,10 @@ final class KnownChanges {
     return repetition;
   }
 
-  /** Returns who was to set {@code key} to {@code value}, which no other client was. */
+  /**
+   * Returns the unique write that tried to set {@code key} to {@code value}, or null if there is
+   * none.
+   */
   @Nullable Write writer(String key, Json value) {
     return writers.get(Map.entry(key, value));
   }
@@ -71,12 +79,12 @@ final class KnownChanges {
   }
 
   /**
-   * Tells whether {@code key} may be gone by {@code revision} though no client was told that it is:
-   * a lease may have ended, or a deletion was never answered.
+   * Returns whether {@code key} may be absent at {@code revision} without an acknowledged deletion,
+   * because its lease expired or an indeterminate deletion took effect.
    *
-   * @param before the event by which it had gone
-   * @param prefix what the keys begin with of which it is known that none was set with it; null if
-   *     that is known of none
+   * @param before the index of the event by which the key was gone
+   * @param prefix a prefix under which the deleting write is known to have set no keys, or null if
+   *     there is none
    */
   boolean mayBeDeleted(String key, long revision, int before, @Nullable String prefix) {
     Change last = last(key, revision);
@@ -88,15 +96,16 @@ final class KnownChanges {
   }
 
   /**
-   * Returns how often {@code key} can have gone without an answer to the client that deleted it.
+   * Returns an upper bound on how many times {@code key} can have been deleted without an
+   * acknowledgement.
    */
   long unansweredDeletions(String key) {
     List<Write> ofKey = ends.getOrDefault(key, List.of());
     boolean isLeased = ofKey.stream().anyMatch(write -> write.isLeased);
-    return isLeased ? Long.MAX_VALUE : ofKey.size(); // A lease may end at any time.
+    return isLeased ? Long.MAX_VALUE : ofKey.size(); // A lease may expire at any time.
   }
 
-  /** Takes note that {@code write} happened at its revision, with all its changes. */
+  /** Records all changes of {@code write} at its revision. */
   void happened(Write write) {
     owners.put(write.revision, write);
     write.changes.forEach((key, value) ->
@@ -111,7 +120,7 @@ final class KnownChanges {
                 write.surelyChanged(key))));
   }
 
-  /** Takes note of a change of which only a watcher was told. */
+  /** Records one change, which may be known only from a watch. */
   void add(String key, Change change) {
     byRevision.computeIfAbsent(change.revision(), unused -> new TreeMap<>()).put(key, change);
     byKey.computeIfAbsent(key, unused -> new TreeMap<>()).put(change.revision(), change);
@@ -121,7 +130,10 @@ final class KnownChanges {
     return byRevision.getOrDefault(revision, Map.of()).get(key);
   }
 
-  /** Returns a change at {@code revision} that cannot be part of {@code write}; null if none. */
+  /**
+   * Returns a change at {@code revision} that cannot belong to {@code write}, or null if there is
+   * none.
+   */
   @Nullable Change otherThan(Write write, long revision) {
     boolean isTaken = owners.containsKey(revision);
     return byRevision.getOrDefault(revision, Map.of()).entrySet().stream()
@@ -142,7 +154,10 @@ final class KnownChanges {
     return last == null ? null : last.getValue();
   }
 
-  /** Returns what each key was set to last that {@code read} did not find. */
+  /**
+   * Returns the keys under the prefix of {@code read} that it did not return although their last
+   * known change set a value, each with that change.
+   */
   Map<String, Change> notFoundBy(Read read) {
     Map<String, Change> changes = new LinkedHashMap<>();
     for (String key : byKey.tailMap(read.prefix()).keySet()) {

@@ -7,10 +7,10 @@ import dev.faultline.checkers.revisions.KnownChanges.Change;
 import dev.faultline.checkers.revisions.Recorded.Read;
 import java.util.Map;
 
-/** Holds reads of several keys against the state of the store at the revision that they name. */
+/** Checks multi-key reads against the state of the store at the revision that they returned. */
 record ReadJudge(KnownChanges known) {
 
-  /** Looks for something that {@code read} was told and that cannot be. */
+  /** Checks one read, and throws {@code BrokenPromise} if its result is impossible. */
   void judge(Read read) {
     if (read.revision() < read.floor()) {
       throw new BrokenPromise(
@@ -57,8 +57,8 @@ record ReadJudge(KnownChanges known) {
   }
 
   /**
-   * Looks for two writes of which each would have to be after the other. It needs no revisions,
-   * which a write that was never answered may not have.
+   * Detects a read that implies that each of two atomic writes followed the other. This check needs
+   * no revisions, which indeterminate writes may lack.
    */
   private void torn(Read read, String key, Json value) {
     Write writer = known.writer(key, value);
@@ -90,7 +90,10 @@ record ReadJudge(KnownChanges known) {
     }
   }
 
-  /** Tells of a change that a read passed over; half of a write, if it saw another part of that. */
+  /**
+   * Returns the violation for a change that a read missed: a torn write if the read saw another
+   * part of the same write, and otherwise a stale read.
+   */
   private BrokenPromise passedOver(Read read, String key, Json seen, Change missed) {
     String change =
         missed.value().equals(Json.NULL)

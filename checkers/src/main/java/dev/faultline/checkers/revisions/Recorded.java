@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of a history by what they are. */
+/** The operations of a history, classified into writes, watches and reads. */
 final class Recorded {
 
-  /** Reads that one node may have answered alone. */
+  /** The function name of reads that one node may serve locally. */
   static final String LOCAL_READ = "local-read";
 
-  /** Writes of keys that are gone when their lease ends. */
+  /** The function name of writes whose keys are deleted when their lease expires. */
   static final String LEASED_WRITE = "register";
 
   static final String REVISION = "revision";
@@ -25,16 +25,24 @@ final class Recorded {
   final List<Watch> watches = new ArrayList<>();
   final List<Read> reads = new ArrayList<>();
 
-  /** Where an operation ends that cannot be understood, and is not judged; -1 if there is none. */
+  /**
+   * The completion index of a malformed operation, which is not checked, or -1 if there is none.
+   */
   int malformed = -1;
 
-  /** The first revision that was to be kept, by the event with which a client asked for that. */
+  /** The first revision that each compaction keeps, by the index of its invocation. */
   private final Map<Integer, Long> compactions = new HashMap<>();
 
-  /** Whether a watcher was told that revisions are gone which no client had asked to forget. */
+  /**
+   * Whether the store compacts automatically: a watch was rejected as compacted although no client
+   * requested that compaction.
+   */
   private boolean forgetsByItself;
 
-  /** The highest revision that a client has been told, and that at the beginning of each read. */
+  /**
+   * The highest revision returned to any client so far. {@code floors} holds its value at the
+   * invocation of each read.
+   */
   private long told;
 
   private final Map<Integer, Long> floors = new HashMap<>();
@@ -46,15 +54,15 @@ final class Recorded {
         case INVOKE -> invoked(i);
         case OK -> told = Math.max(told, answered(i));
         case FAIL, INFO -> {
-          // Tells nothing of the store.
+          // These reveal nothing about the store.
         }
       }
     }
   }
 
   /**
-   * Tells whether {@code revision} may have been forgotten before event {@code event}: a client had
-   * asked for that, or the store forgets old revisions by itself.
+   * Returns whether {@code revision} may have been compacted before {@code event}, at a client's
+   * request or automatically.
    */
   boolean mayBeCompacted(long revision, int event) {
     return forgetsByItself || isCompacted(revision, event);
@@ -71,12 +79,12 @@ final class Recorded {
       case "compact" -> compactions.put(event, number(history.value(event)));
       case "read" -> floors.put(event, told);
       default -> {
-        // Its answer says all.
+        // Other operations are handled at their completion.
       }
     }
   }
 
-  /** Takes note of an answer, and returns the highest revision that it tells. */
+  /** Records a successful completion, and returns the highest revision in it. */
   private long answered(int event) {
     int invocation = history.counterpart(event);
     String prefix = Objects.requireNonNullElse(history.key(invocation), "");
@@ -112,7 +120,7 @@ final class Recorded {
         if (malformed != event) {
           watches.add(watch);
         }
-        // Who asks from the first revision that was kept is told all.
+        // A watch from the first retained revision is not rejected.
         forgetsByItself |= watch.refused() && !isCompacted(watch.from() + 1, event);
         yield watch.parts().isEmpty() ? 0 : watch.through();
       }
@@ -136,7 +144,7 @@ final class Recorded {
     return parts;
   }
 
-  /** Returns a number that was told beside the value of {@code event}. */
+  /** Returns an integer member of the metadata of {@code event}, or -1 if it is absent. */
   static long number(History history, int event, String member) {
     Json.Obj meta = history.meta(event);
     return meta == null ? Write.UNKNOWN : number(meta.members().get(member));
@@ -151,12 +159,12 @@ final class Recorded {
   }
 
   /**
-   * What a read of all keys with a prefix found.
+   * A read of all keys with a prefix.
    *
-   * @param floor the highest revision that a client had been told before it began; 0 if it may be
-   *     old
-   * @param revision that of the store, as the answer told it
-   * @param found what each key held that was there
+   * @param floor the highest revision returned to any client before the read began; 0 if the read
+   *     may be stale
+   * @param revision the store's revision in the response
+   * @param found the values of the keys that existed
    */
   record Read(
       int invocation,
@@ -168,12 +176,12 @@ final class Recorded {
       Map<String, Json> found) {}
 
   /**
-   * What a watch was told.
+   * A watch and the responses that it received.
    *
-   * @param prefix what the keys begin with that it asked for
-   * @param from the first revision that it asked for
-   * @param parts what it was told, in that order
-   * @param refused whether it was told that its revision is compacted
+   * @param prefix the prefix of the watched keys
+   * @param from the requested start revision
+   * @param parts the received changes and progress notifications, in order
+   * @param refused whether the watch was rejected because its revision was compacted
    */
   record Watch(
       int invocation,
@@ -184,23 +192,26 @@ final class Recorded {
       List<Part> parts,
       boolean refused) {
 
-    /** Returns the last revision that all was told of; before {@code from} if nothing was told. */
+    /**
+     * Returns the highest revision that the watch received, or {@code from - 1} if it received
+     * nothing.
+     */
     long through() {
       return parts.stream().mapToLong(Part::revision).max().orElse(from - 1);
     }
   }
 
   /**
-   * What one response told of one revision.
+   * The events of one revision in one watch response.
    *
-   * @param changes what each key was set to; empty if all up to the revision was told
-   * @param previous what they held before, where that was told; null if it was not asked for
+   * @param changes the new value of each key; empty for a progress notification
+   * @param previous the previous values that were reported, or null if they were not requested
    */
   record Part(long revision, Map<String, Json> changes, @Nullable Map<String, Json> previous) {
 
     static final Part MALFORMED = new Part(Write.UNKNOWN, Map.of(), null);
 
-    /** Reads {@code [revision, changes]}, or {@code [revision, changes, previous]}. */
+    /** Parses {@code [revision, changes]} or {@code [revision, changes, previous]}. */
     static Part of(Json told) {
       return told instanceof Json.Array(List<Json> items)
               && items.size() >= 2

@@ -27,12 +27,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Judges what watches were told that a report of etcd's robustness tests holds beside its
+ * Checks the watch responses that a report of etcd's robustness tests stores next to its
  * operations.
  *
- * <p>The answers to puts tell which revision changed which key. A watch must be told of each change
- * of its keys before a later one, once, with the value that was written. Changes whose revision no
- * answer told, and deletions, which may have found nothing, are not asked for.
+ * <p>The responses to puts show which revision changed which key. A watch must deliver each change
+ * of its keys exactly once, in order, and with the written value. It is not required to deliver
+ * changes whose revision is unknown, or deletions, whose key may already have been absent.
  */
 public final class ReportedWatches {
 
@@ -57,11 +57,11 @@ public final class ReportedWatches {
   }
 
   /**
-   * Returns the verdict on the operations and the watches of a report.
+   * Returns the combined result for the operations and watches of a report.
    *
-   * @param operations what was found of the operations, which are in {@code history}
-   * @param files what the clients' watches were told
-   * @throws IOException if a file cannot be read, or is none of etcd's
+   * @param operations the result of checking the operations in {@code history}
+   * @param files the files with the clients' watch responses
+   * @throws IOException if a file cannot be read or is not in etcd's format
    */
   public static CheckResult judge(CheckResult operations, History history, List<Path> files)
       throws IOException {
@@ -154,7 +154,7 @@ public final class ReportedWatches {
     if (from == 0 || complete < from) {
       return;
     }
-    // The last revision may go on in a response that was never read.
+    // The last revision may continue in a response that was never read.
     changes
         .subMap(from, complete + 1)
         .forEach((revision, changed) ->
@@ -178,7 +178,10 @@ public final class ReportedWatches {
             }));
   }
 
-  /** The watch is not in the history, and {@code event} is only the write that it contradicts. */
+  /**
+   * Records a violation. The watch is not in the history, so {@code event} is the write that it
+   * contradicts.
+   */
   private void violated(RevisionAnomaly kind, String claim, About about, int event) {
     findings.add(
         new Witness(history)

@@ -14,19 +14,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves or refutes that watches and reads of several keys tell one history of revisions.
+ * Checks that watches and multi-key reads agree on a single sequence of revisions.
  *
- * <p>See the package's essay for what is promised. A history has these operations:
+ * <p>The package documentation lists the guarantees. A history may contain these operations:
  *
  * <pre>{@code
- * write {"k1":5,"k3":null}   sets keys to values that they never had, and deletes those with null;
+ * write {"k1":5,"k3":null}   sets keys to unique values, and deletes keys whose value is null;
  *                            ok with meta {"revision":42}
  * watch 41                   with a prefix as its key; ok [[42,{"k1":5,"k3":null},{"k1":4}],[45,{}]]
  * read                       with a prefix as its key; ok {"k1":5} with meta {"revision":45}
- * local-read                 a read that one node may answer alone, and that may be old
- * compact 40                 forgets revisions before that one
+ * local-read                 a read that one node may serve locally, and that may be stale
+ * compact 40                 discards the revisions before 40
  * register {"i1":7}          sets a key under a lease; ok with meta {"revision":42,"ttlSeconds":2}
- * renew "i1"                 renews the lease; leave "i1" ends it, with a revision
+ * renew "i1"                 renews the lease; leave "i1" revokes it and returns a revision
  * }</pre>
  */
 public final class RevisionChecker implements Checker {
@@ -37,7 +37,7 @@ public final class RevisionChecker implements Checker {
 
   private final boolean deletionsFind;
 
-  /** Creates one for any history. */
+  /** Creates a checker that allows deletions of absent keys. */
   public RevisionChecker() {
     this(false);
   }
@@ -47,8 +47,8 @@ public final class RevisionChecker implements Checker {
   }
 
   /**
-   * Returns one for histories in which each deletion that succeeded has deleted something. It finds
-   * a little more.
+   * Returns a checker for histories in which every successful deletion removed an existing key.
+   * This assumption lets it detect slightly more violations.
    */
   public static RevisionChecker whereDeletionsFind() {
     return new RevisionChecker(true);
@@ -81,7 +81,7 @@ public final class RevisionChecker implements Checker {
         .by(NAME, startNanos, violations.size() - 1);
   }
 
-  /** Gathers the {@code violations}; returns why the history cannot be judged, or null. */
+  /** Adds to {@code violations}. Returns why the check is inconclusive, or null if it is not. */
   private @Nullable String judge(Recorded recorded, List<BrokenPromise> violations, long endNanos) {
     if (!deletionsFind) {
       Write.findVainDeletions(recorded.writes);
@@ -107,14 +107,14 @@ public final class RevisionChecker implements Checker {
         : null;
   }
 
-  /** Returns whether there was time for all. */
+  /** Checks the writes, watches and reads. Returns false if the deadline passed first. */
   private static boolean judge(
       Recorded recorded, KnownChanges known, List<BrokenPromise> violations, long endNanos) {
     WatchJudge watches = new WatchJudge(known, recorded);
     boolean inTime =
         judge(recorded.writes, write -> happened(write, known), violations, endNanos)
             && judge(recorded.watches, WatchJudge::order, violations, endNanos)
-            // Learns what the next ones need to know.
+            // Also infers revisions that the following checks need.
             && judge(recorded.watches, watches::events, violations, endNanos)
             && judge(recorded.watches, watches::missing, violations, endNanos)
             && judge(recorded.watches, watches::previous, violations, endNanos)
@@ -142,7 +142,10 @@ public final class RevisionChecker implements Checker {
     return true;
   }
 
-  /** Takes note of a write that was answered, unless it cannot have the revision it was told. */
+  /**
+   * Records an acknowledged write at its revision, or throws if that revision is duplicate or
+   * stale.
+   */
   private static void happened(Write write, KnownChanges known) {
     if (write.revision == Write.UNKNOWN) {
       return;

@@ -13,25 +13,26 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Changes that only reads show: writes without an answer that no watcher was told of, and keys that
- * were gone. Their revisions are unknown, but not between which ones they happened; a watcher who
- * was told all of that must have been told of them, and no later read goes back behind them.
+ * Checks changes that only reads reveal: indeterminate writes that no watch delivered, and missing
+ * keys. Their exact revisions are unknown, but lie within known ranges. A watch that covers such a
+ * range must deliver the change, and no later read may return an older value.
  */
 final class Sightings {
 
   /**
-   * A change that happened after a revision, and by that of the read that shows it.
+   * A change that happened after the revision {@code after}, and no later than the revision of the
+   * read that revealed it.
    *
-   * @param value what the key was set to; null, as JSON has it, if it was deleted
+   * @param value the new value, or JSON null for a deletion
    */
   private record Sighting(String key, Json value, long after) {}
 
   private final KnownChanges known;
 
-  /** The read with the lowest revision that shows each change. */
+  /** For each change, the read with the lowest revision that revealed it. */
   private final Map<Sighting, Read> shownBy = new LinkedHashMap<>();
 
-  /** By key, and by the revision by which it had happened: the one that happened last. */
+  /** For each key, the latest change known to have happened by each revision. */
   private final Map<String, NavigableMap<Long, Sighting>> last = new HashMap<>();
 
   Sightings(KnownChanges known, List<Read> reads) {
@@ -62,7 +63,7 @@ final class Sightings {
     }
   }
 
-  /** Looks for what {@code read} found though something had taken its place. */
+  /** Checks that {@code read} returned no value that one of these changes had already replaced. */
   void outdated(Read read) {
     read.found()
         .forEach((key, value) -> {
@@ -89,7 +90,7 @@ final class Sightings {
         });
   }
 
-  /** Looks for what {@code watch} was not told, though it was told all. */
+  /** Checks that {@code watch} delivered every such change whose revision range it covers. */
   void missing(Watch watch) {
     long through = watch.through();
     shownBy.forEach((one, read) -> {

@@ -15,15 +15,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds watches against etcd's promises, and against everything that is known to be. It learns from
- * them when those writes happened that were never answered.
+ * Checks watches against etcd's guarantees and the known changes. It also infers the revisions of
+ * indeterminate writes from the watches that delivered them.
  */
 final class WatchJudge {
 
   private final KnownChanges known;
   private final Recorded recorded;
 
-  /** How many deletions of each key only watchers know the revision of. */
+  /** For each key, the number of deletions whose revision is known only from watches. */
   private final Map<String, Integer> unanswered = new HashMap<>();
 
   WatchJudge(KnownChanges known, Recorded recorded) {
@@ -32,8 +32,8 @@ final class WatchJudge {
   }
 
   /**
-   * Looks whether {@code watch} contradicts itself. Word of an earlier revision than was told
-   * already is true, though useless.
+   * Checks that {@code watch} delivered revisions in order, once each, and from its start revision.
+   * A progress notification for an earlier revision is redundant but allowed.
    */
   static void order(Watch watch) {
     long last = watch.from() - 1;
@@ -71,10 +71,13 @@ final class WatchJudge {
         : " twice";
   }
 
-  /** Looks for an event that cannot have happened. */
+  /**
+   * Checks that each delivered event can have happened, and records the revisions that this
+   * reveals.
+   */
   void events(Watch watch) {
     for (Part part : watch.parts()) {
-      // What was set tells whose revision it is, which explains what was deleted with it.
+      // Handle puts first: they identify the revision's write, which explains its deletions.
       part.changes()
           .forEach((key, value) -> {
             if (!value.equals(Json.NULL)) {
@@ -148,7 +151,7 @@ final class WatchJudge {
     return new Objection(RevisionAnomaly.GARBAGE_READ, why);
   }
 
-  /** Looks for a change that {@code watch} passed over. */
+  /** Checks that {@code watch} skipped no change. */
   void missing(Watch watch) {
     Map<Long, Map<String, Json>> told = new HashMap<>();
     for (Part part : watch.parts()) {
@@ -194,7 +197,7 @@ final class WatchJudge {
         watch.invocation());
   }
 
-  /** Looks for a previous value that was another one. */
+  /** Checks the previous values that {@code watch} reported. */
   void previous(Watch watch) {
     Map<String, Json> held = new HashMap<>();
     for (Part part : watch.parts()) {
@@ -209,10 +212,10 @@ final class WatchJudge {
   }
 
   /**
-   * Judges one previous value. None is told of a key that was not there, and of one whose past is
+   * Checks one previous value. It may be absent if the key did not exist or its history was
    * compacted.
    *
-   * @param held what this very watch was told that the key held; null if nothing
+   * @param held the key's last value according to this watch, or null if it delivered none
    */
   private void previous(Watch watch, Part part, String key, Json told, @Nullable Json held) {
     boolean isSilent = told.equals(Json.NULL);

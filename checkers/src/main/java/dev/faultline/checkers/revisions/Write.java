@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A write of one or more keys, which all get its revision. */
+/** An atomic write of one or more keys, which all get the same revision. */
 final class Write {
 
   static final long UNKNOWN = -1;
@@ -22,22 +22,22 @@ final class Write {
   final int invocation;
   final int process;
 
-  /** What each key is set to; null, as JSON has it, where it is deleted. */
+  /** The new value of each key, or JSON null for a deletion. */
   final Map<String, Json> changes;
 
-  /** The highest revision that a client had been told before it began. */
+  /** The highest revision returned to any client before this write began. */
   final long floor;
 
-  /** Whether its keys go with a lease, when that ends. */
+  /** Whether its keys are deleted when their lease expires. */
   final boolean isLeased;
 
-  /** The event with which it ended; a greater number than any if there is none. */
+  /** The index of its completion, or {@code Integer.MAX_VALUE} if there is none. */
   final int completion;
 
   private EventType end;
   long revision;
 
-  /** The keys that it may have found gone already, so that nothing happened to them. */
+  /** The deleted keys that may already have been absent, and so may not have changed. */
   private Set<String> inVain = Set.of();
 
   Write(History history, int invocation, long floor) {
@@ -58,7 +58,10 @@ final class Write {
     return end == EventType.FAIL;
   }
 
-  /** Tells whether {@code key} may be gone after this without a word of it. */
+  /**
+   * Returns whether {@code key} may disappear unacknowledged after this write, through lease expiry
+   * or an indeterminate deletion.
+   */
   boolean mayEnd(String key) {
     return isLeased || (end == EventType.INFO && deletes(key));
   }
@@ -71,22 +74,27 @@ final class Write {
     return !inVain.contains(key);
   }
 
-  /** Tells whether this sets no key with {@code prefix}, so that none there shows whose it was. */
+  /**
+   * Returns whether this write sets no key under {@code prefix}, so that no value there identifies
+   * it.
+   */
   boolean setsNothing(String prefix) {
     return changes.keySet().stream().allMatch(key -> deletes(key) || !key.startsWith(prefix));
   }
 
-  /** Tells whether it may have happened by {@code event}, at a revision that no client was told. */
+  /**
+   * Returns whether this write may have taken effect before {@code event}, at an unknown revision.
+   */
   boolean isUnlocated(int event) {
     return end == EventType.INFO && revision == UNKNOWN && invocation < event;
   }
 
-  /** Why a write cannot have happened as a client was told. */
+  /** The reason why an observation of a write is impossible. */
   record Objection(RevisionAnomaly kind, String why) {}
 
   /**
-   * Returns why this cannot have happened at a revision between {@code from} and {@code through},
-   * as a client was told by {@code event}; null if it can.
+   * Returns why this write cannot have been observed by {@code event} at a revision between {@code
+   * from} and {@code through}, inclusive. Returns null if it can.
    */
   @Nullable Objection objection(long from, long through, int event) {
     if (invocation > event) {
@@ -114,8 +122,9 @@ final class Write {
   }
 
   /**
-   * Finds the deletions among {@code writes} that may have found nothing. A store has no event for
-   * them, and tells who asked for nothing else the revision that it has anyway, which is another's.
+   * Marks the deletions among {@code writes} whose keys may already have been absent. The store
+   * emits no event for these. A write that changes nothing returns the store's current revision,
+   * which belongs to another write.
    */
   static void findVainDeletions(List<Write> writes) {
     Map<String, List<Write>> byKey = new HashMap<>();
@@ -139,7 +148,8 @@ final class Write {
           .filter(write -> !write.surelyFinds(key, answered, unsure))
           .forEach(write -> inVain.computeIfAbsent(write, unused -> new HashSet<>()).add(key));
     });
-    inVain.forEach(Write::mayHaveDeletedInVain); // All at once: each is judged by the others.
+    // Apply these last, because each decision above depends on the other writes.
+    inVain.forEach(Write::mayHaveDeletedInVain);
   }
 
   private boolean surelyFinds(
@@ -151,7 +161,10 @@ final class Write {
         && unsure.stream().noneMatch(other -> other != this && other.invocation < completion);
   }
 
-  /** Notes that it may have found {@code keys} gone. If that is all, its revision is unknown. */
+  /**
+   * Records that {@code keys} may already have been absent. If they are all of its keys, the
+   * write's revision becomes unknown.
+   */
   private void mayHaveDeletedInVain(Set<String> keys) {
     inVain = keys;
     if (keys.equals(changes.keySet())) {

@@ -1,51 +1,59 @@
 /**
- * Holds what clients read and watched against the one order in which a store says it changed.
+ * Checks reads and watches against the revision order of a store such as etcd.
  *
  * <h2>The problem</h2>
  *
- * Stores such as etcd number their changes: each write gets a revision, over all keys, and all that
- * it changed has that revision. Watchers follow these numbers; they come back after a lost
- * connection, at another node, from the revision after the last that they saw. Few tests look at
- * this promise, though caches, controllers and service discovery rest on it: an event that one
- * watcher never hears of is a wrong decision for ever.
+ * Stores such as etcd number their changes: each write gets a store-wide revision, which all of its
+ * changes share. Watchers follow these revisions. After losing a connection, a watcher resumes on
+ * another node from the revision after the last one that it saw. Few tests check this guarantee,
+ * although caches, controllers and service discovery depend on it. A watcher that misses one event
+ * may act on wrong data forever.
  *
- * <h2>The promises</h2>
+ * <h2>The guarantees</h2>
  *
- * For watches those that etcd documents. <em>Ordered</em>: revisions never go back.
- * <em>Unique</em>: no event is told twice. <em>Reliable</em>: who is told of two revisions is told
- * of all between them. <em>Atomic</em>: a revision is told whole, in one response.
- * <em>Resumable</em>: a watch from a revision begins with the first change from there on.
- * <em>Bookmarkable</em>: after word that all up to a revision was told, nothing of it follows.
- * Previous values, where they were asked for, are those before the event.
+ * Watches must satisfy the guarantees that etcd documents:
  *
- * <p>For reads of several keys: each sees the store as it was at the revision that it names, never
- * half a write. A linearizable read, and a write, have a revision that is not before any that a
- * client had been told before it began. A read that one node answered alone may be old.
+ * <ul>
+ *   <li><em>Ordered</em>: revisions never decrease.
+ *   <li><em>Unique</em>: no event is delivered twice.
+ *   <li><em>Reliable</em>: a watch that delivers two revisions delivers all revisions between them.
+ *   <li><em>Atomic</em>: all events of a revision are delivered in one response.
+ *   <li><em>Resumable</em>: a watch from a revision starts with the first change at or after it.
+ *   <li><em>Bookmarkable</em>: after a progress notification for a revision, no event up to that
+ *       revision follows.
+ * </ul>
+ *
+ * <p>If previous values were requested, each must be the key's value just before the event.
+ *
+ * <p>A multi-key read must see the store exactly as it was at the revision that it returns, and
+ * never part of a write. The revision of a linearizable read or a write must not be lower than any
+ * revision returned to a client before it began. A read served locally by one node may be stale.
  *
  * <h2>The design</h2>
  *
- * <p>Every value is written once, so that each says who wrote it. {@code KnownChanges} collects
- * what happened at which revision: writers were told theirs; a write of unknown outcome gets its
- * revision from the first watcher who saw it. Then each watch and each read is compared with all of
- * it. What only reads show, such as a key that is gone, has no revision, but happened between two
- * ({@code Sightings}): a watcher who was told all between them was told of it. Time is linear in
- * what was told, times the number of those who were told the same.
+ * <p>Every value is written only once, so it identifies its write. {@code KnownChanges} collects
+ * the changes at each revision. An acknowledged write has the revision that it returned, and an
+ * indeterminate write gets its revision from the first watch that delivered it. Each watch and read
+ * is then compared with these changes. A change that only a read reveals, such as a missing key,
+ * has no exact revision but lies within a known range ({@code Sightings}). A watch that covers the
+ * whole range must deliver it. The running time is linear in the number of events, times the number
+ * of clients that received each.
  *
- * <p>No clock is compared with any other: only the order of the history's events counts. Revisions
- * of which nothing is known may be others' and are never missed. A deletion needs a client who may
- * have deleted, and one of unknown outcome is given the benefit of the doubt, once. One that may
- * have found nothing is never missed either, until a watcher is told of it.
+ * <p>No clocks are compared: only the order of events in the history matters. Unknown revisions may
+ * belong to other clients, and are never reported as missed. Every deletion must be attributable to
+ * a client, and an indeterminate deletion can explain at most one. A deletion whose key may already
+ * have been absent is not required to appear in watches, unless one of them delivered it.
  *
- * <h2>A worked example</h2>
+ * <h2>Example</h2>
  *
  * <pre>{@code
  * process 2  write {"k1":5,"k3":null}  ok, revision 42
  * process 7  watch 41                  ok [[41,{"k2":4}],[42,{"k1":5}],[45,{}]]
  * }</pre>
  *
- * Process 7 was told half of revision 42, and that there was nothing else up to 45.
+ * Process 7 received only half of revision 42, followed by a progress notification for revision 45.
  *
- * <p>The tests that hold it: {@code RevisionOracleTest} and {@code RevisionCheckerTest}.
+ * <p>Tested by {@code RevisionOracleTest} and {@code RevisionCheckerTest}.
  */
 @NullMarked
 package dev.faultline.checkers.revisions;

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an answer has to be, as people write it: {@code 1000}, {@code >= 0}, {@code != open}, {@code
- * null}. Numbers are compared by value, also where the answer has one as text.
+ * A condition on the result of a query, such as {@code 1000}, {@code >= 0}, {@code != open} or
+ * {@code null}. Numbers are compared by value, even if the result is a numeric string.
  */
 public record Condition(String text) {
 
@@ -17,9 +17,10 @@ public record Condition(String text) {
       Pattern.compile("\\s*(<=|>=|!=|<|>|=)?\\s*(.*?)\\s*", Pattern.DOTALL);
 
   /**
-   * Makes a condition.
+   * Creates a condition.
    *
-   * @throws IllegalArgumentException if {@code text} compares with something that is no number
+   * @throws IllegalArgumentException if {@code text} has an ordering operator whose operand is not
+   *     a number
    */
   public Condition {
     Matcher parts = parts(text);
@@ -31,7 +32,7 @@ public record Condition(String text) {
 
   private static Matcher parts(String text) {
     Matcher parts = FORM.matcher(text);
-    boolean unused = parts.matches(); // Every line does.
+    boolean unused = parts.matches(); // The pattern matches any single line.
     return parts;
   }
 
@@ -39,7 +40,7 @@ public record Condition(String text) {
     return parts.group(1) != null && parts.group(1).matches("[<>]=?");
   }
 
-  /** Tells whether {@code answer} is as it has to be. */
+  /** Returns whether {@code answer} satisfies this condition. */
   public boolean holdsFor(Json answer) {
     Matcher parts = parts(text);
     String relation = parts.group(1) == null ? "=" : parts.group(1);
@@ -61,7 +62,7 @@ public record Condition(String text) {
     };
   }
 
-  /** Returns what {@code answer} is called in a condition, which has no quotes. */
+  /** Formats {@code answer} as it would be written in a condition, with strings unquoted. */
   static String told(Json answer) {
     return answer instanceof Json.Text(String text) ? text.strip() : JsonWriter.toString(answer);
   }

@@ -26,14 +26,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires that each answer to a rule's question is as the rule says. Of each rule that is broken
- * the first wrong answer is shown, with the changes that ran beside it or ended just before.
+ * Checks that every result of a rule's query satisfies the rule's condition. For each violated
+ * rule, the finding shows the first wrong result and the operations that ran concurrently or just
+ * before it.
  */
 public final class RulesChecker implements Checker {
 
   public static final String NAME = "rules";
 
-  /** The function by which a history asks for a rule; its key is the rule's name. */
+  /** The function name of a rule's query. The operation's key is the name of the rule. */
   public static final String EXPECT = "expect";
 
   private static final String REQUEST = "request";
@@ -55,7 +56,10 @@ public final class RulesChecker implements Checker {
     }
   }
 
-  /** How many changes before a wrong answer are shown; most often it was the last one. */
+  /**
+   * The number of preceding operations shown with a wrong result. The last one is usually the
+   * cause.
+   */
   private static final int CHANGES_SHOWN = 5;
 
   /**
@@ -110,18 +114,18 @@ public final class RulesChecker implements Checker {
     private final Witness witness;
     private final History history;
 
-    /** How often each rule was answered. */
+    /** The number of successful queries of each rule. */
     private final Map<String, Long> answers = new LinkedHashMap<>();
 
-    /** How the last question that was not answered ended, by its rule. */
+    /** The last error of each rule's query, formatted for messages. */
     private final Map<String, String> errors = new HashMap<>();
 
     private final Map<String, Finding> broken = new LinkedHashMap<>();
 
-    /** What is wrong with a condition, if one cannot be understood. */
+    /** The error message for an invalid condition, or null if all are valid. */
     private @Nullable String unreadable;
 
-    /** The last changes that may have happened, as the places of their invocations. */
+    /** The invocation indexes of the most recent other operations that did not fail. */
     private final Deque<Integer> changes = new ArrayDeque<>();
 
     Reading(History history) {

@@ -11,32 +11,39 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rate at which a run's clients were to ask, and did, until healing began. Each of them waits
- * for an answer before it asks again, so that slow nodes, or a slow machine, hold them up.
+ * The planned and achieved request rates of a run, up to the start of healing. Each client waits
+ * for a response before its next request, so slow nodes or a slow machine lower the rate.
  *
- * @param planned operations a second, as the scenario has it
- * @param reached operations a second that were asked for
- * @param succeeded how many operations succeeded in all that time, or were refused for what was
- *     there
- * @param isTooLow whether so small a share of the planned operations succeeded that the run would
- *     have missed most bugs
+ * @param planned the target rate from the scenario, in operations per second
+ * @param reached the achieved rate of invocations, in operations per second
+ * @param succeeded the number of operations in this period that succeeded or failed a comparison
+ * @param isTooLow whether so few of the planned operations succeeded that the run would have missed
+ *     most bugs
  */
 public record RequestRate(long planned, long reached, long succeeded, boolean isTooLow) {
 
-  /** Chance spreads operations over time; a little less than planned says nothing. */
+  /**
+   * The fraction of the planned rate that counts as reaching it. Operations are scheduled at
+   * random, so a small shortfall is normal.
+   */
   private static final double ENOUGH = 0.9;
 
   /**
-   * The share of the planned operations that has to succeed. Six known bugs that clients can see
-   * were switched on, in 20 simulated runs of 30 s each, with lower and lower rates. With 400
-   * operations a second 102 of the 120 runs found theirs, with 40 it was 98, with 16 90, with 8 61,
-   * and with 4 51. The three bugs that take a certain moment were found by 42, 37, 18 and 9 of 60
-   * runs with 400, 16, 8 and 4. So a hundredth of the plan finds little but stale reads. The limit
-   * is not higher, because what a slow system does is still worth a verdict.
+   * The minimum fraction of the planned operations that must succeed.
+   *
+   * <p>To calibrate it, six known client-visible bugs were each enabled in 20 simulated runs of 30
+   * s, at decreasing rates. At 400, 40, 16, 8 and 4 operations per second, the bug was found in
+   * 102, 98, 90, 61 and 51 of the 120 runs. The three timing-dependent bugs were found in 42, 37,
+   * 18 and 9 of 60 runs at 400, 16, 8 and 4 operations per second. So 1% of the planned rate finds
+   * little besides stale reads. The threshold is not higher because a slow system still deserves a
+   * verdict.
    */
   private static final double LEAST_SHARE = 0.01;
 
-  /** Returns the rate of a run; empty if its history does not tell what was planned. */
+  /**
+   * Returns the rates of a run, or empty if its history does not record the planned rate and the
+   * phases.
+   */
   public static Optional<RequestRate> of(History history) {
     FaultWindows nemesis = FaultWindows.of(history);
     Optional<Phase> main = nemesis.phase(Phase.MAIN);
@@ -65,14 +72,17 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
             succeeded < LEAST_SHARE * planned * seconds));
   }
 
-  /** A compare-and-set that found another value tells as much as one that did not. */
+  /**
+   * Returns whether the event is an informative response. A failed comparison reveals as much as a
+   * successful one.
+   */
   private static boolean isAnswer(History history, int event) {
     OperationError error = history.error(event);
     return history.type(event) == EventType.OK
         || (error != null && error.code().equals(OperationError.COMPARE_FAILED));
   }
 
-  /** Tells whether clients asked for clearly less than planned. */
+  /** Returns whether the achieved rate is clearly below the planned rate. */
   public boolean isShort() {
     return reached < ENOUGH * planned;
   }

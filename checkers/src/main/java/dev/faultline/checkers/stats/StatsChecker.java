@@ -26,7 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Counts operations, and answers UNKNOWN if the run tested nothing; never INVALID. */
+/** Counts operations, and returns UNKNOWN if the run tested nothing. It never returns INVALID. */
 public final class StatsChecker implements Checker {
 
   /** The only kind of finding of this checker. */
@@ -132,7 +132,10 @@ public final class StatsChecker implements Checker {
       return List.copyOf(reasons);
     }
 
-    /** Test commands may go on for a whole run, and say by themselves what worked. */
+    /**
+     * Returns whether the clients are test commands. These may last for the whole run, and report
+     * their own success.
+     */
     boolean isOfCommands() {
       return faults
           .phase(Phase.MAIN)
@@ -140,7 +143,10 @@ public final class StatsChecker implements Checker {
           .orElse(false);
     }
 
-    /** Who breaks what did not work shows nothing. */
+    /**
+     * Requires that the system worked before the first fault. Injecting faults into a system that
+     * never worked proves nothing.
+     */
     private void beforeTheFaults() {
       Optional<FaultWindow> first = faults.windows().stream().findFirst();
       int end = first.map(FaultWindow::startEvent).orElse(history.size());
@@ -194,13 +200,18 @@ public final class StatsChecker implements Checker {
       }
     }
 
-    /** What had no effect is a reason of its own. */
+    /**
+     * Returns whether the fault was applied. An ineffective fault is already reported separately.
+     */
     private static boolean tellsOfItself(FaultWindow window) {
       return window.effect() == FaultWindow.Effect.EFFECTIVE
           || window.effect() == FaultWindow.Effect.INEFFECTIVE;
     }
 
-    /** Returns, after a colon, what the nemesis said of most {@code windows}; empty if nothing. */
+    /**
+     * Returns a colon and the nemesis's most frequent observation about {@code windows}, or an
+     * empty string if there is none.
+     */
     private String because(List<FaultWindow> windows) {
       Map<String, Integer> times = new LinkedHashMap<>();
       windows.stream()
@@ -218,7 +229,10 @@ public final class StatsChecker implements Checker {
           .orElse("");
     }
 
-    /** Its end repeats what was seen when it began, such as who led; that explains nothing. */
+    /**
+     * Returns the observation in a fault's stop event, without the prefix that repeats its start
+     * event, such as which node was leader.
+     */
     private String seenSinceItBegan(FaultWindow window) {
       String before = Members.text(history.value(window.startEvent()), "seen") + "; ";
       String seen = Members.text(history.value(window.stopEvent()), "seen");
@@ -226,8 +240,8 @@ public final class StatsChecker implements Checker {
     }
 
     /**
-     * Returns, after a colon, the error that most operations ended with before {@code end}; empty
-     * if there is none.
+     * Returns a colon and the most frequent error of the operations before the event {@code end},
+     * or an empty string if there is none.
      */
     private String mostMet(int end, boolean ofWrites) {
       Map<String, List<OperationError>> byCode = new LinkedHashMap<>();

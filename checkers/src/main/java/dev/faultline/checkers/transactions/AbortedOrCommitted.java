@@ -16,15 +16,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps apart the write cycles that are certain, and those with transactions of unknown outcome.
+ * Distinguishes write cycles (G0) among committed transactions from those that include an
+ * indeterminate transaction.
  *
- * <p>What was seen of such a transaction shows that it committed, or else that an aborted write was
- * read. A model that forbids both is refuted by either. But read uncommitted allows the latter; and
- * if the transaction was aborted, there is no cycle.
+ * <p>If a write of an indeterminate transaction was observed, then either the transaction committed
+ * or an aborted write was read. A model that forbids both the cycle and the aborted read is refuted
+ * in either case. Read uncommitted, however, allows aborted reads, and if the transaction aborted,
+ * there is no cycle. Such a cycle is therefore reported as G1c instead of G0.
  *
  * <pre>{@code
  * T1: [append x 1] [r x [2 1]]     ok
- * T2: [append x 2] [append x 3]    no answer: if it committed, its 3 came after T1, its 2 before
+ * T2: [append x 2] [append x 3]    indeterminate: if it committed, 2 precedes T1 and 3 follows it
  * }</pre>
  */
 final class AbortedOrCommitted {
@@ -33,7 +35,7 @@ final class AbortedOrCommitted {
   private final int orders;
   private final Deadline deadline;
 
-  /** The cycles among those that committed for certain, once they are needed. */
+  /** The write cycles among transactions known to have committed. Computed lazily. */
   private @Nullable List<Cycle> certain;
 
   AbortedOrCommitted(Dependencies dependencies, int orders, Deadline deadline) {
@@ -42,7 +44,10 @@ final class AbortedOrCommitted {
     this.deadline = deadline;
   }
 
-  /** Returns the {@code cycles} of a component, each as an example of what it shows in any case. */
+  /**
+   * Returns the {@code cycles} of a component, reclassified so that each anomaly holds whether or
+   * not the indeterminate transactions committed.
+   */
   List<Cycle> withoutDoubt(List<Cycle> cycles, int[] component) {
     if (cycles.stream().noneMatch(this::isDoubtful)) {
       return cycles;
@@ -73,7 +78,10 @@ final class AbortedOrCommitted {
             .anyMatch(place -> !dependencies.transactions().get(cycle.node(place)).isOk());
   }
 
-  /** Returns what {@code anomaly} and an aborted read are both a case of. */
+  /**
+   * Maps a G0 variant to the corresponding G1c variant, whose models also forbid aborted reads.
+   * Returns other anomalies unchanged.
+   */
   private static Anomaly orAbortedRead(Anomaly anomaly) {
     return switch (anomaly) {
       case G0 -> Anomaly.G1C;
@@ -95,7 +103,7 @@ final class AbortedOrCommitted {
           .flatMap(component -> search.search(component).stream())
           .toList();
     } catch (OutOfTimeException unused) {
-      return List.of(); // The deadline tells.
+      return List.of(); // The deadline records the timeout.
     }
   }
 }

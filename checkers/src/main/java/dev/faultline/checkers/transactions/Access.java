@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What one transaction did to one register, seen from outside. A list is taken for a register that
- * holds its last element.
+ * The external read and write of one transaction on one register. A list is treated as a register
+ * that holds its last element.
  *
- * @param read the version that it read before it wrote, or {@link #NONE}
- * @param written the version that it left behind, or {@link #NONE}
+ * @param read the version that the transaction read before any write of its own, or {@link #NONE}
+ * @param written the last version that it wrote, or {@link #NONE}
  */
 record Access(int transaction, int read, int written) {
 
-  /** Stands for no version where one might stand. */
+  /** Denotes the absence of a version. */
   static final int NONE = -1;
 
-  /** Returns the accesses to each key, in the order of transactions. */
+  /** Returns the accesses to each key in transaction order, omitting failed transactions. */
   static List<List<Access>> byKey(Transactions transactions) {
     List<List<Access>> all =
         Stream.<List<Access>>generate(ArrayList::new).limit(transactions.versions.keys()).toList();
@@ -40,12 +40,12 @@ record Access(int transaction, int read, int written) {
     return new Access(t, known(read, transactions.versions), known(written, transactions.versions));
   }
 
-  /** Nothing is known of a version that was written twice. */
+  /** Maps a version that was written more than once to {@code NONE}, because it is ambiguous. */
   private static int known(int version, VersionTable versions) {
     return versions.isAmbiguous(version) ? NONE : version;
   }
 
-  /** Tells whether nothing is known of what the transaction did to the register. */
+  /** Returns whether neither a version read nor a version written is known. */
   boolean isUnknown() {
     return read == NONE && written == NONE;
   }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers anomalies: counts all, keeps the first few of each kind. */
+/** Collects anomalies. It counts all instances and keeps the first few examples of each kind. */
 final class AnomalyCollector {
 
   private final VersionTable versions;
@@ -24,15 +24,18 @@ final class AnomalyCollector {
   }
 
   /**
-   * Adds an instance about {@code key}.
+   * Records an instance of {@code anomaly} on {@code key}.
    *
-   * @param text what happened, given the key's name; asked for only if it is kept
+   * @param text builds the description from the key's name; called only if the example is kept
    */
   void add(Anomaly anomaly, int key, UnaryOperator<String> text, Integer... transactions) {
     add(anomaly, null, key, text, transactions);
   }
 
-  /** Adds an instance that has a more specific {@code commonName} than its class, if not null. */
+  /**
+   * Records an instance with an optional {@code commonName} that is more specific than its anomaly
+   * class.
+   */
   void add(
       Anomaly anomaly,
       @Nullable String commonName,
@@ -58,13 +61,13 @@ final class AnomalyCollector {
   }
 
   /**
-   * One instance of an anomaly that is no cycle of transactions.
+   * An instance of an anomaly that is not represented as a dependency cycle.
    *
-   * @param anomaly what it is
-   * @param commonName the everyday name of this instance, or null
-   * @param key the key that it is about
-   * @param transactions those that show it; the text calls the first T1, the next T2…
-   * @param text what happened
+   * @param anomaly the anomaly class
+   * @param commonName the informal name of this instance, or null
+   * @param key the affected key
+   * @param transactions the transactions involved, which the text calls T1, T2 and so on
+   * @param text the description
    */
   record Found(
       Anomaly anomaly,

@@ -33,10 +33,10 @@ record CommonName(CycleExplainer story) {
 
   private @Nullable String name() {
     if (consistsOf(Dependency.WW)) {
-      return "Dirty write"; // The first to commit had written over what was not committed.
+      return "Dirty write"; // The first to commit overwrote an uncommitted write.
     }
     if (consistsOf(Dependency.WR)) {
-      return "Dirty read"; // Likewise, it had read what was not committed.
+      return "Dirty read"; // The first to commit read an uncommitted write.
     }
     if (story.longFork() != null) {
       return "Long fork";
@@ -49,9 +49,7 @@ record CommonName(CycleExplainer story) {
     return IntStream.range(0, cycle().length()).allMatch(place -> cycle().kind(place) == kind);
   }
 
-  /**
-   * Names a cycle of two transactions, of which the one at {@code missed} did not see the other.
-   */
+  /** Names a two-transaction cycle whose edge at position {@code missed} is an anti-dependency. */
   private @Nullable String ofTwo(int missed) {
     Reason miss = reason(missed);
     int back = 1 - missed;
@@ -76,7 +74,10 @@ record CommonName(CycleExplainer story) {
     return transactions().key(operation);
   }
 
-  /** Names what a transaction met that missed a write in one read and saw the writer in another. */
+  /**
+   * Names the anomaly in which one transaction missed another's write in the read {@code missed},
+   * but observed that transaction in the read {@code saw}.
+   */
   private @Nullable String ofReader(int missed, int saw) {
     if (key(missed) != key(saw)) {
       return "Read skew";
@@ -88,7 +89,9 @@ record CommonName(CycleExplainer story) {
     return missed == saw || isChanged ? null : NON_REPEATABLE_READ;
   }
 
-  /** Tells whether both transactions read the same version of {@code key}, and then wrote it. */
+  /**
+   * Returns whether both transactions read the same version of {@code key} and then wrote the key.
+   */
   private boolean isLostUpdate(int key) {
     int version = updated(cycle().node(0), key);
     return version >= 0
@@ -96,7 +99,10 @@ record CommonName(CycleExplainer story) {
         && !transactions().versions.isAmbiguous(version);
   }
 
-  /** Returns the version of {@code key} that {@code t} read before it wrote it; -1 if none. */
+  /**
+   * Returns the version of {@code key} that {@code t} read before writing the key, or -1 if it did
+   * not read and then write it.
+   */
   private int updated(int t, int key) {
     int[] accesses =
         IntStream.range(transactions().first(t), transactions().end(t))

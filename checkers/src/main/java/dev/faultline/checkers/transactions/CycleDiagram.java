@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Draws a cycle as SVG: a row for each transaction, and an arrow between the very micro-operations
- * that show a dependency, with its whole reason beside it, in several lines if it is long. Orders
- * of processes and of real time go from the end of a row to the beginning of the next.
+ * Draws a dependency cycle as SVG. Each transaction is a row, and each data dependency is an arrow
+ * between the micro-operations that cause it, labelled with its explanation. Process and real-time
+ * edges run from the end of one row to the start of the next.
  *
- * <p>Arrows leave a row below and enter one from above, each in a gap that it has for itself; the
- * one that closes the cycle goes around everything on the left. So nothing crosses.
+ * <p>Arrows leave a row at the bottom and enter one at the top, each in its own gap between rows.
+ * The arrow that closes the cycle runs around the left side, so no arrows cross.
  */
 final class CycleDiagram {
 
@@ -29,12 +29,18 @@ final class CycleDiagram {
   private static final int LABEL_GAP = 8;
   private static final int LINE = 15;
 
-  /** A drawing is at least so wide before reasons are broken into lines, and these so long. */
+  /**
+   * The minimum width of the diagram, in pixels, before labels wrap. The next constant is the
+   * minimum line length of a wrapped label.
+   */
   private static final int WIDTH = 840;
 
   private static final int FEWEST_CHARACTERS = 48;
 
-  /** Only keys and values of hundreds of characters need more lines. */
+  /**
+   * The maximum number of lines in a label. Only keys and values with hundreds of characters need
+   * more.
+   */
   private static final int MOST_LINES = 8;
 
   private final Transactions transactions;
@@ -43,7 +49,7 @@ final class CycleDiagram {
   private final Svg svg = new Svg();
   private final List<DiagramRow> rows = new ArrayList<>();
 
-  /** Beside each row's arrow, its reason in lines. */
+  /** The wrapped label of the arrow that leaves each row. */
   private final List<List<String>> reasons = new ArrayList<>();
 
   private CycleDiagram(CycleExplainer story) {
@@ -91,7 +97,9 @@ final class CycleDiagram {
     return new DiagramRow(transactions, cycle.node(place), place, concerned(place), LEFT, top);
   }
 
-  /** Returns the micro-operations of the transaction at {@code place} that arrows touch. */
+  /**
+   * Returns the micro-operations of the transaction at {@code place} that are endpoints of arrows.
+   */
   private Set<Integer> concerned(int place) {
     Set<Integer> concerned = new HashSet<>();
     Dependencies.Reason out = story.reason(place);
@@ -105,13 +113,13 @@ final class CycleDiagram {
     return concerned;
   }
 
-  /** Returns where the arrow from one row to another leaves it. */
+  /** Returns the x coordinate at which the arrow at {@code place} leaves its source row. */
   private double fromX(int place, DiagramRow from) {
     Dependencies.Reason reason = story.reason(place);
     return reason == null ? from.right : from.middle(reason.fromOperation());
   }
 
-  /** Returns where it enters the other. */
+  /** Returns the x coordinate at which the arrow at {@code place} enters its target row. */
   private double toX(int place, DiagramRow to) {
     Dependencies.Reason reason = story.reason(place);
     return reason == null ? to.left : to.middle(reason.toOperation());
@@ -129,7 +137,9 @@ final class CycleDiagram {
     return Dependency.word(cycle.kind(place)) + ": " + story.because(place);
   }
 
-  /** Draws the arrow that leaves the row at {@code place}; returns how far its label reaches. */
+  /**
+   * Draws the arrow that leaves the row at {@code place}, and returns the right edge of its label.
+   */
   private double arrow(int place) {
     int kind = cycle.kind(place);
     DiagramRow from = rows.get(place);
@@ -170,9 +180,9 @@ final class CycleDiagram {
   }
 
   /**
-   * A transaction as a row of a diagram: its name, a frame with a box for each micro-operation, and
-   * who executed it, and when. Of a long transaction, runs of those that the cycle does not concern
-   * are one box. What is above and below a row is left to arrows.
+   * One transaction in a diagram: its name, a frame with a box per micro-operation, and its client
+   * and times. In a long transaction, consecutive micro-operations that are not part of the cycle
+   * are collapsed into one box. The space above and below a row is reserved for arrows.
    */
   static final class DiagramRow {
 
@@ -186,13 +196,13 @@ final class CycleDiagram {
     private static final int BASELINE = 17;
     private static final int MOST_CHARACTERS = 44;
 
-    /** Of what arrows touch, more is shown. */
+    /** The longer character limit for micro-operations that are endpoints of arrows. */
     private static final int MOST_CONCERNED = 72;
 
     private static final int MOST_ELEMENTS = 8;
     private static final int MOST_BOXES = 6;
 
-    /** One box; {@code operation} is -1 if it stands for several micro-operations. */
+    /** One box in a row. {@code operation} is -1 if it represents several micro-operations. */
     private record Box(int operation, double left, double width, String text, String whole) {}
 
     private final List<Box> boxes = new ArrayList<>();
@@ -204,12 +214,12 @@ final class CycleDiagram {
     final double right;
 
     /**
-     * Lays a row out.
+     * Lays out a row.
      *
-     * @param place which transaction of the cycle it is, counted from 0
-     * @param concerned the micro-operations that arrows touch
-     * @param left where the row begins
-     * @param top where it begins, seen from above
+     * @param place the transaction's zero-based position in the cycle
+     * @param concerned the micro-operations that are endpoints of arrows
+     * @param left the x coordinate of the row's left edge
+     * @param top the y coordinate of the row's top edge
      */
     DiagramRow(
         Transactions transactions,

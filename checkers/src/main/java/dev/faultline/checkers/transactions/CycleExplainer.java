@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains a cycle edge by edge: which micro-operations show that one transaction came before the
- * next. Its transactions are called T1, T2… in their order.
+ * Explains a dependency cycle edge by edge, citing the micro-operations that order each transaction
+ * before the next. The transactions are named T1, T2 and so on, in cycle order.
  */
 record CycleExplainer(Dependencies dependencies, Cycle cycle) {
 
@@ -27,7 +27,10 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     return IntStream.range(0, cycle.length()).mapToObj(cycle::node).toList();
   }
 
-  /** Returns the micro-operations of an edge of data; null for other edges. */
+  /**
+   * Returns the micro-operations that cause the edge at {@code place}, or null if it is a process
+   * or real-time edge.
+   */
   @Nullable Reason reason(int place) {
     return dependencies.reason(cycle.node(place), cycle.node(place + 1), cycle.kind(place));
   }
@@ -70,7 +73,10 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
                 : edges.getFirst() + "; …; " + edges.getLast());
   }
 
-  /** Returns the last to complete of the transactions that missed a write; null if none did. */
+  /**
+   * Returns the last transaction to complete among those that missed a write, or null if the cycle
+   * has no anti-dependency.
+   */
   @Nullable Integer staleReader() {
     return IntStream.range(0, cycle.length())
         .filter(place -> cycle.kind(place) == Dependency.RW)
@@ -79,7 +85,7 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
         .orElse(null);
   }
 
-  /** Returns why the transaction at {@code place} comes before the next, as one clause. */
+  /** Returns a clause that explains why the transaction at {@code place} precedes the next one. */
   String because(int place) {
     Transaction from = transactions().get(cycle.node(place));
     Transaction to = transactions().get(cycle.node(place + 1));
@@ -115,7 +121,10 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     };
   }
 
-  /** Returns how the order of the two versions is known, in brackets, if that needs to be said. */
+  /**
+   * Returns a parenthetical that explains how the version order is known, or an empty string if
+   * none is needed.
+   */
   private String order(Reason reason) {
     String order =
         Objects.requireNonNull(dependencies.order())
@@ -123,13 +132,19 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
     return order.isEmpty() ? "" : " (" + order + ")";
   }
 
-  /** Names a transaction; one that is not of the cycle is called by an event of it. */
+  /**
+   * Returns a transaction's name. One outside the cycle is identified by the index of its
+   * invocation.
+   */
   private String nameOf(int t) {
     int place = members().indexOf(t);
     return place >= 0 ? name(place) : "#" + transactions().get(t).invocation();
   }
 
-  /** A history may have no times; the order of its events is what counts. */
+  /**
+   * Formats a duration, or returns an empty string unless it is positive. A history may lack
+   * timestamps; only the order of its events matters.
+   */
   private static String span(long nanos) {
     return nanos > 0 ? Times.span(nanos) + " " : "";
   }
@@ -162,8 +177,8 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
   }
 
   /**
-   * Returns what happened if the cycle is a plain long fork, which is told sooner than a cycle is:
-   * two readers saw two writes in opposite orders; else null.
+   * Returns a short description if the cycle is a plain long fork, in which two readers observed
+   * two writes in opposite orders. Otherwise returns null.
    */
   @Nullable String longFork() {
     int first = cycle.kind(0) == Dependency.WR ? 0 : 1;

@@ -15,47 +15,53 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dependencies that follow from who wrote what was read, and from the order of versions.
+ * Derives the dependencies between transactions from the writer of each version read and from the
+ * version order.
  *
- * <p>The graph keeps no reasons. They are worked out again for the few edges that are shown.
+ * <p>The graph does not store the reason for each edge. Reasons are recomputed for the few edges
+ * that are displayed.
  *
- * @param order null if nothing is known of it, and so of no dependency
+ * @param order the version order, or null if it is unknown, in which case there are no data
+ *     dependencies
  */
 record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
 
   private static final int[] NOTHING = {};
 
-  /** What is known of the order in which the versions of each key followed each other. */
+  /** The known part of each key's version order. */
   interface VersionOrder {
 
-    /** Tells whether the transaction that wrote {@code version} may have left it for others. */
+    /**
+     * Returns whether {@code version} may have been installed: made visible to other transactions
+     * by a writer that did not fail.
+     */
     boolean isLeftBehind(int version);
 
     /**
-     * Returns the versions that were left behind directly after {@code version}. One that was
-     * aborted hides nothing of the order around it.
+     * Returns the installed versions that directly follow {@code version}. Aborted versions are
+     * skipped, so the order continues across them.
      */
     int[] next(int version);
 
     /**
-     * Says how it is known that the version which one micro-operation read or wrote came before the
-     * one that another wrote: nothing if both show it by themselves.
+     * Explains how it is known that the version read or written by one micro-operation precedes the
+     * version written by another. Returns an empty string if the two operations make that evident.
      *
-     * @param first a micro-operation that a dependency comes from
-     * @param second the write that it leads to
-     * @param names what transactions are called
+     * @param first the micro-operation at the source of a dependency
+     * @param second the write at its target
+     * @param names returns the display name of a transaction
      */
     default String why(int first, int second, IntFunction<String> names) {
       return "";
     }
   }
 
-  /** The micro-operations of two transactions that show that one depends on the other. */
+  /** The pair of micro-operations that causes a dependency between two transactions. */
   record Reason(int fromOperation, int toOperation) {}
 
-  /** Adds every dependency of data to {@code graph}. */
+  /** Adds all data dependencies (ww, wr and rw) to {@code graph}. */
   void addTo(DependencyGraph.Builder graph) {
-    // By version, those that read it before the several that came directly after it.
+    // The readers of each version that has several direct successors.
     Map<Integer, IntList> crowds = new LinkedHashMap<>();
     for (int op = 0; order != null && op < transactions.operations(); op++) {
       int t = transactions.transactionOf(op);
@@ -79,8 +85,9 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   }
 
   /**
-   * Adds which transactions overwrote what others wrote, of those that are known to be committed. A
-   * version of another one hides nothing of the order around it: it may have been aborted.
+   * Adds the write-write dependencies between transactions known to have committed. Versions of
+   * other transactions are skipped, because those may have aborted, and the order continues across
+   * them.
    */
   void addCertainWritesTo(DependencyGraph.Builder graph) {
     for (int op = 0; order != null && op < transactions.operations(); op++) {
@@ -100,7 +107,10 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
     }
   }
 
-  /** Returns what shows that {@code to} depends on {@code from}; null if it is nothing of data. */
+  /**
+   * Returns the micro-operations that cause the dependency of {@code to} on {@code from}, or null
+   * if it is not a data dependency.
+   */
   @Nullable Reason reason(int from, int to, int kind) {
     int with = kind == Dependency.WR ? to : from;
     for (int op = transactions.first(with); op < transactions.end(with); op++) {
@@ -119,14 +129,15 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
     return null;
   }
 
-  /** Tells whether {@code op} saw a version that a transaction had left behind. */
+  /** Returns whether {@code op} is a read of a version that some transaction installed. */
   private boolean sawWriter(int op) {
     return transactions.isRead(op) && known().isLeftBehind(transactions.seen(op));
   }
 
   /**
-   * Returns the versions that were left behind directly after the one that {@code op} wrote or saw.
-   * Of several reads of a register only the first shows which state was met.
+   * Returns the installed versions that directly follow the one that {@code op} wrote or read. A
+   * register read counts only if it is the transaction's first access to the key, because only that
+   * shows the state that the transaction found.
    */
   private int[] next(int op) {
     if (transactions.isRead(op)) {
@@ -142,7 +153,10 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
     return Objects.requireNonNull(order);
   }
 
-  /** Adds the {@code orders} beside that of data, which are bits of {@link Dependency}. */
+  /**
+   * Adds the process-order and real-time edges selected by {@code orders}, a bit mask of {@link
+   * Dependency} kinds.
+   */
   void addOrdersTo(DependencyGraph.Builder graph, int orders) {
     if ((orders & Dependency.PROCESS) != 0) {
       addProcessesTo(graph);
@@ -152,7 +166,10 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
     }
   }
 
-  /** Adds to {@code graph} which transactions were over before which others began. */
+  /**
+   * Adds the real-time order to {@code graph}: a transaction precedes those invoked after it
+   * completed.
+   */
   void addRealTimeTo(DependencyGraph.Builder graph) {
     graph.addRealTime(
         transactions.all().mapToInt(t -> t.isFailed() ? -1 : t.invocation()).toArray(),
@@ -160,8 +177,8 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   }
 
   /**
-   * Adds the order in which each process executed its transactions to {@code graph}. What comes
-   * after one whose outcome is unknown is not after it: it may still take effect, or never.
+   * Adds the order of each process's transactions to {@code graph}. An indeterminate transaction
+   * has no outgoing edge, because it may take effect later or never.
    */
   void addProcessesTo(DependencyGraph.Builder graph) {
     Map<Integer, IntList> committed = new HashMap<>();
@@ -172,7 +189,8 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
       }
       IntList earlier = committed.computeIfAbsent(transaction.process(), unused -> new IntList());
       int last = earlier.size() - 1;
-      // What never completed comes after all that did; some of that may have begun later.
+      // Transactions that never completed are listed last, so skip those that completed after this
+      // one was invoked.
       while (last >= 0
           && transactions.get(earlier.get(last)).completion() > transaction.invocation()) {
         last--;

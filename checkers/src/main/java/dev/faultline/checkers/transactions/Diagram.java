@@ -9,30 +9,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The picture of one cycle: a whole SVG document, drawn without external tools.
+ * A diagram of one dependency cycle, as a self-contained SVG document drawn without external tools.
  *
- * <p>Pictures travel in the details of a result, so that a stored result has them too.
+ * <p>Diagrams are part of a result's details, so stored results include them.
  *
- * @param name a name for a file, without its extension: the anomaly and a number, {@code
+ * @param name a file name without extension, made of the anomaly and a number, such as {@code
  *     G-single-item-1}
- * @param anomaly the kind of the finding that it belongs to
+ * @param anomaly the kind of the finding that the diagram illustrates
  * @param events the events of that finding
- * @param svg the document
+ * @param svg the SVG document
  */
 public record Diagram(String name, String anomaly, List<Integer> events, String svg) {
 
-  /** Tells whether it shows {@code finding}. What earlier releases stored has no kind. */
+  /**
+   * Returns whether this diagram illustrates {@code finding}. Findings stored by earlier releases
+   * have no kind, and are matched by their events alone.
+   */
   public boolean shows(Finding finding) {
     return events.equals(finding.events())
         && (finding.kind().isEmpty() || finding.kind().equals(anomaly));
   }
 
-  /** Returns the pictures in {@code result}, those of violations first; none if it has no cycle. */
+  /**
+   * Returns the diagrams in {@code result}, those of violations first. The list is empty if no
+   * cycle was found.
+   */
   public static List<Diagram> of(CheckResult result) {
     return of(result.details());
   }
 
-  /** Returns the pictures in the details of a result, as they are stored. */
+  /** Returns the diagrams in the stored details of a result. */
   public static List<Diagram> of(Json.Obj details) {
     List<Diagram> diagrams = new ArrayList<>();
     for (String anomalies : List.of(TransactionReport.BROKEN, TransactionReport.ALLOWED)) {

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The anomalies that must not be, because of the models asked for or by name. */
+/**
+ * The set of anomalies that a check forbids, either through the requested consistency models or by
+ * name.
+ */
 final class ForbiddenAnomalies {
 
   private static final Set<Anomaly> OF_REAL_TIME =
@@ -33,15 +36,19 @@ final class ForbiddenAnomalies {
     return all.contains(anomaly);
   }
 
-  /** Returns the orders beside that of data that what is forbidden speaks of, as bits. */
+  /**
+   * Returns the additional edge kinds, process order and real-time order, that are needed to detect
+   * the forbidden anomalies, as a bit mask.
+   */
   int orders() {
     return (all.stream().anyMatch(OF_REAL_TIME::contains) ? Dependency.REALTIME : 0)
         | (speaksOfProcesses() ? Dependency.PROCESS : 0);
   }
 
   /**
-   * Tells whether something is forbidden of the order of processes alone. What is forbidden of real
-   * time too needs no look at processes: a process does one thing after the other.
+   * Returns whether a process-order anomaly is forbidden while its real-time variant is not.
+   * Otherwise process edges are redundant: a process is sequential, so real-time order includes
+   * process order.
    */
   private boolean speaksOfProcesses() {
     return all.stream()
@@ -52,7 +59,10 @@ final class ForbiddenAnomalies {
                 .noneMatch(all::contains));
   }
 
-  /** Returns the models and anomalies asked for of which nothing is ever found. */
+  /**
+   * Returns the names of the requested models and anomalies for which this checker can never detect
+   * a violation.
+   */
   List<String> irrefutable() {
     return Stream.concat(
             models.stream()
@@ -68,8 +78,8 @@ final class ForbiddenAnomalies {
   }
 
   /**
-   * Tells whether a model was asked for that forbids fractured reads, and none that forbids all
-   * cycles of one anti-dependency: then not all that it forbids was looked for.
+   * Returns whether a requested model forbids fractured reads while {@code G-single-item} is not
+   * forbidden. In that case the check does not cover everything that the model forbids.
    */
   boolean overlooksFracturedReads() {
     return !all.contains(Anomaly.G_SINGLE_ITEM)

@@ -7,21 +7,23 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Finds what a database held before the history began, if it was in use.
+ * Infers the values that the database already contained when the history began, so that reading
+ * them is not reported as a garbage read.
  *
- * <p>A value that no transaction wrote is where its register began if it was read before any write
- * of that register was over. In a list, such elements were there at first if every read begins with
- * them. They are garbage if the database was new, which a read shows that found a key empty; if a
- * register had two of them; or if another key has the value.
+ * <p>A register value that no transaction wrote is taken as the initial value if a read of it was
+ * invoked before any write of that register completed. Unwritten list elements are taken as initial
+ * if every read of the list starts with them. Such values remain garbage in three cases: some read
+ * found a key empty, which shows that the database was new; a register had two such values; or the
+ * value was written to another key.
  */
 record HeldBefore(Transactions transactions) {
 
   private static final int SEVERAL = -1;
 
-  /** Notes these values as where their keys began. */
+  /** Records the inferred values as the initial contents of their keys. */
   void note() {
     if (reads().anyMatch(read -> transactions.length(read) == 0)) {
-      return; // It was new.
+      return; // The database was new.
     }
     Map<Integer, Integer> held =
         switch (transactions.workload) {
@@ -52,7 +54,10 @@ record HeldBefore(Transactions transactions) {
     return IntStream.range(0, transactions.operations()).filter(transactions::isRead);
   }
 
-  /** Returns the unwritten elements that every read of a key begins with, each with its key. */
+  /**
+   * Returns the unwritten elements that are a prefix of every read of their list, as a map from
+   * version to key.
+   */
   private Map<Integer, Integer> inLists(int[] reads) {
     VersionTable versions = transactions.versions;
     Map<Integer, Integer> shortest = new HashMap<>();
@@ -69,7 +74,10 @@ record HeldBefore(Transactions transactions) {
     return held;
   }
 
-  /** Returns the only unwritten value of each register that was read in time, with its key. */
+  /**
+   * Returns each register's unwritten value, if it has only one and it was read early enough to be
+   * initial, as a map from version to key.
+   */
   private Map<Integer, Integer> inRegisters(int[] reads) {
     Map<Integer, Integer> unwritten = new HashMap<>();
     Map<Integer, Integer> firstRead = new HashMap<>();

@@ -14,20 +14,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The mistakes of a history itself, apart from what it shows of the system. */
+/**
+ * Collects errors in the history itself, such as malformed transactions, as opposed to anomalies of
+ * the system.
+ */
 final class HistoryProblems {
 
-  /** Stands for the transaction as a whole where a micro-operation might stand. */
+  /** A micro-operation index that denotes the whole transaction. */
   static final int WHOLE = -1;
 
   private static final int SHOWN = 20;
 
   /**
-   * Something wrong.
+   * An error in the history.
    *
-   * @param event the event that shows it
-   * @param operation the number of the micro-operation in its transaction, or {@link #WHOLE}
-   * @param text what is wrong
+   * @param event the index of the offending event
+   * @param operation the index of the micro-operation in its transaction, or {@link #WHOLE}
+   * @param text the error message
    */
   record Problem(int event, int operation, String text) {}
 
@@ -36,15 +39,15 @@ final class HistoryProblems {
   private int count;
   private boolean lostWrites;
 
-  /** Notes a transaction that cannot be used; what it wrote is unknown from now on. */
+  /** Records a transaction that cannot be parsed. The set of known writes is then incomplete. */
   void unusable(int event, int operation, String text) {
     lostWrites = true;
     add(event, operation, text);
   }
 
   /**
-   * Adds what was written more than once: of registers only what was read too, for an element that
-   * is appended twice spoils its key in any case.
+   * Reports values that were written more than once. For registers, only values that were also read
+   * are reported. For lists, all are, because a repeated element always excludes its key.
    */
   void addRepeated(Transactions transactions) {
     VersionTable versions = transactions.versions;
@@ -75,8 +78,8 @@ final class HistoryProblems {
   }
 
   /**
-   * Tells whether there may be writes that are not known: a transaction that cannot be read may
-   * have written anything, and what it wrote must not pass for a value that no transaction wrote.
+   * Returns whether some writes may be unknown. An unparsable transaction may have written
+   * anything, and reads of its values must not be reported as garbage reads.
    */
   boolean mayLackWrites() {
     return lostWrites;
@@ -86,7 +89,7 @@ final class HistoryProblems {
     return count;
   }
 
-  /** Finds the columns of those that are shown in {@code file}, which has one event a line. */
+  /** Finds the column of each displayed problem in {@code file}, which has one event per line. */
   void locate(Path file) throws IOException {
     int last = shown.stream().mapToInt(Problem::event).max().orElse(-1);
     try (InputStream in = HistoryReader.open(file)) {

@@ -2,7 +2,7 @@ package dev.faultline.checkers.transactions;
 
 import java.util.Arrays;
 
-/** A growing array of {@code int}. */
+/** A growable array of {@code int}. */
 final class IntList {
 
   private static final int FIRST_CAPACITY = 4;

@@ -8,36 +8,37 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The promise of a consistency model of transactions for each register by itself, and thereby of
- * the order of its versions.
+ * A guarantee that a transactional consistency model implies for each individual register, and that
+ * constrains the register's version order.
  *
- * <p>Each promise holds for the weakest model named here, and so for all that imply it, because the
- * opposite order of two versions would close a cycle that this model forbids. Let V write v, and W
- * write w:
+ * <p>Each guarantee holds for the weakest model named here, and hence for all stronger ones,
+ * because the opposite order of two versions would create a cycle that the model forbids. Let V
+ * write version v, and W write version w:
  *
  * <ul>
- *   <li>A transaction reads v and writes w. Were w before v, then w would lead to v by write
- *       dependencies, and V's v to its reader: {@code G1c}.
- *   <li>A transaction left v, or read it, and completed before another came that read w. Were w
- *       before v, then the latter, V, and the former would stand in a cycle with one
- *       anti-dependency: {@code G-single-item-realtime}; of one process, {@code
- *       G-single-item-process}. If the latter wrote w, there is not even that one.
+ *   <li>W reads v and then writes w. If w preceded v, write dependencies would lead from W to V,
+ *       and a read dependency from V back to W. This is {@code G1c}.
+ *   <li>A transaction A wrote or read v, and completed before the invocation of a transaction B
+ *       that read w. If w preceded v, then B, V and A would form a cycle with one anti-dependency.
+ *       This is {@code G-single-item-realtime}, or {@code G-single-item-process} if A and B belong
+ *       to the same process. If B wrote w instead of reading it, the cycle has no anti-dependency
+ *       at all.
  * </ul>
  *
- * <p>Weaker models allow a read to be of an older version than one that was seen before.
+ * <p>Weaker models allow a read to return an older version than one observed before.
  */
 enum KeyConsistency {
-  /** No transaction sees the register go back in real time. */
+  /** No transaction observes an older version than a transaction that precedes it in real time. */
   LINEARIZABLE(
       "linearizable",
       ConsistencyModel.STRONG_SNAPSHOT_ISOLATION,
       EnumSet.of(VersionSource.WFR_KEYS, VersionSource.LINEARIZABLE_KEYS)),
-  /** No process sees the register go back. */
+  /** No process observes an older version than it observed before. */
   SEQUENTIAL(
       "sequentially consistent",
       ConsistencyModel.STRONG_SESSION_SNAPSHOT_ISOLATION,
       EnumSet.of(VersionSource.WFR_KEYS, VersionSource.SEQUENTIAL_KEYS)),
-  /** Who reads the register and writes it, writes a later version. */
+  /** A transaction that reads and then writes the register writes a later version than it read. */
   WRITES_FOLLOW_READS(
       "ordered so that writes follow reads",
       ConsistencyModel.READ_COMMITTED,
@@ -46,7 +47,7 @@ enum KeyConsistency {
   private final String word;
   private final ConsistencyModel weakest;
 
-  @SuppressWarnings("ImmutableEnumChecker") // Nobody changes it.
+  @SuppressWarnings("ImmutableEnumChecker") // Never modified.
   private final Set<VersionSource> sources;
 
   KeyConsistency(String word, ConsistencyModel weakest, Set<VersionSource> sources) {
@@ -55,7 +56,7 @@ enum KeyConsistency {
     this.sources = sources;
   }
 
-  /** Returns the most that {@code model} promises, if anything. */
+  /** Returns the strongest guarantee that {@code model} implies, if any. */
   static Optional<KeyConsistency> of(ConsistencyModel model) {
     return Arrays.stream(values())
         .filter(promise -> ModelLattice.implies(model, promise.weakest))

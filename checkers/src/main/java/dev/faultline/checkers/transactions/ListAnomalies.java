@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Finds the anomalies that only lists show, and that need no graph. */
+/**
+ * Finds the list-specific anomalies that need no dependency graph: duplicate elements, incompatible
+ * orders and dirty updates.
+ */
 final class ListAnomalies {
 
   private final Transactions transactions;
@@ -15,11 +18,12 @@ final class ListAnomalies {
   private final ListOrders orders;
   private final AnomalyCollector found;
 
-  /** For each key, where its trunk has an element for the second time. */
+  /** For each key, the index of the first duplicate element in its trunk. */
   private final int[] firstRepeated;
 
   /**
-   * For each key, the longest read that its order of versions explains, and those that it does not.
+   * For each key, the longest read that is consistent with its version order. {@code incompatible}
+   * holds the reads that are not.
    */
   private final int[] witness;
 
@@ -70,7 +74,10 @@ final class ListAnomalies {
     }
   }
 
-  /** Returns where {@code list} has an element for the second time; its length if nowhere. */
+  /**
+   * Returns the index of the first duplicate element in {@code list}, or its length if there is
+   * none.
+   */
   private int firstRepeated(int list) {
     IntList elements = transactions.lists.get(list);
     Set<Integer> seen = new HashSet<>();

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The order of each key's versions: the longest list that was read, and after it, in no known
- * order, what was appended and never seen.
+ * The version order of each list: the elements of the longest list that was read, followed in
+ * unknown order by the appended elements that were never observed.
  */
 final class ListOrders implements VersionOrder {
 
@@ -18,13 +18,16 @@ final class ListOrders implements VersionOrder {
   private final Transactions transactions;
   private final VersionTable versions;
 
-  /** The keys to which one element was appended twice. */
+  /** The keys to which the same element was appended twice. */
   private final BitSet excluded = new BitSet();
 
-  /** The keys of which a list was read that is no prefix of another. */
+  /** The keys with two reads of which neither is a prefix of the other. */
   private final BitSet branched = new BitSet();
 
-  /** For each key the longest list, the versions in it, and those that are in no list. */
+  /**
+   * For each key, the longest list that was read. {@code orders} holds its versions, and {@code
+   * unseen} the other appended versions.
+   */
   private final int[] longest;
 
   private final int[][] orders;
@@ -71,7 +74,7 @@ final class ListOrders implements VersionOrder {
         .toArray();
   }
 
-  /** Notes for each version of {@code key} what followed it. */
+  /** Records the direct successors of each version of {@code key}. */
   private void link(int key) {
     int[] following = unseen(key);
     for (int i = orders[key].length - 1; i >= 0; i--) {
@@ -82,12 +85,18 @@ final class ListOrders implements VersionOrder {
     next[versions.initial(key)] = following;
   }
 
-  /** Tells whether nothing can be said of {@code key}: one of its elements was appended twice. */
+  /**
+   * Returns whether {@code key} is excluded from the analysis because the same element was appended
+   * to it twice.
+   */
   boolean isExcluded(int key) {
     return excluded.get(key);
   }
 
-  /** Tells whether no order of {@code key} can be relied on: too little is known, or too much. */
+  /**
+   * Returns whether the version order of {@code key} is unreliable, because the key is excluded or
+   * its reads are incompatible.
+   */
   boolean isDoubtful(int key) {
     return excluded.get(key) || branched.get(key);
   }
@@ -96,12 +105,17 @@ final class ListOrders implements VersionOrder {
     return orders[key];
   }
 
-  /** Returns what was appended to {@code key}, perhaps committed, and in no list that was read. */
+  /**
+   * Returns the versions of {@code key} that may have committed but are not in the longest list
+   * that was read.
+   */
   int[] unseen(int key) {
     return unseen.get(key).toArray();
   }
 
-  /** Tells whether the list that {@code read} saw is a prefix of the longest one of its key. */
+  /**
+   * Returns whether the list that {@code read} returned is a prefix of the longest list of its key.
+   */
   boolean isAlong(int read) {
     int list = longest[transactions.key(read)];
     return transactions.value(read) == list

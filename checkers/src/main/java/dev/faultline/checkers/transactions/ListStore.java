@@ -5,28 +5,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The lists that were read, nearly all of them as a length alone.
+ * Stores the results of list reads compactly, so that nearly every read needs only a length.
  *
- * <p>Reads of one key are prefixes of one another unless something is wrong. Each key has a trunk,
- * which grows with what is read; a read that goes along it is its length. What leaves the trunk is
- * kept whole, as a stray list. A million transactions read 77 million elements, but write 1.2
- * million.
+ * <p>Unless there is an anomaly, all reads of a key are prefixes of one list, called the key's
+ * <em>trunk</em>. The trunk grows as longer reads arrive, and a read that matches it is represented
+ * by its length. A read that diverges from it is stored in full. This matters because a million
+ * transactions read 77 million elements but write only 1.2 million.
  */
 final class ListStore {
 
   private final VersionTable versions;
 
-  /** The versions in each trunk and each stray list. */
+  /** The versions in each trunk and each divergent list. */
   private final List<IntList> lists = new ArrayList<>();
 
-  /** Which list is the trunk of each key. */
+  /** For each key, the index of its trunk. */
   private final IntList trunks = new IntList();
 
   ListStore(VersionTable versions) {
     this.versions = versions;
   }
 
-  /** Keeps a list that {@code key} held; returns the number of the one that begins with it. */
+  /**
+   * Stores a list read from {@code key}, and returns the index of a stored list that has it as a
+   * prefix.
+   */
   int add(int key, List<Json> elements) {
     IntList trunk = get(trunk(key));
     for (int i = 0; i < elements.size(); i++) {

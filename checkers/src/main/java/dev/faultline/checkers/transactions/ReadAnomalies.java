@@ -6,19 +6,22 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Finds the anomalies that reads show: what one saw, one version of a register or many of a list,
- * is held against who wrote that, and against what its own transaction did.
+ * Finds the anomalies that are visible in reads without a dependency graph. It compares each
+ * version read with its writer and with the reading transaction's own operations.
  */
 final class ReadAnomalies {
 
-  /** Stands for no transaction where one might stand. */
+  /** Denotes the absence of a transaction. */
   private static final int NONE = -1;
 
   private final Transactions transactions;
   private final VersionTable versions;
   private final AnomalyCollector found;
 
-  /** For each key, where in its trunk the first aborted and the first garbage element is. */
+  /**
+   * For each key, the index of the first aborted element in its trunk. {@code firstGarbage} holds
+   * the same for garbage elements.
+   */
   private final int[] firstAborted;
 
   private final int[] firstGarbage;
@@ -47,7 +50,10 @@ final class ReadAnomalies {
     return place;
   }
 
-  /** Finds them, but for keys that are {@code excluded} only what transactions did themselves. */
+  /**
+   * Finds aborted, garbage and intermediate reads, internal inconsistencies and future reads. For
+   * {@code excluded} keys, checks only the last two, which involve a single transaction.
+   */
   void find(IntPredicate excluded) {
     transactions.forEachRead(read -> {
       int t = transactions.transactionOf(read);
@@ -107,7 +113,10 @@ final class ReadAnomalies {
     }
   }
 
-  /** Tells whether no transaction wrote {@code version}, and the key did not hold it before. */
+  /**
+   * Returns whether {@code version} was neither written by a transaction nor present before the
+   * history began.
+   */
   private boolean isGarbage(int version) {
     return versions.isGarbage(version) && !versions.wasHeldBefore(version);
   }
@@ -134,7 +143,10 @@ final class ReadAnomalies {
     }
   }
 
-  /** Compares {@code read} with the read before it, if there is one, and the writes since. */
+  /**
+   * Returns whether {@code read} contradicts its transaction's previous read of the key, if any, or
+   * its writes since then.
+   */
   private boolean contradictsPast(int t, int read) {
     int expected = transactions.length(read);
     for (int op = read - 1; op >= transactions.first(t); op--) {
@@ -158,7 +170,7 @@ final class ReadAnomalies {
 
   private boolean agree(int one, int other, int length) {
     if (transactions.value(one) == transactions.value(other)) {
-      return true; // Along the same list.
+      return true; // Both are prefixes of the same stored list.
     }
     for (int i = 0; i < length; i++) {
       if (transactions.seen(one, i) != transactions.seen(other, i)) {
@@ -196,11 +208,11 @@ final class ReadAnomalies {
   }
 
   /**
-   * Finds lost updates: two committed transactions that first read the same version of a key, and
-   * both wrote the key. One of them cannot have known of the other.
+   * Finds lost updates: two committed transactions that read the same version of a key and then
+   * both wrote the key. One of them cannot have observed the other's write.
    *
-   * <p>Nothing follows from a version that was written twice: each may have read another write of
-   * it.
+   * <p>A version that was written twice is skipped, because each transaction may have read a
+   * different write of it.
    */
   void findLostUpdates() {
     int[] firstUpdater = new int[versions.count()];
@@ -230,11 +242,11 @@ final class ReadAnomalies {
   }
 
   /**
-   * Finds transactions that read a register twice, and saw what two others had left. In whichever
-   * order these came, the transaction saw the later one, and had also met, or met again, the
-   * register before it.
+   * Finds non-repeatable reads: a transaction read a register twice and observed two versions that
+   * it did not write and that have different writers. In either version order, it both observed the
+   * later version and read a state before that version, which is {@code G-single-item}.
    *
-   * <p>Where the order is known, this is a cycle in the graph.
+   * <p>If the version order is known, the dependency graph already contains this cycle.
    */
   void findUnrepeatableReads() {
     transactions.forEachRead(read -> {
@@ -267,7 +279,10 @@ final class ReadAnomalies {
     });
   }
 
-  /** Tells whether another transaction than {@code t} left {@code version}, or none wrote it. */
+  /**
+   * Returns whether {@code version} is the initial state or was installed by a transaction other
+   * than {@code t}.
+   */
   private boolean isOfAnother(int version, int t) {
     return versions.isInitial(version)
         || (versions.isCommitted(version)
@@ -279,13 +294,19 @@ final class ReadAnomalies {
     return versions.isInitial(version) ? NONE : transactions.writer(version);
   }
 
-  /** Tells whether the key of {@code read} is written from {@code first} to before {@code end}. */
+  /**
+   * Returns whether a micro-operation from {@code first} (inclusive) to {@code end} (exclusive)
+   * writes the key of {@code read}.
+   */
   private boolean isWritten(int first, int end, int read) {
     return IntStream.range(first, end)
         .anyMatch(op -> transactions.isWrite(op) && transactions.key(op) == transactions.key(read));
   }
 
-  /** Puts what both saw into words; of their lists only the last element need be the same. */
+  /**
+   * Describes the version that both transactions of a lost update read. For lists, only the last
+   * elements are known to be equal.
+   */
   private String state(int seen) {
     return transactions.workload == Workload.WR
         ? versions.text(seen)

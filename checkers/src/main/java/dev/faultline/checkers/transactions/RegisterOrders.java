@@ -20,12 +20,13 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * The known part of the order in which each register's versions followed each other, from several
- * sources. Lists can be looked at as registers that hold their last elements.
+ * The known part of each register's version order, combined from several sources. A list can be
+ * treated as a register that holds its last element.
  *
- * <p>A source that contradicts itself, or those before it, is an anomaly, and left out: what the
- * system told of one register for that register alone, for each is told by itself; what was assumed
- * of all registers for all, for it is refuted.
+ * <p>A source that contradicts itself or the earlier sources is reported as an anomaly and
+ * discarded. Data reported by the system is discarded only for the affected register, because it is
+ * reported per register. An assumption about all registers is discarded for all of them, because it
+ * has been refuted.
  */
 final class RegisterOrders implements VersionOrder {
 
@@ -36,14 +37,14 @@ final class RegisterOrders implements VersionOrder {
   private final AnomalyCollector found;
   private final StepGraph known;
 
-  /** What was left behind directly after each version. */
+  /** For each version, the installed versions that directly follow it. */
   private final int[][] next;
 
   /**
-   * Works out what is known.
+   * Infers the version order.
    *
-   * @param assumed what is said to hold for all registers
-   * @throws OutOfTimeException if the deadline of {@code sources} comes first
+   * @param assumed the guarantees that are assumed to hold for all registers
+   * @throws OutOfTimeException if the deadline of {@code sources} passes
    */
   RegisterOrders(VersionSteps sources, Set<VersionSource> assumed, AnomalyCollector found) {
     this.transactions = sources.transactions();
@@ -52,7 +53,8 @@ final class RegisterOrders implements VersionOrder {
     this.assumed = assumed;
     this.found = found;
     List<Step> steps = new ArrayList<>();
-    // These are told of each version, so that they contradict neither themselves nor each other.
+    // These sources give each version a fixed position, so they cannot create a cycle, alone or
+    // together.
     for (VersionSource source : EnumSet.range(VersionSource.INITIAL_STATE, VersionSource.LISTS)) {
       steps.addAll(sources.of(source));
     }
@@ -66,10 +68,7 @@ final class RegisterOrders implements VersionOrder {
     Arrays.setAll(next, this::leftAfter);
   }
 
-  /**
-   * Returns the versions after {@code version} that transactions are known to have left behind, the
-   * first ones on each way.
-   */
+  /** Returns the first installed version on each path from {@code version} in the known order. */
   private int[] leftAfter(int version) {
     Set<Integer> left = new LinkedHashSet<>();
     Set<Integer> passed = new HashSet<>();
@@ -113,13 +112,16 @@ final class RegisterOrders implements VersionOrder {
     return new RegisterOrders(sources, all, found);
   }
 
-  /** Tells whether the system told the place of every version. */
+  /** Returns whether the system reported a revision for every ordered version. */
   boolean isTold() {
     return known.all().stream()
         .allMatch(step -> sources.revisions().of(step.after()) != Revisions.UNKNOWN);
   }
 
-  /** Tells whether no version comes before itself; each circle of them is an anomaly. */
+  /**
+   * Returns whether {@code steps} are acyclic. Reports each cyclic component as a {@code
+   * cyclic-versions} anomaly.
+   */
   private boolean isConsistent(List<Step> steps) {
     DependencyGraph.Builder graph =
         new DependencyGraph.Builder(versions.count(), sources.deadline());
@@ -147,7 +149,10 @@ final class RegisterOrders implements VersionOrder {
     return false;
   }
 
-  /** The initial state needs a step only to versions that nothing else is known to precede. */
+  /**
+   * Removes redundant edges from the initial state, keeping only those to versions with no other
+   * known predecessor.
+   */
   private List<Step> withoutNeedlessInitial(List<Step> steps) {
     BitSet preceded = new BitSet();
     steps.stream()

@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The revision at which each version came to be, where the system told it.
+ * The revision at which each version was written, if the system reported it.
  *
- * <p>As in etcd, revisions number the transactions that write: all that a transaction writes has
- * one revision. So what is told of one of its versions holds for the others, unless the system was
- * seen to number otherwise.
+ * <p>As in etcd, revisions number the writing transactions, so all writes of a transaction share
+ * one revision. A revision reported for one of its versions therefore applies to the others, unless
+ * the system was observed to give a transaction several revisions.
  */
 final class Revisions {
 
-  /** Stands for a revision that the system did not tell. */
+  /** Denotes a revision that the system did not report. */
   static final long UNKNOWN = 0;
 
   private final Transactions transactions;
@@ -29,12 +29,15 @@ final class Revisions {
     this.tellers = new int[count];
   }
 
-  /** Returns those of a system that told none. */
+  /** Returns an instance in which all revisions are unknown. */
   static Revisions none(Transactions transactions) {
     return new Revisions(transactions, 0);
   }
 
-  /** Works out the revision of each version; two of one version are an anomaly. */
+  /**
+   * Determines the revision of each version. Reports an anomaly if a version has two revisions, or
+   * two transactions share one.
+   */
   static Revisions of(Transactions transactions, AnomalyCollector found) {
     boolean told = transactions.hasRevisions();
     Revisions revisions = new Revisions(transactions, told ? transactions.versions.count() : 0);
@@ -93,12 +96,14 @@ final class Revisions {
     }
   }
 
-  /** A revision, of all keys together or of each by itself. */
+  /**
+   * A revision number, paired with its key if revisions are numbered per key rather than globally.
+   */
   private record Claim(int key, long revision) {}
 
   /**
-   * Looks for revisions at which two transactions wrote. A database that forgets what it had
-   * acknowledged numbers on from where it woke up.
+   * Reports revisions at which two transactions wrote. This happens when a database loses
+   * acknowledged writes and resumes numbering from its recovered state.
    */
   private void findShared(AnomalyCollector found) {
     Map<Claim, Integer> claims = new HashMap<>();
@@ -129,7 +134,10 @@ final class Revisions {
         transactions.writer(other));
   }
 
-  /** Returns the revision of all that {@code t} left behind, unknown, or less if it has several. */
+  /**
+   * Returns the common revision of the final writes of {@code t}: {@code UNKNOWN} if none is known,
+   * or a negative value if they differ.
+   */
   private long ofTransaction(int t) {
     long only = UNKNOWN;
     for (int op = transactions.first(t); op < transactions.end(t); op++) {

@@ -8,15 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 
-/** What is known of the order of all registers' versions: steps, by where they begin. */
+/**
+ * The known version order of all registers, as a directed graph whose edges, called steps, are
+ * indexed by source version.
+ */
 final class StepGraph {
 
   /**
-   * One version that came before another.
+   * An edge of the version order: version {@code before} precedes version {@code after}.
    *
-   * @param source what tells it
-   * @param accesses that of the transaction that left {@code before}, and that of the one that met
-   *     {@code after}, perhaps the same; none if the step does not rest on transactions
+   * @param source the source of this knowledge
+   * @param accesses the access that wrote or read {@code before} and the one that wrote or read
+   *     {@code after}, which may be the same; empty if the edge is not derived from transactions
    */
   record Step(int before, int after, VersionSource source, List<Access> accesses) {
 
@@ -29,15 +32,18 @@ final class StepGraph {
     }
   }
 
-  /** After so many steps a circle will do, even if another may be shorter. */
+  /**
+   * The number of edge traversals after which the best cycle so far is accepted, even if a shorter
+   * one may exist.
+   */
   private static final int STEPS_FOR_SHORTER = 20_000;
 
-  /** A shortest circle has two. */
+  /** The minimum length of a cycle. */
   private static final int FEWEST = 2;
 
   private final List<Step> steps;
 
-  /** Where the steps from each version begin. */
+  /** For each version, the index of its first outgoing edge. */
   private final int[] starts;
 
   private int walked;
@@ -62,7 +68,10 @@ final class StepGraph {
     return steps.subList(starts[version], starts[version + 1]);
   }
 
-  /** Returns a shortest way over versions that {@code isPassed} allows; empty if there is none. */
+  /**
+   * Returns a shortest path whose intermediate versions satisfy {@code isPassed}, or an empty list
+   * if there is none.
+   */
   List<Step> way(int before, int after, IntPredicate isPassed) {
     Map<Integer, Step> cameBy = new HashMap<>();
     Deque<Integer> open = new ArrayDeque<>(List.of(before));
@@ -84,7 +93,7 @@ final class StepGraph {
     return List.copyOf(way);
   }
 
-  /** Returns a short way from one of {@code versions} over others of them back to it. */
+  /** Returns a short cycle within {@code versions}, which must be sorted. */
   List<Step> circle(int[] versions) {
     List<Step> best = List.of();
     walked = 0;

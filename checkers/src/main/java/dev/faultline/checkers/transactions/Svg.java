@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes an SVG document: boxes, texts and right-angled arrows, on a white ground so that it can be
- * read on any.
+ * Builds an SVG document of boxes, text and right-angled arrows. It has a white background so that
+ * it is legible on any page.
  */
 final class Svg {
 
-  /** About how wide a character of the monospaced font is, in pixels. */
+  /** The approximate width of a character in the monospaced font, in pixels. */
   static final double CHARACTER_WIDTH = 7.2;
 
   private static final int FONT_SIZE = 12;
@@ -27,7 +27,10 @@ final class Svg {
         left, top, width, height, fill, stroke);
   }
 
-  /** Writes {@code text} from {@code left}, on the line {@code y}; {@code whole} shows on hover. */
+  /**
+   * Draws {@code text} starting at {@code left} on the baseline {@code y}, with {@code whole} as
+   * its tooltip.
+   */
   void text(double left, double y, String colour, String text, String whole) {
     // The length is fixed, so that the text fits its box in every font.
     out.format(
@@ -40,7 +43,10 @@ final class Svg {
     drawn.append(escaped(text)).append("</text>");
   }
 
-  /** Draws an arrow through {@code corners}, x and y in turn, with its bends rounded. */
+  /**
+   * Draws an arrow with rounded bends through {@code corners}, a list of alternating x and y
+   * coordinates.
+   */
   void arrow(String colour, String marker, double... corners) {
     out.format("<path d=\"M%.1f %.1f", corners[0], corners[1]);
     for (int i = 2; i + 3 < corners.length; i += 2) {
@@ -61,7 +67,9 @@ final class Svg {
     out.format("L%.1f %.1fQ%.1f %.1f %.1f %.1f", before[0], before[1], x, y, after[0], after[1]);
   }
 
-  /** Returns the point a little way from a corner towards another, at most half of the way. */
+  /**
+   * Returns the point at the corner radius from one corner towards another, but at most halfway.
+   */
   private static double[] towards(double x, double y, double toX, double toY) {
     double length = Math.hypot(toX - x, toY - y);
     double part = length == 0 ? 0 : Math.min(CORNER, length / 2) / length;
@@ -95,7 +103,10 @@ final class Svg {
     return text.codePointCount(0, text.length()) * CHARACTER_WIDTH;
   }
 
-  /** Returns {@code text}, or its beginning and its end if it is too long. */
+  /**
+   * Returns {@code text}, with its middle replaced by an ellipsis if it has more than {@code most}
+   * characters.
+   */
   static String shortened(String text, int most) {
     int length = text.codePointCount(0, text.length());
     if (length <= most) {
@@ -108,9 +119,8 @@ final class Svg {
   }
 
   /**
-   * Returns {@code text} in lines of at most {@code longest} characters, broken at spaces where
-   * there are any; what does not fit into {@code most} lines is left out, and the last ends with
-   * dots.
+   * Wraps {@code text} into lines of at most {@code longest} characters, breaking at spaces where
+   * possible. Text beyond {@code most} lines is replaced by an ellipsis.
    */
   static List<String> lines(String text, int longest, int most) {
     List<String> lines = new ArrayList<>();

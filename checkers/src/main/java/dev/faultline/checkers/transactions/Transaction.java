@@ -3,10 +3,11 @@ package dev.faultline.checkers.transactions;
 import dev.faultline.checkers.history.EventType;
 
 /**
- * A transaction without its micro-operations.
+ * The metadata of a transaction, without its micro-operations.
  *
- * @param completion its event, or {@link #NEVER}
- * @param outcome {@code INFO} if it is unknown: it has committed if a read saw what it wrote
+ * @param completion the index of its completion event, or {@link #NEVER}
+ * @param outcome the type of its completion; {@code INFO} if it is indeterminate, in which case it
+ *     is taken to have committed if one of its writes was observed
  */
 record Transaction(
     int process,

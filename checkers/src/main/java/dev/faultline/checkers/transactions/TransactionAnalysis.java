@@ -21,14 +21,23 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Analyses transactions: first what shows without a graph, then the graph and its cycles. */
+/**
+ * Analyzes a history of transactions. It first finds the anomalies that need no graph, then builds
+ * the dependency graph and searches it for cycles.
+ */
 final class TransactionAnalysis {
 
-  /** The cycles that reads of one transaction which contradict each other are, or worse. */
+  /**
+   * The cycle classes that subsume a non-repeatable read. If one is found, non-repeatable reads are
+   * not searched for separately.
+   */
   private static final List<Anomaly> READ_SKEWS =
       List.of(Anomaly.G0, Anomaly.G1C, Anomaly.G_SINGLE_ITEM);
 
-  /** Cycles that are allowed where others are not. */
+  /**
+   * The cycle classes with several anti-dependencies, which some models allow while forbidding
+   * simpler cycles.
+   */
   private static final Set<Anomaly> SKEWS =
       EnumSet.of(
           Anomaly.G_NONADJACENT_ITEM,
@@ -43,25 +52,34 @@ final class TransactionAnalysis {
   private final Deadline deadline;
   private final ForbiddenAnomalies forbidden;
 
-  /** The promise that must be believed for what was found; null if none. */
+  /** The per-key guarantee that this analysis assumes, or null if it assumes none. */
   final @Nullable KeyConsistency promise;
 
-  /** What was found without believing any model's promise. */
+  /** The anomalies found without assuming any model's per-key guarantee. */
   private final Set<Anomaly> certain;
 
   private final AnomalyCollector found;
 
-  /** Without an order of versions if there was no time to find it, nor any for what follows. */
+  /**
+   * The dependencies. Their version order is null if time ran out while inferring it, which also
+   * skips the later stages.
+   */
   final Dependencies dependencies;
 
-  /** How often each anomaly was found: instances, or components with such a cycle. */
+  /**
+   * The count of each anomaly: its number of instances or, for cycles, the number of components
+   * that contain one.
+   */
   final Map<Anomaly, Integer> counts = new EnumMap<>(Anomaly.class);
 
   private final Map<Anomaly, List<Cycle>> cycles = new EnumMap<>(Anomaly.class);
   final DependencyGraph graph;
   private int components;
 
-  /** Looks for what the data themselves show, and the options vouch for. */
+  /**
+   * Analyzes the history using only the observations and the guarantees declared in {@code
+   * options}.
+   */
   TransactionAnalysis(Transactions transactions, TransactionOptions options, Deadline deadline) {
     this.transactions = transactions;
     this.options = options;
@@ -93,7 +111,10 @@ final class TransactionAnalysis {
     certain.addAll(counts.keySet());
   }
 
-  /** Looks once more, now with the order of versions that some of the models promise. */
+  /**
+   * Repeats the analysis {@code before} with the version order implied by {@code promise}, a
+   * per-key guarantee of {@code models}.
+   */
   private TransactionAnalysis(
       TransactionAnalysis before,
       RegisterOrders registers,
@@ -113,8 +134,9 @@ final class TransactionAnalysis {
   }
 
   /**
-   * Returns what the data show, or, if that breaks no model, what they show where each model's own
-   * promise of single registers is believed: what breaks it then cannot be.
+   * Analyzes a history. If the observations alone violate no model, repeats the analysis assuming
+   * each model's own per-key guarantee. This is sound: an anomaly that follows from a model's own
+   * guarantee refutes that model.
    */
   static TransactionAnalysis of(
       Transactions transactions, TransactionOptions options, Deadline deadline) {
@@ -145,7 +167,8 @@ final class TransactionAnalysis {
     reads.find(orders::isExcluded);
     new ListAnomalies(transactions, orders, found).find();
     if (options.linearizableKeys()) {
-      // The lists tell the order. What contradicts it is found on the way.
+      // The lists already give the version order. This runs only to report contradictions with
+      // real-time order.
       VersionOrder unused =
           learnt(orders, EnumSet.of(VersionSource.LINEARIZABLE_KEYS), Revisions.none(transactions));
     }
@@ -166,7 +189,9 @@ final class TransactionAnalysis {
         found);
   }
 
-  /** Returns what {@code work} gives, or null if there is no time for it; the deadline tells. */
+  /**
+   * Returns the result of {@code work}, or null if it times out. The deadline records the timeout.
+   */
   private static <T> @Nullable T inTime(Supplier<T> work) {
     try {
       return work.get();
@@ -175,7 +200,7 @@ final class TransactionAnalysis {
     }
   }
 
-  /** Returns the dependencies, or none of them if there is no time for all. */
+  /** Builds the dependency graph, or returns an empty graph if time runs out. */
   private DependencyGraph build() {
     DependencyGraph whole = deadline.isOver() ? null : inTime(() -> wholeGraph(forbidden.orders()));
     return whole == null ? new DependencyGraph.Builder(transactions.count()).build() : whole;
@@ -212,7 +237,10 @@ final class TransactionAnalysis {
     }
   }
 
-  /** Looks for writes that nothing orders, and that have no order, where some cycles may be. */
+  /**
+   * If only allowed cycles were found, looks for two unordered writes that create a forbidden cycle
+   * in either order.
+   */
   private void tryOrders() {
     VersionOrder order = dependencies.order();
     if (order == null
@@ -275,12 +303,17 @@ final class TransactionAnalysis {
     return cycles.getOrDefault(anomaly, List.of());
   }
 
-  /** Tells whether not all was looked for that the models forbid. */
+  /**
+   * Returns whether a requested model forbids fractured reads, which this analysis did not check.
+   */
   boolean overlooksFracturedReads() {
     return forbidden.overlooksFracturedReads();
   }
 
-  /** Returns the models that cannot hold: of those that promise nothing, by what is certain. */
+  /**
+   * Returns the models that the anomalies rule out. Models that do not imply the assumed guarantee
+   * are ruled out only by anomalies found without it.
+   */
   ModelLattice.Impossible impossible() {
     return promise == null
         ? ModelLattice.impossible(certain)

@@ -14,11 +14,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Proves or refutes that the transactions of a history keep a consistency model, strict
- * serializability unless told otherwise.
+ * Checks whether a history of transactions satisfies a consistency model, by default strict
+ * serializability.
  *
- * <p>See the package's essay for the algorithm. Memory grows linearly with the history; the budget
- * of time is for the search of witnesses, which all but never needs it.
+ * <p>See the package documentation for the algorithm. Memory use is linear in the size of the
+ * history. The time budget bounds the search for witness cycles, which very rarely reaches it.
  */
 public final class TransactionChecker implements Checker {
 
@@ -26,15 +26,16 @@ public final class TransactionChecker implements Checker {
   public static final String NAME = "transactions";
 
   /**
-   * The detail that names the last event, from 0, of a history that {@linkplain
-   * dev.faultline.checkers.history.History#isCutOff is cut off}; -1 if it has none.
+   * The name of the result detail that is present if the history {@linkplain
+   * dev.faultline.checkers.history.History#isCutOff is truncated}. Its value is the zero-based
+   * index of the last event, or -1 if there are no events.
    */
   public static final String CUT_OFF_AFTER = "cutOffAfter";
 
   private final Workload workload;
   private final TransactionOptions options;
 
-  /** Creates a checker of {@code workload} for what {@code options} say. */
+  /** Creates a checker for histories of {@code workload}, configured by {@code options}. */
   public TransactionChecker(Workload workload, TransactionOptions options) {
     this.workload = workload;
     this.options = options;
@@ -53,10 +54,11 @@ public final class TransactionChecker implements Checker {
   }
 
   /**
-   * Checks the history in {@code file} without building it in memory, several times as fast.
+   * Checks the history in {@code file}. Where possible it streams the events instead of loading the
+   * history, which is several times faster.
    *
-   * @throws HistoryFormatException if its content is not a history
-   * @throws IOException if it cannot be read
+   * @throws HistoryFormatException if the file is not a valid history
+   * @throws IOException if the file cannot be read
    */
   public CheckResult check(Path file, Budget budget) throws IOException {
     long startNanos = System.nanoTime();

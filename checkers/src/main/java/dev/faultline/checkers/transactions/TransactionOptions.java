@@ -8,16 +8,16 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The options of a check of transactions.
+ * The options for checking a history of transactions.
  *
- * @param models the models that shall hold
- * @param anomalies further anomalies that shall not be, with all their special cases
- * @param linearizableKeys whether each register or list is known to be linearizable by itself
- * @param sequentialKeys whether each register is known to be sequentially consistent by itself;
- *     only for {@link Workload#WR}, as the next one
- * @param wfrKeys whether a transaction that reads a register and writes it is known to write the
- *     version after a version not before the one it read
- * @param examples how many examples of an anomaly are kept
+ * @param models the consistency models that must hold
+ * @param anomalies additional anomalies to forbid, including all their special cases
+ * @param linearizableKeys whether to assume that each register or list is individually linearizable
+ * @param sequentialKeys whether to assume that each register is individually sequentially
+ *     consistent; applies only to {@link Workload#WR}
+ * @param wfrKeys whether to assume that writes follow reads: a transaction that reads and then
+ *     writes a register writes a later version than it read; also applies only to registers
+ * @param examples the maximum number of examples to keep per anomaly
  */
 public record TransactionOptions(
     Set<ConsistencyModel> models,
@@ -27,7 +27,7 @@ public record TransactionOptions(
     boolean wfrKeys,
     int examples) {
 
-  /** How many examples are kept unless told otherwise. */
+  /** The default number of examples per anomaly. */
   public static final int EXAMPLES = 8;
 
   public TransactionOptions {
@@ -41,12 +41,12 @@ public record TransactionOptions(
     }
   }
 
-  /** Strict serializability. */
+  /** Returns the default options, which check strict serializability. */
   public static TransactionOptions standard() {
     return of(ConsistencyModel.STRICT_SERIALIZABLE);
   }
 
-  /** {@code model}, with nothing else known. */
+  /** Returns options that check {@code model} without additional assumptions about keys. */
   public static TransactionOptions of(ConsistencyModel model) {
     return new TransactionOptions(Set.of(model), Set.of(), false, false, false, EXAMPLES);
   }

@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the transactions out of a history, event by event. The events need not be in memory for it:
- * lists that were read are nearly all of a history, and take hardly any room in {@link
+ * Extracts the transactions from a history, one event at a time, so that the history need not be in
+ * memory. List reads make up nearly all of a history, but take very little space in {@link
  * Transactions}.
  */
 final class TransactionReader implements HistoryReader.EventVisitor {
@@ -53,8 +53,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   }
 
   /**
-   * Returns every transaction of {@code file} without building its history; empty if only that
-   * tells what they are: its times are doubtful, or its values have more in them than transactions.
+   * Reads the transactions of {@code file} in one streaming pass. Returns empty if the history has
+   * to be loaded to interpret them, because its timestamps are ambiguous or its values are not
+   * plain transactions.
    */
   static Optional<Transactions> read(Path file, Workload workload) throws IOException {
     TransactionReader reader = new TransactionReader(workload);
@@ -136,7 +137,10 @@ final class TransactionReader implements HistoryReader.EventVisitor {
             : Revisions.UNKNOWN);
   }
 
-  /** Understands micro-operations: {@code ["append", key, value]}, {@code ["r", key, value]}. */
+  /**
+   * Validates and parses micro-operations such as {@code ["append", key, value]} and {@code ["r",
+   * key, value]}.
+   */
   static final class MicroOperations {
 
     private static final String READ = "r";
@@ -151,10 +155,10 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     }
 
     /**
-     * What is wrong with the value of a transaction.
+     * An error in the value of a transaction.
      *
-     * @param operation the number of the micro-operation, or {@link HistoryProblems#WHOLE}
-     * @param text what is wrong with it
+     * @param operation the index of the micro-operation, or {@link HistoryProblems#WHOLE}
+     * @param text the error message
      */
     record Mistake(int operation, String text) {}
 

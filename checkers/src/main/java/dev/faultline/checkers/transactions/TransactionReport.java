@@ -21,13 +21,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Turns an analysis into a result: findings for people, figures for machines. */
+/**
+ * Converts an analysis to a check result with human-readable findings and machine-readable details.
+ */
 final class TransactionReport {
 
-  /** Names what was found and must not be, among the details. */
+  /** The name of the result detail that lists the forbidden anomalies found. */
   static final String BROKEN = "anomalies";
 
-  /** Names what was found and may be. */
+  /** The name of the result detail that lists the allowed anomalies found. */
   static final String ALLOWED = "allowedAnomalies";
 
   /** Anomalies whose first transaction is the one with the impossible read. */
@@ -121,7 +123,10 @@ final class TransactionReport {
     return isRead ? found.transactions().getFirst() : null;
   }
 
-  /** Says why versions came in the order that a finding speaks of, if only a model says so. */
+  /**
+   * Returns a line that explains the version order if it was inferred from a model's per-key
+   * guarantee, or an empty list otherwise.
+   */
   private List<String> promise() {
     KeyConsistency promise = analysis.promise;
     return promise == null

@@ -7,7 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Puts transactions into words: their contents, and for one finding T1, T2… with client and times.
+ * Formats transactions for findings: their micro-operations, client, times and outcome, under the
+ * names T1, T2 and so on.
  */
 record TransactionText(Transactions transactions) {
 
@@ -52,12 +53,15 @@ record TransactionText(Transactions transactions) {
         .toList();
   }
 
-  /** Returns all micro-operations of {@code transaction}: {@code [append x 1] [r y [1 2]]}. */
+  /**
+   * Formats all micro-operations of {@code transaction}, for example {@code [append x 1] [r y [1
+   * 2]]}.
+   */
   static String transaction(Transactions transactions, int transaction) {
     return operations(transactions, transactions.first(transaction), transactions.end(transaction));
   }
 
-  /** Returns the micro-operations from {@code first} to before {@code end}. */
+  /** Formats the micro-operations from {@code first} (inclusive) to {@code end} (exclusive). */
   static String operations(Transactions transactions, int first, int end) {
     return IntStream.range(first, end)
         .mapToObj(op -> operation(transactions, op))
@@ -68,7 +72,9 @@ record TransactionText(Transactions transactions) {
     return operation(transactions, op, SHOWN_ELEMENTS);
   }
 
-  /** Returns a micro-operation with at most {@code elements} elements of a list that it saw. */
+  /**
+   * Formats a micro-operation, showing at most {@code elements} elements of a list that it read.
+   */
   static String operation(Transactions transactions, int op, int elements) {
     String key = transactions.versions.keyName(transactions.key(op));
     String value =
@@ -79,7 +85,10 @@ record TransactionText(Transactions transactions) {
     return "[" + f + " " + key + " " + value + "]";
   }
 
-  /** Returns what {@code read} saw; of a long list the end, where the news is. */
+  /**
+   * Formats the result of {@code read}. For a long list, shows only the end, which has the newest
+   * elements.
+   */
   static String seen(Transactions transactions, int read) {
     return seen(transactions, read, SHOWN_ELEMENTS);
   }

@@ -10,17 +10,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of a history in the order in which they completed, and their micro-operations in
- * columns, numbered through all transactions.
+ * The transactions of a history in order of completion, with their micro-operations in columnar
+ * form. Micro-operations are numbered consecutively across all transactions.
  */
 final class Transactions {
 
-  /** What stands for the length of a write, and of a read whose result is unknown. */
+  /**
+   * The sentinel in the length column for a write. The next constant marks a read with an unknown
+   * result.
+   */
   private static final int WRITE = -1;
 
   private static final int UNKNOWN_READ = -2;
 
-  /** About what one takes apart from its micro-operations. */
+  /** The approximate memory of a transaction, excluding its micro-operations. */
   private static final long TRANSACTION_BYTES = 56;
 
   final Workload workload;
@@ -30,7 +33,10 @@ final class Transactions {
 
   private final List<Transaction> all = new ArrayList<>();
 
-  /** The first micro-operation of each transaction, and the transaction of each of these. */
+  /**
+   * The index of each transaction's first micro-operation. {@code owners} maps each micro-operation
+   * to its transaction.
+   */
   private final IntList firsts = new IntList();
 
   private final IntList owners = new IntList();
@@ -38,7 +44,10 @@ final class Transactions {
   private final IntList values = new IntList();
   private final IntList lengths = new IntList();
 
-  /** What the system told of the first micro-operations; 0 if nothing. */
+  /**
+   * The revision reported for each micro-operation, or 0 if none. The array may be shorter than the
+   * other columns.
+   */
   private long[] revisions = {};
 
   private @Nullable Integer cutOffAfter;
@@ -47,9 +56,9 @@ final class Transactions {
     this.workload = workload;
   }
 
-  // Filling.
+  // Building.
 
-  /** Adds a transaction; its micro-operations follow. */
+  /** Adds a transaction. The micro-operations added next belong to it. */
   void begin(Transaction transaction) {
     all.add(transaction);
     firsts.add(keys.size());
@@ -70,7 +79,10 @@ final class Transactions {
     add(key, versions.initial(key), UNKNOWN_READ);
   }
 
-  /** Adds a read of a committed transaction; what others say that they saw means nothing. */
+  /**
+   * Adds a read by a committed transaction. The results of other transactions' reads are not
+   * trusted.
+   */
   void addRead(int key, Json seen) {
     if (workload == Workload.APPEND) {
       List<Json> elements = seen instanceof Json.Array(List<Json> those) ? those : List.of();
@@ -89,7 +101,7 @@ final class Transactions {
     lengths.add(length);
   }
 
-  /** Notes what the system told of the micro-operation added last. */
+  /** Records the revision reported for the most recently added micro-operation. */
   void noteRevision(long revision) {
     if (revisions.length < keys.size()) {
       revisions = Arrays.copyOf(revisions, Math.addExact(keys.size(), keys.size()));
@@ -97,12 +109,14 @@ final class Transactions {
     revisions[keys.size() - 1] = revision;
   }
 
-  /** Notes that the file ends too early, after {@code event}; -1 if it holds none. */
+  /**
+   * Records that the file is truncated after {@code event}, which is -1 if the file has no events.
+   */
   void cutOffAfter(int event) {
     cutOffAfter = event;
   }
 
-  // Reading.
+  // Queries.
 
   int count() {
     return all.size();
@@ -116,7 +130,7 @@ final class Transactions {
     return all.get(transaction);
   }
 
-  /** Returns how many micro-operations all transactions have. */
+  /** Returns the total number of micro-operations. */
   int operations() {
     return keys.size();
   }
@@ -133,12 +147,12 @@ final class Transactions {
     return owners.get(operation);
   }
 
-  /** Returns the first transaction that wrote {@code version}, which one has to have written. */
+  /** Returns the first transaction that wrote {@code version}, which must have a writer. */
   int writer(int version) {
     return owners.get(versions.write(version));
   }
 
-  /** Tells whether {@code operation} is the first of its transaction on its key. */
+  /** Returns whether {@code operation} is its transaction's first access to its key. */
   boolean isFirst(int operation) {
     int before = first(transactionOf(operation));
     while (key(before) != key(operation)) {
@@ -147,7 +161,7 @@ final class Transactions {
     return before == operation;
   }
 
-  /** Visits the reads of committed transactions, of which alone the results are known. */
+  /** Visits the reads of committed transactions, the only reads whose results are known. */
   void forEachRead(IntConsumer visitor) {
     IntStream.range(0, operations()).filter(this::isRead).forEach(visitor);
   }
@@ -156,7 +170,7 @@ final class Transactions {
     return lengths.get(operation) == WRITE;
   }
 
-  /** Tells whether {@code operation} is a read whose result is known. */
+  /** Returns whether {@code operation} is a read with a known result. */
   boolean isRead(int operation) {
     return lengths.get(operation) >= 0;
   }
@@ -166,14 +180,17 @@ final class Transactions {
   }
 
   /**
-   * Returns the version that {@code operation} wrote to a key, or read of a register; if it read a
-   * list, which one of {@link ListStore} that is.
+   * Returns the version that {@code operation} wrote, or read from a register. For a list read,
+   * returns the index of its list in {@link ListStore}.
    */
   int value(int operation) {
     return values.get(operation);
   }
 
-  /** Returns how many versions a read saw: that of a register, or the elements of a list. */
+  /**
+   * Returns the number of versions that a read observed: the length of the list or, for a register,
+   * 1 if the value is not null and 0 if it is.
+   */
   int length(int read) {
     return lengths.get(read);
   }
@@ -186,12 +203,15 @@ final class Transactions {
     return revisions.length > 0;
   }
 
-  /** Tells whether {@code read} saw a list that goes along the trunk of its key. */
+  /** Returns whether {@code read} returned a prefix of its key's trunk. */
   boolean isAlongTrunk(int read) {
     return workload == Workload.APPEND && value(read) == lists.trunk(key(read));
   }
 
-  /** Returns the version at {@code place} of what {@code read} saw, below its {@link #length}. */
+  /**
+   * Returns the version at index {@code place} in the result of {@code read}. The index must be
+   * less than its {@link #length}.
+   */
   int seen(int read, int place) {
     return workload == Workload.APPEND ? lists.get(value(read)).get(place) : value(read);
   }

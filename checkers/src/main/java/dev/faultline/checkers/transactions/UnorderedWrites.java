@@ -17,22 +17,26 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds two transactions that wrote one key in an order that nothing shows, and that have no order:
- * whichever wrote first, there is a cycle that must not be.
+ * Finds two transactions that wrote the same key in an unknown version order, where either order
+ * creates a forbidden cycle.
  *
- * <p>It matters where a model allows some cycles, as snapshot isolation allows write skew:
+ * <p>This matters for models that allow some cycles, as snapshot isolation allows write skew:
  *
  * <pre>{@code
  * T1: [append x 1] [r y nil] [append z 1]     ok
  * T2: [append y 1] [r x nil] [append z 2]     ok, and nobody read z
  * }</pre>
  *
- * <p>Neither saw the other. But both wrote z, and if T1 was first, then T2 came after it and missed
- * its append to x: {@code G-single-item}; if T2 was first, the same holds the other way round.
+ * <p>Neither transaction observed the other, but both wrote z. If T1 wrote it first, then T2
+ * follows T1 and yet missed its append to x, which is {@code G-single-item}. The case in which T2
+ * wrote first is symmetric.
  */
 final class UnorderedWrites {
 
-  /** Edges that are looked at in all, at most; thousands of writes can be without an order. */
+  /**
+   * The limit on the total number of edges examined, because there can be thousands of unordered
+   * writes.
+   */
   private static final long MOST_EDGES = 20_000_000;
 
   private final Transactions transactions;
@@ -55,7 +59,10 @@ final class UnorderedWrites {
     this.found = found;
   }
 
-  /** Looks at all pairs of writers in {@code component}, of which both can be in one cycle. */
+  /**
+   * Examines the pairs of unordered writers in {@code component}. Only transactions in the same
+   * component can share a cycle.
+   */
   void find(int[] component) {
     Map<Integer, List<Integer>> writers = new TreeMap<>();
     for (int t : component) {
@@ -78,7 +85,7 @@ final class UnorderedWrites {
     });
   }
 
-  /** Tells whether nothing is known to have followed {@code version}. */
+  /** Returns whether {@code version} is installed and has no known successor. */
   private boolean mayBeLast(int version) {
     return order.isLeftBehind(version) && order.next(version).length == 0;
   }
@@ -118,7 +125,10 @@ final class UnorderedWrites {
         .orElseThrow();
   }
 
-  /** Returns {@code cycle} in words, from {@code begin}; who is new in it becomes a member. */
+  /**
+   * Formats {@code cycle} starting at the transaction {@code begin}, and appends its transactions
+   * to {@code members} if they are missing.
+   */
   private static String chain(Cycle cycle, int begin, List<Integer> members) {
     int[] nodes = IntStream.range(0, cycle.length()).map(cycle::node).toArray();
     int start = Math.max(0, Arrays.stream(nodes).boxed().toList().indexOf(begin));

@@ -8,17 +8,17 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Puts into words why one version of a register came before another.
+ * Explains why one version of a register precedes another.
  *
- * @param isIntroduced tells of which transactions what they did has been said
- * @param names what transactions are called
+ * @param isIntroduced tests whether a transaction's access has already been described
+ * @param names returns the display name of a transaction
  */
 record VersionOrderExplainer(
     VersionSteps sources, IntPredicate isIntroduced, IntFunction<String> names) {
 
   /**
-   * Says why {@code before} came before {@code after}, between which {@code way} leads: nothing if
-   * it is the initial state, which comes before all.
+   * Explains why {@code before} precedes {@code after}, given the path {@code way} between them.
+   * Returns an empty string for a direct edge from the initial state, which precedes all versions.
    */
   String why(int before, int after, List<Step> way) {
     if (way.size() == 1) {
@@ -70,7 +70,10 @@ record VersionOrderExplainer(
     return sources.transactions().get(access.transaction());
   }
 
-  /** Returns who had {@code access} to the register, and what it did unless that is known. */
+  /**
+   * Returns the name of the transaction of {@code access}, with what it read or wrote unless that
+   * has already been described.
+   */
   private String who(Access access, int version, String end) {
     int t = access.transaction();
     String did = access.written() == version ? "wrote " : "read ";

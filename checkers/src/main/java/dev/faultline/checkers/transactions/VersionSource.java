@@ -1,17 +1,26 @@
 package dev.faultline.checkers.transactions;
 
-/** The source from which it is known that one version of a register came before another. */
+/** A source of knowledge about a register's version order. */
 enum VersionSource {
   /** Every version follows the initial state. */
   INITIAL_STATE,
-  /** The system told at which revision each version came to be. */
+  /** The system reported the revision at which each version was written. */
   MOD_REVISIONS,
-  /** The longest list that was read has the versions in their order, and the others came later. */
+  /** The longest list that was read orders its versions, and all other versions follow them. */
   LISTS,
-  /** A transaction that reads a register and writes it is said to have read an earlier version. */
+  /**
+   * Writes are assumed to follow reads: a transaction that reads and then writes a register read an
+   * earlier version than it wrote.
+   */
   WFR_KEYS,
-  /** Each register is said to be sequentially consistent: no process sees it go back. */
+  /**
+   * Each register is assumed to be sequentially consistent: no process observes an older version
+   * after a newer one.
+   */
   SEQUENTIAL_KEYS,
-  /** Each register is said to be linearizable: no transaction sees it go back in real time. */
+  /**
+   * Each register is assumed to be linearizable: its version order agrees with the real-time order
+   * of transactions.
+   */
   LINEARIZABLE_KEYS
 }

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The order of registers' versions, step by step, as each source tells it. */
+/** Derives the edges (steps) of the registers' version order from each source. */
 record VersionSteps(
     Transactions transactions,
     List<List<Access>> accesses,
@@ -53,7 +53,7 @@ record VersionSteps(
     }
   }
 
-  /** Returns the transactions that show {@code steps}. */
+  /** Returns the transactions that provide the evidence for {@code steps}. */
   List<Integer> witnesses(List<Step> steps) {
     return steps.stream()
         .flatMap(step ->
@@ -66,7 +66,8 @@ record VersionSteps(
   }
 
   /**
-   * Returns who left {@code version} behind, or else one who read it; none of the initial state.
+   * Returns the access that wrote {@code version}, or else one that read it. Returns nothing for
+   * the initial state.
    */
   private Stream<Access> teller(int version) {
     VersionTable versions = transactions.versions;
@@ -77,7 +78,10 @@ record VersionSteps(
         .limit(versions.isInitial(version) ? 0 : 1);
   }
 
-  /** Returns every version of {@code key} that was read or left behind, ascending. */
+  /**
+   * Returns the non-initial versions of {@code key} that were read or written externally, in
+   * ascending order.
+   */
   private int[] versions(int key) {
     return accesses.get(key).stream()
         .flatMapToInt(access -> IntStream.of(access.read(), access.written()))
@@ -103,7 +107,10 @@ record VersionSteps(
     }
   }
 
-  /** Versions that share a revision, which cannot be, have no place among the others. */
+  /**
+   * Orders the versions of {@code key} by revision. Versions that share a revision, which is an
+   * anomaly, are left unordered.
+   */
   private void byRevision(int key, List<Step> steps) {
     Map<Long, List<Integer>> told = new TreeMap<>();
     for (int version : revisions.isEmpty() ? new int[0] : versions(key)) {
@@ -135,7 +142,10 @@ record VersionSteps(
     }
   }
 
-  /** Lets each access follow those that were over when it began, but for what came before them. */
+  /**
+   * Orders each access after those that completed before it was invoked, omitting edges implied by
+   * transitivity.
+   */
   private void linearizable(int key, List<Step> steps) {
     List<Access> byEnd = sorted(key, Transaction::completion);
     Map<Access, List<Access>> followed = new HashMap<>();
@@ -162,7 +172,10 @@ record VersionSteps(
     return transactions.get(access.transaction());
   }
 
-  /** Returns the accesses to {@code key} by which a committed transaction tells something. */
+  /**
+   * Returns the accesses to {@code key} by committed transactions that read or wrote a known
+   * version.
+   */
   private List<Access> told(int key) {
     return accesses.get(key).stream()
         .filter(access -> transaction(access).isOk() && !access.isUnknown())
@@ -174,9 +187,10 @@ record VersionSteps(
   }
 
   /**
-   * Returns the version that was current when the transaction came to it. One that saw the initial
-   * state of a register and then wrote is placed by what it wrote: that it should have seen more
-   * will show as a cycle, which says more than a contradiction. Lists have their order anyway.
+   * Returns the version that positions {@code access} in the version order, normally the one that
+   * it read. A transaction that read a register's initial state and then wrote it is positioned by
+   * its write instead. A stale read then shows up as a dependency cycle, which is more informative
+   * than a cyclic version order. Lists need no such exception, because their order is known anyway.
    */
   private int met(Access access) {
     boolean isPlacedByRead =

@@ -16,27 +16,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Keys and the values that were written to them, or seen in them, as dense numbers, and who wrote
- * them. A version is a value of one key: the same value under another key is another version. The
- * initial state of a key is a version too, which no transaction wrote.
+ * Assigns dense integer IDs to keys and versions, and records the write of each version. A version
+ * is a value of a particular key, so the same value under another key is a different version. A
+ * key's initial state is also a version, which has no writer.
  *
- * <p>The key {@code 1} and the key {@code "1"} are two. They are called so where a history has
- * both; alone, a text is called by its characters.
+ * <p>The keys {@code 1} and {@code "1"} are distinct. A string key is normally displayed without
+ * quotes, but with them if the history contains both.
  */
 final class VersionTable {
 
-  /** Stands for the write of a version that no transaction wrote. */
+  /** The write index of a version that no transaction wrote. */
   private static final int NONE = -1;
 
   private final Map<Json, Integer> keys = new HashMap<>();
   private final List<Json> names = new ArrayList<>();
 
-  /** How the keys are spelled that are no texts. */
+  /** The JSON text of each key that is not a string. */
   private final Set<String> spelledWithoutQuotes = new HashSet<>();
 
   private final IntList initial = new IntList();
 
-  /** What keys held before the history began. */
+  /** The versions that existed before the history began. */
   private final BitSet held = new BitSet();
 
   private final List<LongTable> byCode = new ArrayList<>();
@@ -73,8 +73,8 @@ final class VersionTable {
   }
 
   /**
-   * Returns what {@code key} is called once all are known: no two keys are called the same. A text
-   * has quotation marks if another key is spelled like it, or if it begins with one itself.
+   * Returns the display name of {@code key}, which is unique once all keys are known. A string key
+   * is quoted if a non-string key has the same spelling, or if it starts with a quotation mark.
    */
   String keyName(int key) {
     return names.get(key) instanceof Json.Text(String text)
@@ -93,13 +93,18 @@ final class VersionTable {
     return initial.get(key);
   }
 
-  /** Notes that its register had {@code version}, which no transaction wrote, at first. */
+  /**
+   * Records that {@code version}, which no transaction wrote, is the initial value of its register.
+   */
   void beganWith(int version) {
     initial.set(keyOf.get(version), version);
     beganIn(version);
   }
 
-  /** Notes that {@code version}, which no transaction wrote, was in its list at first. */
+  /**
+   * Records that {@code version}, which no transaction wrote, was in its list before the history
+   * began.
+   */
   void beganIn(int version) {
     held.set(version);
   }
@@ -138,7 +143,7 @@ final class VersionTable {
     return version;
   }
 
-  /** Notes that {@code operation} wrote {@code version}. */
+  /** Records that {@code operation} wrote {@code version}. */
   void wrote(int operation, int version, boolean hasFailed) {
     if (isGarbage(version)) {
       writes.set(version, operation);
@@ -148,12 +153,12 @@ final class VersionTable {
     }
   }
 
-  /** Notes that the transaction that wrote {@code version} wrote the key once more. */
+  /** Marks {@code version} as intermediate: its transaction wrote the same key again. */
   void overwrote(int version) {
     intermediate.set(version);
   }
 
-  /** Returns the first micro-operation that wrote {@code version}, which one has to have done. */
+  /** Returns the first micro-operation that wrote {@code version}, which must have a writer. */
   int write(int version) {
     return writes.get(version);
   }
@@ -171,7 +176,10 @@ final class VersionTable {
     return intermediate.get(version);
   }
 
-  /** Tells whether exactly one transaction wrote {@code version}, and may have committed. */
+  /**
+   * Returns whether {@code version} was written exactly once, by a transaction that may have
+   * committed.
+   */
   boolean isCommitted(int version) {
     return !isGarbage(version) && !failed.get(version) && !isAmbiguous(version);
   }
@@ -193,8 +201,8 @@ final class VersionTable {
   }
 
   /**
-   * Returns the value of {@code version} as it is shown; {@code nil} for an initial state without
-   * one.
+   * Formats the value of {@code version} for display. An initial state without a value is {@code
+   * nil}.
    */
   String text(int version) {
     return isInitial(version) && codes[version] == 0
@@ -203,7 +211,8 @@ final class VersionTable {
   }
 
   long sizeBytes() {
-    // The columns, and the maps: between two and four slots of a long and an int for each version.
+    // The columns, plus the hash tables, which have two to four slots of a long and an int per
+    // version.
     return (long) codes.length * Long.BYTES
         + 2 * keyOf.sizeBytes()
         + 3L * count() * (Long.BYTES + Integer.BYTES);

@@ -3,13 +3,14 @@ package dev.faultline.checkers.transactions;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A kind of transactions, by what their micro-operations do. */
+/** The kind of transactional workload, defined by its micro-operations. */
 public enum Workload {
   /**
-   * Elements are appended to lists; a read sees a whole list, and with it who wrote before whom.
+   * List-append: writes append elements to lists, and a read returns the whole list, which reveals
+   * the order of its writers.
    */
   APPEND("append", "append"),
-  /** Values are written to registers; a read sees one value. */
+  /** Read-write registers: a write replaces a value, and a read returns one value. */
   WR("wr", "w");
 
   private final String word;
@@ -25,7 +26,7 @@ public enum Workload {
     return word;
   }
 
-  /** Returns the word for a write in a micro-operation. */
+  /** Returns the name of the write micro-operation, {@code append} or {@code w}. */
   public String write() {
     return write;
   }

@@ -1,75 +1,86 @@
 /**
- * Finds every anomaly of isolation in a history of transactions, and says which consistency models
- * it rules out.
+ * Finds isolation anomalies in a history of transactions, and reports which consistency models they
+ * rule out.
  *
  * <h2>The problem</h2>
  *
- * Whether a history of transactions over registers is serializable is NP-complete (Papadimitriou
- * 1979). It is easy if one knows which write each read saw and in which order each key's versions
- * came. Kingsbury and Alvaro (Elle, VLDB 2020) choose the workload so that both can be read off:
- * lists to which unique elements are appended. A read of {@code [1 2 5]} names its writer, 5's, and
- * tells the order of three versions.
+ * Deciding whether a history of transactions over registers is serializable is NP-complete
+ * (Papadimitriou 1979). It becomes easy if the write that each read observed and the version order
+ * of each key are known. Kingsbury and Alvaro (Elle, VLDB 2020) choose a workload that reveals
+ * both: appending unique elements to lists. A read of {@code [1 2 5]} identifies its writer, the
+ * transaction that appended 5, and gives the order of three versions.
  *
  * <h2>The design</h2>
  *
  * <ol>
- *   <li>{@code TransactionReader} turns the history into columns, everything interned to numbers.
- *       Reads of lists are prefixes of one trunk a key, so that they are kept as a length.
- *   <li>What shows in one transaction or one key is found first: internal contradictions, reads of
- *       aborted, intermediate and unwritten values, lists that branch, lost updates.
- *   <li>Version orders give dependencies: write after write (ww), read after write (wr), write
- *       after read (rw); the model at hand may add the order of processes or of real time.
- *   <li>{@link dev.faultline.checkers.transactions.graph} finds the components and which classes of
- *       cycles they have, with a shortest cycle of each.
- *   <li>{@link dev.faultline.checkers.transactions.models} says which models that rules out.
+ *   <li>{@code TransactionReader} converts the history to columnar form and interns everything as
+ *       integers. The list reads of a key are normally prefixes of one list, the <em>trunk</em>, so
+ *       each is stored as a length.
+ *   <li>Anomalies that involve a single transaction or key are found first: internal
+ *       inconsistencies; aborted, intermediate and garbage reads; incompatible list orders; and
+ *       lost updates.
+ *   <li>The version orders yield write-write (ww), write-read (wr) and read-write (rw)
+ *       dependencies. Depending on the consistency model, process order or real-time order is
+ *       added.
+ *   <li>{@link dev.faultline.checkers.transactions.graph} finds the strongly connected components,
+ *       the classes of cycles that they contain, and a shortest cycle of each class.
+ *   <li>{@link dev.faultline.checkers.transactions.models} determines which consistency models the
+ *       anomalies rule out.
  * </ol>
  *
- * <p>For registers the order of versions comes from where it can: every version follows the initial
- * state; etcd tells the revision at which each version was made; and the user may vouch for single
- * keys. An assumption that one key refutes is not believed of the others; what the system told of
- * one key is doubted for that key alone. An edge that rests on such an order says which source it
- * has, and who shows it ({@code VersionOrderExplainer}): "mod revision 7 &lt; 9", "linearizable
- * keys: T1 completed 3 ms before T2 was invoked".
+ * <p>For registers, the version order is inferred from several sources: every version follows the
+ * initial state; etcd reports the revision of each version; and the user may declare guarantees for
+ * individual keys. An assumption that is refuted on one key is discarded for all keys, whereas
+ * contradictory data from the system is discarded only for the affected key. The explanation of an
+ * edge that depends on an inferred order names its source and its evidence ({@code
+ * VersionOrderExplainer}), for example "mod revision 7 &lt; 9" or "linearizable keys: T1 completed
+ * 3 ms before T2 was invoked".
  *
- * <p>A model of transactions also promises something of each register by itself ({@code
- * KeyConsistency}): strong snapshot isolation, and so strict serializability, that it is
- * linearizable; their weaker forms for sessions, that it is sequentially consistent; read
- * committed, that who reads a version writes a later one. If the data alone break nothing, they are
- * looked at once more with the order that follows. What is found then refutes the models that make
- * the promise, and no others.
+ * <p>A transactional consistency model also implies a guarantee for each individual register
+ * ({@code KeyConsistency}). Strong snapshot isolation, and hence strict serializability, implies
+ * linearizability. Their strong-session variants imply sequential consistency. Read committed
+ * implies that a transaction's write follows the version that it read. If the observations alone
+ * show no violation, the history is analyzed again with the implied version order. Anomalies found
+ * in this second analysis rule out only the models that imply that guarantee.
  *
- * <p>etcd's revisions number its transactions that write, over all keys. {@code meta.modRevision}
- * of a completion has one for each micro-operation, that of the version it wrote or saw; {@code
- * meta.revision}, from the header of the answer, stands for the writes where that is missing. All
- * that a transaction wrote has one revision, so that a transaction of unknown outcome, of which one
- * write was seen, has its place for every key that it wrote; a system that was seen to give one
- * transaction two revisions is not credited with this. Two revisions of one version, or two
- * versions of one key at one revision, are {@code cyclic-versions}.
+ * <p>etcd's revisions number the writing transactions across all keys. A completion's {@code
+ * meta.modRevision} gives, for each micro-operation, the revision of the version that it wrote or
+ * read. If that is missing, {@code meta.revision} from the response header is used for the writes.
+ * All writes of a transaction share one revision, so observing one write of an indeterminate
+ * transaction fixes its position in the version order of every key that it wrote. This inference is
+ * disabled for a system that was observed to give one transaction two revisions. Two revisions for
+ * one version, or two versions of a key with the same revision, are reported as {@code
+ * cyclic-versions}.
  *
- * <p>Transactions of unknown outcome take part: one whose write was seen has committed, or was read
- * though it was aborted. A model that allows the latter is refuted only by write cycles without
- * such transactions; one with them counts as {@code G1c}, which both are. Writes that no read saw
- * follow everything that was seen, in no known order; a junction ({@code DependencyGraph}) stands
- * between them and the reads of the last version known, lest each of these have an edge to each of
- * those. What a transaction of unknown outcome read is not believed: it may have been aborted.
+ * <p>Indeterminate transactions are included. If one of their writes was observed, the transaction
+ * either committed or was the source of an aborted read. A model that allows aborted reads is
+ * therefore refuted only by write cycles without such transactions; a write cycle that includes one
+ * is classified as {@code G1c}, which is the right class in either case. Writes that no read
+ * observed follow all observed versions, in an unknown order. A junction node ({@code
+ * DependencyGraph}) connects the reads of the last known version to these writes, which avoids an
+ * edge for every pair. The reads of an indeterminate transaction are ignored, because it may have
+ * aborted.
  *
- * <p>Where nothing orders two writes, some histories are impossible in either order: a register
- * that one transaction read as two others had left it ({@code ReadAnomalies}), and, under models
- * that allow some cycles, two writers of one key in such a cycle ({@code UnorderedWrites}).
+ * <p>Even if the order of two writes is unknown, some histories are illegal under both orders. One
+ * case is a transaction that read two different versions of a register, written by two other
+ * transactions ({@code ReadAnomalies}). Another, under models that allow some cycles, is such a
+ * cycle that contains two writers of the same key ({@code UnorderedWrites}).
  *
- * <p>A database may have been in use. {@code HeldBefore} tells what it held from garbage.
+ * <p>The database may have contained data before the test. {@code HeldBefore} distinguishes that
+ * data from garbage reads.
  *
- * <p>A number and a text are two keys, however alike they are spelled, and are shown differently
- * where both occur.
+ * <p>A numeric key and a string key are distinct even if they are spelled alike, and are displayed
+ * differently if both occur.
  *
- * <p>What is malformed is reported, and never made into an anomaly. A transaction that cannot be
- * read may have written anything, so that reads of unknown values are not held against the system
- * then. A key to which one element was appended twice says nothing, and is left out.
+ * <p>Malformed input is reported as such, never as an anomaly. A transaction that cannot be parsed
+ * may have written anything, so reads of unknown values are then not reported as anomalies. A key
+ * to which the same element was appended twice is ambiguous and is excluded.
  *
- * <p>It differs from Elle on purpose: a value that no transaction wrote is an anomaly ({@code
- * garbage-read}); a list that is not there and an empty one are the same state; a register's value
- * that its reader writes only later is a future read there too; the order goes on across aborted
- * versions; a transaction that depends on nothing but itself tests nothing.
+ * <p>This checker deliberately differs from Elle in five ways. Reading a value that no transaction
+ * wrote is an anomaly ({@code garbage-read}). An absent list and an empty list are the same state.
+ * Reading a value that the same transaction writes later is a future read for registers too. The
+ * version order continues across aborted versions. A transaction that depends only on itself is
+ * considered to test nothing.
  *
  * <h2>A worked example</h2>
  *
@@ -79,9 +90,9 @@
  * T3: [r x [1]] [r y [1]]        ok
  * }</pre>
  *
- * T1 did not see T2's append to y, T2 did not see T1's to x: two neighbouring anti-dependencies,
- * {@code G2-item}, write skew. Not repeatable read, hence not serializable; snapshot isolation
- * allows it.
+ * T1 did not observe T2's append to y, and T2 did not observe T1's append to x. This is a cycle of
+ * two adjacent anti-dependencies: {@code G2-item}, or write skew. It violates repeatable read and
+ * hence serializability, but snapshot isolation allows it.
  *
  * <pre>{@code
  * CheckResult result =
@@ -89,7 +100,7 @@
  *         .check(new TransactionChecker(Workload.APPEND, TransactionOptions.standard()));
  * }</pre>
  *
- * <p>The tests that hold it: {@code GoldenSetTest} (against Elle), {@code IsolationOracleTest} and
+ * <p>Tested by {@code GoldenSetTest} (which compares with Elle), {@code IsolationOracleTest} and
  * {@code TransactionReaderTest}.
  */
 @NullMarked

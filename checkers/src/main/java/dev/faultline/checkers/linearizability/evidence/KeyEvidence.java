@@ -27,24 +27,27 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The evidence of a violation in the operations of one key: the few that have no order, and a
- * sentence that says what they show.
+ * Builds the finding for a violation on one key: a small non-linearizable set of operations and a
+ * sentence that explains it.
  */
 public final class KeyEvidence {
 
-  /** How long shrinking one violation may take; its result only gets smaller, never wrong. */
+  /**
+   * The time limit for shrinking one violation. Stopping early gives larger evidence, but never
+   * wrong evidence.
+   */
   private static final Duration SHRINK_TIME = Duration.ofSeconds(3);
 
   /**
-   * How long after the deadline a violation may still be shrunk, so that one found at the last
-   * moment has evidence.
+   * How long shrinking may continue after the deadline, so that a violation found just before the
+   * deadline still gets evidence.
    */
   private static final Duration GRACE = Duration.ofMillis(50);
 
-  /** About what an operation takes as an object, with its call and values. */
+  /** The approximate memory of an {@code Operation} object, including its call and values. */
   private static final long BYTES_AN_OBJECT = 200;
 
-  /** Evidence of more operations is none. */
+  /** The maximum number of operations in a finding. Larger evidence is too long to be useful. */
   private static final int MOST_OPERATIONS = 1_000;
 
   private final KeyHistory key;
@@ -54,9 +57,10 @@ public final class KeyEvidence {
   }
 
   /**
-   * Returns the evidence that {@code operations} have no order, the one with {@code completion}
-   * having no place. Never fails: that there is a violation is known. It is explained even at the
-   * end of the {@code limits}.
+   * Returns a finding for the non-linearizable {@code operations}, where {@code completion} is the
+   * completion event of the operation that cannot be linearized. The violation is already proven,
+   * so this method returns a finding even if the {@code limits} are exhausted; it then names only
+   * that operation.
    */
   public Finding ofViolation(
       Operations operations, int completion, Limits limits, BiConsumer<Integer, Long> shrunk) {
@@ -73,7 +77,7 @@ public final class KeyEvidence {
         }
       }
     } catch (BudgetSpentException | OutOfMemoryError unused) {
-      // What could not be placed is known even so.
+      // Fall back to reporting only the operation that cannot be linearized.
     }
     Operation blocked = key.operation(key.history().counterpart(completion));
     String sentence =
@@ -158,7 +162,9 @@ public final class KeyEvidence {
         .withImpossibleEvent(history.place(Math.max(impossible, history.counterpart(impossible))));
   }
 
-  /** Returns how often a value came out of a queue again, where that is allowed. */
+  /**
+   * Returns the number of redeliveries if the model is a queue that allows them, and 0 otherwise.
+   */
   public long redeliveries(Limits limits) {
     return key.model() instanceof UnorderedQueue queue && queue.redelivers()
         ? UnorderedQueue.redeliveries(possible(limits))
@@ -166,8 +172,8 @@ public final class KeyEvidence {
   }
 
   /**
-   * Returns the evidence that something never came out of a queue that was drained, though every
-   * operation has its place.
+   * Returns a finding if an enqueued value was never delivered although the queue was drained. This
+   * can occur even in a linearizable history.
    */
   public Optional<Finding> ofLoss(Limits limits) {
     boolean isDrained =

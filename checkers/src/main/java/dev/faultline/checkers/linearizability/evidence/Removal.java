@@ -8,14 +8,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which operations may be left out of evidence.
+ * Decides which operations can be removed from a counterexample so that the rest still refutes the
+ * whole history.
  *
- * <p>What never changes the state may always go. A write {@code w} to a register may go if no
- * operation {@code o} that is kept could have seen its effect: {@code o} does not need its value
- * and is no refusal, or completed before {@code w} was invoked, or a write that is kept came
- * between them ({@code w} completed before it was invoked, and it completed before {@code o} was
- * invoked). Then, in any order of all operations, what {@code o} sees was left by a kept operation,
- * and the order is still one without {@code w}. Writes to other objects stay.
+ * <p>A read-only operation can always be removed. A register write {@code w} can be removed if no
+ * kept operation {@code o} could have observed it. That holds for {@code o} if it neither requires
+ * the value of {@code w} nor is a refusal; or if it completed before {@code w} was invoked; or if a
+ * kept write lies between them in real-time order, that is, was invoked after {@code w} completed
+ * and completed before {@code o} was invoked. In any linearization of all operations, {@code o}
+ * then observes a value written by a kept operation, so the linearization stays valid without
+ * {@code w}. Writes to objects other than registers are never removed.
  */
 final class Removal {
 
@@ -24,22 +26,29 @@ final class Removal {
   private final Operations operations;
   private final int[] events;
 
-  /** Null if the object is none; then only what never changes the state may go. */
+  /**
+   * The register's state space, or null if the object is not a register. In that case only
+   * read-only operations can be removed.
+   */
   private final @Nullable RegisterSpace register;
 
   /**
-   * Of each operation the moment before which every write that completed is hidden from it by a
-   * kept write that came between.
+   * For each operation, the event index before which all completed writes are hidden from it by an
+   * intervening kept write.
    */
   private final int[] blindBefore;
 
   /**
-   * Of each value the least such moment of the kept operations that would notice it and complete
-   * later than what is looked at; of {@link #ANY} that of those that would notice all.
+   * For each value, the minimum {@code blindBefore} of the kept operations that could observe the
+   * value and complete after the current position of the backward scan. The entry for {@link #ANY}
+   * covers the operations that observe every value.
    */
   private final Map<Integer, Integer> observers = new HashMap<>();
 
-  /** Prepares to decide; where the limits of {@code operations} end, nothing more may go. */
+  /**
+   * Creates the analysis for {@code operations}. Once their time limit expires, it allows no more
+   * removals.
+   */
   Removal(Operations operations) {
     this.operations = operations;
     events = operations.events();
@@ -48,11 +57,12 @@ final class Removal {
   }
 
   /**
-   * Clears bits of {@code removed} until all that are left may go together; false if the time is
-   * up.
+   * Clears bits in {@code removed} until the operations still in the set can all be removed
+   * together. Returns false if time runs out.
    *
-   * <p>Who stays may have seen what came before it, which then stays too: so the latest are looked
-   * at first, and a chain of compare-and-sets takes one round rather than one for each.
+   * <p>Keeping an operation can require keeping earlier writes that it may have observed. The scan
+   * therefore runs backwards, so that a chain of compare-and-sets takes one round instead of one
+   * round per operation.
    */
   boolean restrict(BitSet removed) {
     int before;
@@ -90,7 +100,7 @@ final class Removal {
     }
   }
 
-  /** Takes note of the value that a kept operation would notice. */
+  /** Records the value that a kept operation can observe. */
   private void observe(int operation) {
     int call = operations.call(operation);
     if (register != null && !register.isBlind(call)) {
@@ -99,7 +109,7 @@ final class Removal {
     }
   }
 
-  /** Tells whether an operation that is kept could have seen the effect of {@code write}. */
+  /** Returns whether a kept operation could have observed the effect of {@code write}. */
   private boolean isSeen(int write) {
     return !operations.isReadOnly(write)
         && (register == null

@@ -17,12 +17,13 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Shrinks operations that have no order to few that still have none (ddmin: Zeller &amp;
+ * Minimizes a non-linearizable set of operations by delta debugging (ddmin: Zeller &amp;
  * Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
  *
- * <p>Not every subset without an order is evidence: without the write, any read of its value is
- * inexplicable. A removal is only tried if {@link Removal} allows it, that is, if any order of all
- * operations would stay one without those removed. What is left then refutes the whole history.
+ * <p>Not every non-linearizable subset is evidence: removing a write makes any read of its value
+ * illegal. A removal is therefore tried only if {@link Removal} allows it, that is, if every
+ * linearization of all operations would remain valid without the removed ones. The remaining
+ * operations then refute the whole history.
  */
 final class Shrinker {
 
@@ -30,12 +31,18 @@ final class Shrinker {
   private final int blocked;
   private final Removal removal;
 
-  /** What is left out so far; always a set that may go together, whose rest has no order. */
+  /**
+   * The operations removed so far. Invariant: they can be removed together, and the rest is not
+   * linearizable.
+   */
   private BitSet removed = new BitSet();
 
   private long states;
 
-  /** Prepares to shrink operations, of which {@code blocked} is the first without a place. */
+  /**
+   * Creates a shrinker for {@code window}, in which {@code blocked} is the first operation that
+   * cannot be linearized.
+   */
   private Shrinker(Operations window, int blocked) {
     this.window = window;
     this.blocked = blocked;
@@ -43,25 +50,27 @@ final class Shrinker {
   }
 
   /**
-   * A few operations that have no order.
+   * A minimized non-linearizable set of operations.
    *
-   * @param states how many configurations it took to find them
-   * @param conclusion what the object's own algorithm says of them, if there is one
+   * @param states the number of configurations explored while shrinking
+   * @param conclusion the result of the model's specialized algorithm for these operations, if it
+   *     has one
    */
   record Shrunk(Operations kept, long states, Conclusion conclusion) {}
 
   /**
-   * Shrinks {@code operations}, which have no order and of which the one with {@code completion} is
-   * the first that cannot be placed, as far as their limits allow.
+   * Minimizes the non-linearizable {@code operations} as far as their limits allow. {@code
+   * completion} is the completion event of the first operation that cannot be linearized.
    */
   static Shrunk shrink(Operations operations, int completion) {
-    // Nothing later is needed to refute.
+    // Later events are not needed for the refutation.
     Operations known = operations.knownAt(completion);
     int blocked = known.completedBy(completion);
     Conclusion conclusion = conclusion(known);
     int[] few =
         conclusion instanceof Contradiction contradiction
-            // What is blocked may only have ruled out the last excuse for the others.
+            // The blocked operation may not be in the witness: it may only have ruled out the last
+            // explanation for it.
             ? IntStream.concat(contradiction.operations(), IntStream.of(blocked))
                 .sorted()
                 .distinct()
@@ -75,7 +84,8 @@ final class Shrinker {
       Operations kept = known.only(first.shrink());
       return new Shrunk(kept, first.states, conclusion(kept.within(Limits.NONE)));
     }
-    // The search knows all answers. Here one of those that came later may be part of the evidence.
+    // The search used all results, including later ones, so one of those may be part of the
+    // evidence.
     Operations answered =
         known.space() instanceof RegisterSpace ? known : operations.invokedBefore(completion);
     Shrinker second = new Shrinker(answered, answered.completedBy(completion));
@@ -84,7 +94,10 @@ final class Shrinker {
     return new Shrunk(kept, first.states + second.states, conclusionBy(completion, kept));
   }
 
-  /** Zones do not tell which operations contradict each other, and take as long as a search. */
+  /**
+   * Runs the model's specialized algorithm. Registers are skipped, because the zone algorithm gives
+   * no witness and takes as long as a search here.
+   */
   private static Conclusion conclusion(Operations operations) {
     return operations.space() instanceof ModelSpace
         ? Linearization.withoutSearch(operations)
@@ -92,8 +105,9 @@ final class Shrinker {
   }
 
   /**
-   * Returns the same, unless it is about answers after {@code event}: what explains those may have
-   * been invoked since, and is not among the {@code operations}.
+   * Runs the model's specialized algorithm, but discards a contradiction that involves a completion
+   * after {@code event}. The operations that explain such a result may have been invoked after
+   * {@code event}, and so be missing from {@code operations}.
    */
   private static Conclusion conclusionBy(int event, Operations operations) {
     Conclusion conclusion = conclusion(operations.within(Limits.NONE));
@@ -107,18 +121,19 @@ final class Shrinker {
   }
 
   /**
-   * Returns a few operations of a register that refute the whole history without a search, because
-   * {@code blocked} cannot have found the value that it did, which was there at most once; none if
-   * this does not tell.
+   * Returns a few register operations that refute the whole history without a search, because
+   * {@code blocked} cannot have observed a value that the register held at most once. Returns an
+   * empty array if this argument does not apply.
    *
-   * <p>If nothing makes the value, the operation refutes the history by itself. If one thing does,
-   * which is an operation or the beginning, then the value is there for one span of time, since
-   * every operation takes effect at most once. An operation that changes it ends that span. So two
-   * operations that happened and both changed it refute the history, no matter when they took place
-   * and what the others did; the one that made the value is kept to show that it was there.
+   * <p>If the value is neither written nor initial, {@code blocked} alone refutes the history. If
+   * it has exactly one source, a write or the initial state, then the register holds it during a
+   * single interval, because every operation takes effect at most once. An operation that replaces
+   * the value ends that interval. Two completed operations that both replaced it therefore refute
+   * the history, regardless of their timing and of all other operations. The write of the value is
+   * kept to show where it came from.
    *
-   * <p>An indeterminate operation may have made the value, so it counts among those that do, but
-   * not among those that changed it.
+   * <p>An indeterminate operation may have written the value, so it counts as a source, but not as
+   * an operation that replaced the value.
    */
   static int[] onUniqueValue(Operations known, int blocked) {
     if (!(known.space() instanceof RegisterSpace register)
@@ -148,12 +163,12 @@ final class Shrinker {
   }
 
   /**
-   * Returns operations on a register that asks less: every compare-and-set but {@code strict} is
-   * taken for a write of its new value.
+   * Returns a relaxation of a register history in which every compare-and-set other than the call
+   * {@code strict} becomes an unconditional write of its new value.
    *
-   * <p>Every order of the register's operations is an order of these, too. So what has no order
-   * here has none at all; and because less is asked, fewer operations are needed to show it: no
-   * write has to account for the values that the compare-and-sets found.
+   * <p>Every linearization of the original history is also one of the relaxed history, so refuting
+   * the relaxed history refutes the original. The counterexample can be smaller, because it needs
+   * no writes to explain the values that the compare-and-sets expected.
    */
   static Operations relaxed(Operations operations, int strict) {
     return operations.space() instanceof RegisterSpace register
@@ -161,7 +176,9 @@ final class Shrinker {
         : operations;
   }
 
-  /** Returns a small part of the operations that has no order; {@code blocked} is always kept. */
+  /**
+   * Runs ddmin and returns a small non-linearizable subset, which always includes {@code blocked}.
+   */
   private int[] shrink() {
     int chunks = 2;
     while (keptCount() > 2 && !window.limits().isTimeUp()) {
@@ -177,8 +194,9 @@ final class Shrinker {
   }
 
   /**
-   * Tries whether {@code blocked} with what it could have seen is enough, as it often is; else with
-   * the last few operations before it, the last few more, and so on.
+   * Tries to keep only {@code blocked} and the writes that it could have observed, which is often
+   * enough. Otherwise tries to keep increasingly long suffixes of the history as well. Returns
+   * whether any operation was removed.
    */
   private boolean leavesOutAllButLatest() {
     int latest = 0;
@@ -208,8 +226,8 @@ final class Shrinker {
   }
 
   /**
-   * Leaves out {@code more}, or as much of it as may go, if the rest still has no order; true if
-   * fewer operations are kept than before.
+   * Removes as many of the operations in {@code more} as is sound, provided that the rest is still
+   * not linearizable. Returns whether fewer operations are kept than before.
    */
   private boolean leavesOut(BitSet more) {
     more.or(removed);

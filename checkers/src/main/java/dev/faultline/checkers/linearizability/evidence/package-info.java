@@ -1,10 +1,10 @@
 /**
- * Evidence of a violation: the few operations that have no order, and a sentence that explains
- * them.
+ * Builds the evidence for a violation: a small non-linearizable set of operations and a sentence
+ * that explains it.
  *
- * <p>{@link dev.faultline.checkers.linearizability.evidence.KeyEvidence} is the way in.
+ * <p>The entry point is {@link dev.faultline.checkers.linearizability.evidence.KeyEvidence}.
  *
- * <p>{@code ShrinkerTest} and {@code RemovalTest} hold it.
+ * <p>Tested by {@code ShrinkerTest} and {@code RemovalTest}.
  */
 @NullMarked
 package dev.faultline.checkers.linearizability.evidence;

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of an append-only store, at first the empty string: {@code get}, {@code put s} and {@code
- * append s} (Porcupine's {@code kv} model).
+ * A model of one key of a string store with the operations {@code get}, {@code put s} and {@code
+ * append s} (Porcupine's {@code kv} model). The initial value is the empty string.
  */
 public record AppendKv() implements Model<String> {
 
@@ -78,24 +78,25 @@ public record AppendKv() implements Model<String> {
     };
   }
 
-  /** Returns what is there if {@code json} is told: null stands for the empty text. */
+  /** Returns the string in {@code json}, treating null as the empty string. */
   static String text(Json json) {
     return json instanceof Json.Text(String text) ? text : "";
   }
 
   /**
-   * An append-only store of which some gets are known. If none of the texts that they found begins
-   * with the present one, no get will find it, or what appending makes of it. So all such texts are
-   * one state.
+   * The append model specialized to the results of a history's gets. If the current string is not a
+   * prefix of any result, no get can return it or any extension of it, so all such strings are
+   * merged into one state.
    *
-   * <p>Of appends in flight at once, only the order that the next get tells leads elsewhere.
+   * <p>Among all orders of concurrent appends, only the order that the next get reveals leads to a
+   * different state.
    */
   static final class FoundTexts implements ForwardingModel<String> {
 
     private final AppendKv model;
     private final NavigableSet<String> found = new TreeSet<>();
 
-    /** Longer than all that was found. */
+    /** The merged state: a string longer than every result of a get. */
     private final String neverFound;
 
     FoundTexts(AppendKv model, List<Call> calls) {

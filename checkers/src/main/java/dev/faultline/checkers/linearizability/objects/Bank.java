@@ -15,15 +15,16 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts between which money is moved: {@code transfer {"from": a, "to": b, "amount": n}} and
- * {@code read}, answered with the balance of every account, {@code {a: n, b: m}} or {@code [n, m]}.
+ * A model of bank accounts with the operations {@code transfer {"from": a, "to": b, "amount": n}}
+ * and {@code read}. A read returns the balance of every account, as {@code {a: n, b: m}} or {@code
+ * [n, m]}.
  *
- * <p>It promises what Jepsen's {@code bank} does, which holds under snapshot isolation too: every
- * read finds the same total, and no balance below 0 unless {@code overdraft} is allowed. Whether a
- * read is up to date is not looked at. Unless the total is given, there may be no accounts at
- * first.
+ * <p>It checks the invariants of Jepsen's {@code bank} test, which also hold under snapshot
+ * isolation: every read has the same total, and no balance is negative unless {@code overdraft} is
+ * allowed. It does not detect stale reads. If the total is not given, the first reads may return no
+ * accounts.
  *
- * @param total what there is in all; {@link Json#NULL} if the first read tells
+ * @param total the sum of all balances, or {@link Json#NULL} to infer it from the first read
  */
 public record Bank(String name, Json total, boolean overdraft)
     implements Model<Json>, ObjectAlgorithm {
@@ -48,7 +49,10 @@ public record Bank(String name, Json total, boolean overdraft)
     return isAllowed(call) && (known instanceof Json.Null || known.equals(found)) ? found : null;
   }
 
-  /** The first read that is answered may tell the total; nothing else leaves a trace. */
+  /**
+   * Returns whether {@code call} leaves the state unchanged. The only state change is that the
+   * first successful read fixes the total, if none was given.
+   */
   @Override
   public boolean isReadOnly(Call call) {
     return !tells(call) || accounts(call).isEmpty() || !(total instanceof Json.Null);
@@ -72,7 +76,7 @@ public record Bank(String name, Json total, boolean overdraft)
     };
   }
 
-  /** Decides in O(n): the reads agree, or two of them do not. */
+  /** Decides the history in O(n) by checking that all reads are legal and agree on the total. */
   @Override
   public Conclusion decide(Operations operations) {
     int[] completed = operations.byCompletion();
@@ -93,7 +97,10 @@ public record Bank(String name, Json total, boolean overdraft)
     return new Ordered(() -> completed);
   }
 
-  /** Tells what {@code read} found wrong, which may be another sum than {@code teller} did. */
+  /**
+   * Describes the illegal {@code read}: a negative balance or a wrong total. {@code teller} is the
+   * read that fixed the total, or -1 if there is none.
+   */
   private Contradiction contradiction(Operations operations, int teller, int read) {
     Call call = operations.callOf(read);
     int invocation = operations.invocation(read);

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * The blocks of {@link ZoneAlgorithm} in their order, each laid out as early as it can be: it
- * begins as soon as all before it, and its write, are invoked.
+ * Schedules the ordered blocks of {@link ZoneAlgorithm} as early as possible: a block begins as
+ * soon as its write and all operations of earlier blocks have been invoked.
  */
 final class BlockLayout {
 
@@ -20,7 +20,7 @@ final class BlockLayout {
   private final int[] begins;
   private final int[] places;
 
-  /** Lays out the blocks of {@code sequence}. */
+  /** Schedules the blocks in the order given by {@code sequence}. */
   BlockLayout(ZoneAlgorithm zones, int[] sequence) {
     this.zones = zones;
     space = zones.space;
@@ -53,10 +53,10 @@ final class BlockLayout {
     return place + 1 < begins.length ? begins[place + 1] : Operation.NEVER;
   }
 
-  /** Returns the operations in order, without writes that did not happen. */
+  /** Returns the linearization, omitting the indeterminate writes that did not take effect. */
   int[] order() {
     int[] moments = new int[operations.size()];
-    int[] ranks = new int[moments.length]; // Of what is placed at one moment.
+    int[] ranks = new int[moments.length]; // Breaks ties between equal moments.
     for (int i = 0; i < moments.length; i++) {
       operations.limits().look(i);
       int call = operations.call(i);
@@ -84,8 +84,9 @@ final class BlockLayout {
   }
 
   /**
-   * Returns when something that refutes a value, or no value at all, is placed; never if the value
-   * was written several times, so that it is not known when it is there.
+   * Returns the earliest linearization point of an operation that observed that the value was not
+   * {@code refuted}, or that observed nothing. Returns {@code NEVER} if that value was written
+   * several times, because it is then unknown when the register held it.
    */
   private int momentOfRefusal(int operation, int refuted) {
     int invocation = operations.invocation(operation);

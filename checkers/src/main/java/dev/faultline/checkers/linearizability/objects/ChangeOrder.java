@@ -15,17 +15,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refutes, in O(n log n), histories of an object that counts its changes and tells the count, such
- * as etcd's version and revision, or the token of a fenced lock.
+ * Refutes, in O(n log n), histories of an object that numbers its updates and returns those
+ * sequence numbers, such as etcd's version and revision or a lock's fencing token.
  *
- * <p>The counts give the order of everything that tells one. Contradictions are: two changes with
- * one count; something that completed before something with a lesser count was invoked; two
- * different values of one name at one count, or at counts between which each change is known and
- * none concerns that name. Each refutes the history by itself: no other operation can explain it,
- * not even an indeterminate one. What is not refuted is left to the search, for which counts leave
- * little to choose.
+ * <p>The sequence numbers order all operations that return one. There are three kinds of
+ * contradiction: two updates have the same number; an operation completed before one with a lower
+ * number was invoked; or one key has two different values, either at the same number or at numbers
+ * between which every update is known and none affects that key. Each refutes the history on its
+ * own, because no other operation, not even an indeterminate one, can explain it. Histories that
+ * are not refuted are left to the search, which the numbers constrain tightly.
  *
- * @param position what a call tells, or null if nothing
+ * @param position returns the position that a call's result reveals, or null if it reveals none
  */
 public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
 
@@ -49,7 +49,10 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
 
   private record Placed(int operation, ChangePosition position) {}
 
-  /** Returns two operations of which the one that must come first was invoked too late. */
+  /**
+   * Returns two operations whose sequence numbers contradict their real-time order, or an empty
+   * array if there are none.
+   */
   private static int[] outOfTime(List<Placed> placed, Operations operations) {
     List<Placed> byLatest = new ArrayList<>(placed);
     byLatest.sort(Comparator.comparingLong(one -> one.position().latest()));
@@ -70,7 +73,10 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
     return new int[0];
   }
 
-  /** What is known to be there. */
+  /**
+   * Tracks the known value of each key while the operations are scanned in order of sequence
+   * number.
+   */
   private static final class Values {
 
     private record Known(Json value, long count, int operation) {}
@@ -78,7 +84,8 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
     private final Map<Json, Known> known = new HashMap<>();
 
     /**
-     * Everything since this count is known; before it something changed that no answer tells of.
+     * Every update since this sequence number is known. Before it, there is an update that no
+     * result accounts for.
      */
     private long gaplessSince = Long.MIN_VALUE;
 
@@ -120,8 +127,8 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
     }
 
     /**
-     * Returns the two that contradict each other. Was the second one perhaps the change itself, as
-     * a delete is that found something, then also the one that made the change instead.
+     * Returns the two contradictory operations. If the second could itself have been the update,
+     * like a delete of an existing key, also returns the operation known to have made that update.
      */
     private int[] witness(int before, Placed one) {
       boolean mayChange = one.position().earliest() < one.position().latest();

@@ -5,29 +5,40 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a call, as its answer tells it, among the changes of an object that counts them,
- * such as by a revision or a token.
+ * The position of a call in an object's sequence of numbered updates, as revealed by a revision,
+ * version or token in its result. Update n has position 2n, and the interval between it and the
+ * next update has position 2n + 1.
  *
- * @param earliest after how many changes, doubled, and one more if certainly after the last of them
- * @param latest the same, at the latest; equal to {@code earliest} if the answer leaves no choice
- * @param changes whether the call certainly is the change itself, of which there is one
- * @param seen the values that are known to be there directly after it, by name
+ * @param earliest the earliest possible position
+ * @param latest the latest possible position; equal to {@code earliest} if the position is known
+ *     exactly
+ * @param changes whether the call is known to be the one update with this number
+ * @param seen the values known to be present directly after the call, by key
  */
 public record ChangePosition(long earliest, long latest, boolean changes, Map<Json, Json> seen) {
 
-  /** Greater numbers, of either sign, are not used: they could not be doubled. */
+  /**
+   * The maximum magnitude of a sequence number. Larger ones are ignored, because doubling them
+   * could overflow.
+   */
   private static final long MOST = 1L << 61;
 
   public static @Nullable ChangePosition change(long number, Map<Json, Json> seen) {
     return of(number, 0, 0, true, seen);
   }
 
-  /** Something between the change with a number and the next one. */
+  /**
+   * Returns the position of a call between update {@code number} and the next update, or null if
+   * the number is out of range.
+   */
   public static @Nullable ChangePosition after(long number, Map<Json, Json> seen) {
     return of(number, 1, 1, false, seen);
   }
 
-  /** The change with a number, or something between it and the next one. */
+  /**
+   * Returns the position of a call that either is update {@code number} or lies between it and the
+   * next update, or null if the number is out of range.
+   */
   public static @Nullable ChangePosition changeOrAfter(long number, Map<Json, Json> seen) {
     return of(number, 0, 1, false, seen);
   }

@@ -10,15 +10,17 @@ import dev.faultline.checkers.linearizability.operations.UnsuitableCallException
 import org.jspecify.annotations.Nullable;
 
 /**
- * A counter, at first 0: {@code add n}, {@code add-and-get n}, which answers with the sum, and
- * {@code read}. A read of null is one of 0: no client has touched the counter, so that it is not
- * there.
+ * A model of a counter that starts at 0, with the operations {@code add n}, {@code add-and-get n},
+ * which returns the new sum, and {@code read}. A read of null counts as 0, because a counter may
+ * not exist until it is first updated.
  *
- * @param answer what a number means that {@code add} is answered with
+ * @param answer how to interpret a number returned by {@code add}
  */
 public record Counter(Answer answer) implements Model<Long>, ObjectAlgorithm {
 
-  /** What an addition tells. */
+  /**
+   * What {@code add} returns: nothing meaningful, the sum before the addition, or the sum after it.
+   */
   public enum Answer {
     NOTHING(""),
     SUM_BEFORE("=before"),
@@ -31,7 +33,7 @@ public record Counter(Answer answer) implements Model<Long>, ObjectAlgorithm {
     }
   }
 
-  /** Creates a counter whose additions tell nothing. */
+  /** Creates a counter that ignores the results of {@code add}. */
   public Counter() {
     this(Answer.NOTHING);
   }
@@ -66,14 +68,17 @@ public record Counter(Answer answer) implements Model<Long>, ObjectAlgorithm {
     return tells(call) && !sum(call).equals(Json.of(next)) ? null : (Long) next;
   }
 
-  /** Tells whether {@code call} was answered with the sum. */
+  /** Returns whether the result of {@code call} reveals the counter's value. */
   boolean tells(Call call) {
     return call.answer() == Call.Answer.OK
         && (!call.f().equals(ADD)
             || (answer != Answer.NOTHING && call.result() instanceof Json.Int));
   }
 
-  /** Returns the sum after {@code call}, which {@linkplain #tells tells} it. */
+  /**
+   * Returns the counter's value after {@code call}, whose result must {@linkplain #tells reveal}
+   * it.
+   */
   Json sum(Call call) {
     return call.f().equals(ADD)
             && answer == Answer.SUM_BEFORE

@@ -16,23 +16,27 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Refutes histories of a counter that never goes down, in one walk over the events.
+ * Refutes histories of a non-decreasing counter by checking bounds in one pass over the events.
  *
- * <p>What is seen is at least the sum of what was certainly added before, and at most the sum of
- * what may have been added by then, also by indeterminate additions; and it is no less than what
- * was seen before. A history that keeps to these bounds may still have no order (for any amounts
- * that is the subset-sum problem), and is left to the search, which has little to choose where all
- * additions are alike. With amounts of both signs there are no such bounds.
+ * <p>An observed value must be at least the sum of the additions that completed before the
+ * observation was invoked, and at most the sum of those invoked before it completed, including
+ * indeterminate ones. It must also be at least any value observed earlier in real-time order. A
+ * history within these bounds may still be non-linearizable (for arbitrary amounts this is the
+ * subset-sum problem). Unless {@code ToldSums} decides it, it is left to the search, which has few
+ * choices if all amounts are equal. The bounds do not hold if amounts can be negative.
  *
- * <p>Where a tenth of the answers was lost, this refutes 20,000 operations in 0.04 s; the search
+ * <p>With a tenth of the responses lost, this refutes 20,000 operations in 0.04 s, while the search
  * takes two seconds or gives up ({@code CounterBenchmark}).
  */
 final class CounterBounds {
 
-  /** In how many observations before a wrong one a close look at it is begun. */
+  /**
+   * The number of recent observations to try as the baseline of a small witness for an illegal
+   * observation.
+   */
   private static final int CLOSE = 64;
 
-  /** Sums stay far from where they would overflow. */
+  /** The limit on sums, chosen to stay far from overflow. */
   private static final long MOST = Long.MAX_VALUE / 4;
 
   private static final int NONE = -1;
@@ -41,12 +45,12 @@ final class CounterBounds {
   private final Operations operations;
   private final long[] amounts;
 
-  /** What each saw, after its own addition. */
+  /** The counter value that each operation observed, including its own addition. */
   private final long[] sums;
 
   private final BitSet sees = new BitSet();
 
-  /** Those that saw the counter and completed, the latest last. */
+  /** The completed operations that observed the counter, in order of completion. */
   private final List<Integer> seen = new ArrayList<>();
 
   CounterBounds(Counter counter, Operations operations) {
@@ -88,7 +92,7 @@ final class CounterBounds {
     return true;
   }
 
-  /** Returns what was there before an operation added something itself. */
+  /** Returns the counter value that an operation observed, excluding its own addition. */
   private long before(int operation) {
     return sums[operation] - amounts[operation];
   }
@@ -146,8 +150,9 @@ final class CounterBounds {
   }
 
   /**
-   * Tells that {@code one} saw too little or too much for the {@code additions} since {@code
-   * before}, or since the beginning.
+   * Returns the contradiction that {@code one} observed too low or too high a value, given the
+   * {@code additions} since the observation {@code before}, or since the start if that is {@code
+   * NONE}.
    */
   private Contradiction contradiction(int one, int before, int[] additions, boolean tooMuch) {
     IntStream observers = before == NONE ? IntStream.of(one) : IntStream.of(before, one);
@@ -178,7 +183,9 @@ final class CounterBounds {
     return operations.completion(first) < operations.invocation(second);
   }
 
-  /** Returns the last observations that completed before {@code one}, the latest first. */
+  /**
+   * Returns the recent observations that completed before {@code one} was invoked, latest first.
+   */
   private int[] closeBefore(int one) {
     return IntStream.range(0, Math.min(CLOSE, seen.size()))
         .map(back -> seen.get(seen.size() - 1 - back))

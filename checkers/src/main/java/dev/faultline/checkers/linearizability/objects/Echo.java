@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server that answers with what it was told, as Maelstrom's {@code echo} does: with the value
- * itself, or with a message that has it in its member {@code echo}. It has no state.
+ * A model of a stateless echo server, as in Maelstrom's {@code echo} workload. The result must be
+ * either the argument itself or a message whose {@code echo} member is the argument.
  */
 public record Echo() implements Model<Json> {
 

@@ -17,21 +17,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole etcd key-value store: transactions over keys, with the store's revision.
+ * A model of an entire etcd key-value store, with multi-key transactions and the store's revision.
  *
- * <p>The one function is {@code txn}, a list of
+ * <p>The only function is {@code txn}, whose argument is a list of:
  *
  * <ul>
- *   <li>conditions {@code ["if-value", k, v]}, {@code ["if-version", k, n]}, {@code ["if-mod", k,
- *       n]}: all must hold, else the transaction is refused ({@code compare-failed});
- *   <li>{@code ["get", k, null]}, answered with {@code ["get", k, [value, version, modRevision]]},
- *       with {@code null} if the key is not there, or with the bare value;
+ *   <li>conditions {@code ["if-value", k, v]}, {@code ["if-version", k, n]} and {@code ["if-mod",
+ *       k, n]}. All must hold, or the transaction is refused with {@code compare-failed};
+ *   <li>{@code ["get", k, null]}, which returns {@code ["get", k, [value, version, modRevision]]}.
+ *       The third element may also be the bare value, and is {@code null} if the key is absent;
  *   <li>{@code ["put", k, v]} and {@code ["delete", k, null]}.
  * </ul>
  *
- * <p>Operations take effect in their order. A transaction that changed something raises the
- * revision by one; {@code meta.revision} of an answer is the revision after it, and tells its
- * place.
+ * <p>The operations are applied in list order. A transaction that modifies the store increments the
+ * revision by one. A completion's {@code meta.revision} is the revision after the transaction, and
+ * so reveals its position in the linearization.
  */
 public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
 
@@ -43,13 +43,13 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
       Set.of(GET, PUT, DELETE, "if-value", "if-version", "if-mod");
   private static final int PARTS = 3;
 
-  /** A key that is there. */
+  /** The value and metadata of an existing key. */
   public record Entry(Json value, long version, long modRevision) {}
 
-  /** The store; an empty one has revision 1. */
+  /** The state of the store. The initial store is empty and has revision 1. */
   public record Store(long revision, Map<Json, Entry> entries) {}
 
-  /** What a transaction asks about one key, or was answered. */
+  /** One condition or operation of a transaction, as requested or as returned. */
   public record Part(String word, Json key, Json value) {
 
     boolean changes() {
@@ -110,7 +110,7 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
             return null;
           }
         }
-        default -> {} // A condition, which holds.
+        default -> {} // A condition, already checked above.
       }
     }
     Store after =
@@ -136,7 +136,10 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
     return new ChangeOrder(EtcdKv::position).decide(operations);
   }
 
-  /** Returns what the revision in the answer to {@code call} tells of its place. */
+  /**
+   * Returns the position of {@code call} among the store's updates according to its revision, or
+   * null if that cannot be determined.
+   */
   static @Nullable ChangePosition position(Call call) {
     if (!(revision(call) instanceof Json.Int(long revision))) {
       return null;
@@ -155,7 +158,7 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
             default -> Json.NULL;
           };
       if (value instanceof Json.Array) {
-        return null; // It could be a value, or a value with its version and revision.
+        return null; // Ambiguous: a list value, or a value with version and revision.
       }
       if (!part.isCondition()) {
         seen.put(part.key(), value);
@@ -222,7 +225,7 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
         : seen.equals(entry.value()) || entry.equals(entry(seen));
   }
 
-  /** Returns the revision that the answer to {@code call} tells, or null. */
+  /** Returns the revision in the result of {@code call}, or JSON null if there is none. */
   static Json revision(Call call) {
     return call.answer() == Call.Answer.OK ? elements(call.result()).getFirst() : Json.NULL;
   }
@@ -231,7 +234,10 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
     return parts(call.argument());
   }
 
-  /** Returns the parts of a transaction as they were answered; none if they were not. */
+  /**
+   * Returns a transaction's operations with their results, or an empty list unless it completed
+   * {@code ok}.
+   */
   static List<Part> answers(Call call) {
     return call.answer() == Call.Answer.OK ? parts(elements(call.result()).get(1)) : List.of();
   }
@@ -243,7 +249,7 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
         .toList();
   }
 
-  /** Returns what a get found, or null if it told no version and revision. */
+  /** Parses the result of a get, or returns null if it has no version and revision. */
   static @Nullable Entry entry(Json seen) {
     return seen instanceof Json.Array(List<Json> words)
             && words.size() == PARTS
@@ -258,16 +264,19 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
   }
 
   /**
-   * A store of which some revisions are known: who made them, and what was there afterwards. So a
-   * transaction without an answer that made another revision than it seems is found out at once,
-   * and not only when the next client looks at the key.
+   * The store model specialized to a history that reveals, for some revisions, which transaction
+   * created them and which values they contained. The search then rejects an indeterminate
+   * transaction at the wrong revision immediately, rather than at the next read of the key.
    */
   static final class ToldStore implements ForwardingModel<Store> {
 
     private final EtcdKv model;
     private final Map<Json, Call> makers = new HashMap<>();
 
-    /** What gets found right after a revision, by key; those that were not told are null. */
+    /**
+     * The results of gets, by revision and then by key. Those with an unknown revision are stored
+     * under JSON null.
+     */
     private final Map<Json, Map<Json, Json>> found = new HashMap<>();
 
     ToldStore(EtcdKv model, List<Call> calls) {
@@ -283,7 +292,8 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
               .filter(answer -> answer.word().equals(GET))
               .forEach(answer -> {
                 found(told, answer);
-                // A list that was put may be found as it is, without its version and revision.
+                // The result may be a stored list value rather than a value with version and
+                // revision.
                 Entry entry = put.contains(answer.value()) ? null : entry(answer.value());
                 found(entry == null ? Json.NULL : Json.of(entry.modRevision()), answer);
               });

@@ -13,19 +13,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that hands out fencing tokens, at first free: {@code acquire} answers with a token greater
- * than all before, {@code release} may name the token that it gives back.
+ * A model of a lock with fencing tokens, initially free. {@code acquire} returns a token greater
+ * than all earlier ones, and {@code release} may specify the token that it releases.
  *
- * <p>A token may be a number, or stand as text or in a map. An answer in which none is found, and
- * which does not only repeat the question, is not understood: a lock must not pass for one whose
- * tokens grow because they could not be read.
+ * <p>A token may be a number, a string or a member of a map. A non-null result that contains no
+ * token and does not simply echo the argument is rejected as malformed, so that a lock cannot pass
+ * merely because its tokens could not be parsed.
  *
- * <p>The token of an acquisition whose answer was lost is taken to be the least possible one: that
- * leaves most room for those that follow.
+ * <p>An indeterminate acquisition is assumed to have received the lowest possible token, which
+ * constrains later acquisitions least.
  */
 public record FencedLock() implements Lock<FencedLock.State> {
 
-  /** The lock, with the last token handed out, or at least that one if it is not exact. */
+  /**
+   * Whether the lock is held, and the last token issued. If {@code exact} is false, the token is
+   * only a lower bound.
+   */
   record State(boolean held, long token, boolean exact) {}
 
   @Override
@@ -87,8 +90,9 @@ public record FencedLock() implements Lock<FencedLock.State> {
   }
 
   /**
-   * Decides most histories in O(n log n): refutes what contradicts the order of the tokens, and
-   * what no mutex could do. Otherwise the order that a mutex has mostly suits the tokens too.
+   * Decides most histories in O(n log n). It refutes those that contradict the token order or are
+   * illegal for a plain mutex. Otherwise it checks whether the mutex's linearization is also legal
+   * for the tokens, which it usually is.
    */
   @Override
   public Conclusion decide(Operations operations) {

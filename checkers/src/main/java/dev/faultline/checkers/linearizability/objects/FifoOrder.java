@@ -29,25 +29,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides a FIFO queue into which each value is put once: walks the events, and places every
- * operation when it has to be.
+ * Decides linearizability of a FIFO queue in which each value is enqueued once, by greedily
+ * constructing a linearization in event order. Below, a <em>put</em> is an enqueue and a
+ * <em>take</em> is a dequeue.
  *
- * <p>Puts are placed as late as can be, at their completions, after those in flight whose values
- * were out before this one could be taken. Takes are placed as early as can be, as soon as their
- * value is in front. So at no moment must more be inside. If a value is not in front in time, there
- * are two that each must be ahead of the other; if a take that found nothing never meets an empty
- * queue, values that are certainly inside follow each other all the time. Both have no order, and
- * everything else has one (Henzinger, Sezgin &amp; Vafeiadis, "Aspect-Oriented Linearizability
- * Proofs", CONCUR 2013; Bouajjani, Emmi, Enea &amp; Hamza, "On Reducing Linearizability to State
- * Reachability", ICALP 2015). The order is replayed before it is believed.
+ * <p>A put is linearized as late as possible, at its completion, after any puts in flight whose
+ * values were taken before the take of its own value was invoked. A take is linearized as early as
+ * possible, as soon as its value is at the head. The queue therefore never holds more values than
+ * necessary. If a value does not reach the head in time, there are two values that must each
+ * precede the other. If a take that returned nothing never sees an empty queue, its whole interval
+ * is covered by values that were certainly in the queue. Neither pattern is linearizable, and every
+ * other history is (Henzinger, Sezgin &amp; Vafeiadis, "Aspect-Oriented Linearizability Proofs",
+ * CONCUR 2013; Bouajjani, Emmi, Enea &amp; Hamza, "On Reducing Linearizability to State
+ * Reachability", ICALP 2015). The linearization is verified by replay.
  *
- * <p><b>Indeterminate takes</b> are given, first, to values that no other take took and that must
- * be out of the way: before a later value is taken, or for a take that found nothing. All of them
- * are alike once they are invoked, and values that are left stay, so that the earliest moment is as
- * good as any. If there are too few, there is no order.
+ * <p><b>Indeterminate takes</b> are assigned beforehand to values that no completed take returned
+ * but that must have left the queue, either before a later value was taken or before a take that
+ * returned nothing. Once invoked, all indeterminate takes are interchangeable, and unassigned
+ * values stay in the queue, so the earliest assignment is as good as any. If there are too few of
+ * them, the history is not linearizable.
  *
- * <p>Of equal values the one that was put in first is taken first. An order is then one all the
- * same, and that there is none proves nothing.
+ * <p>Equal values are paired with their takes in the order in which they were enqueued. A
+ * linearization found this way is still valid, but failing to find one then proves nothing.
  */
 final class FifoOrder {
 
@@ -56,13 +59,16 @@ final class FifoOrder {
   private final Operations operations;
   private final Set<Json> repeated = new HashSet<>();
 
-  /** Which operations put something in: asked for several times at each step. */
+  /** Whether each operation is a put. Cached because it is queried several times per step. */
   private final boolean[] puts;
 
   /** The take of each put and the put of each take, or {@link #NONE}. */
   private final int[] partner;
 
-  /** For each put the invocation of its take, and the last moment at which that can be placed. */
+  /**
+   * For each put, the invocation of its take; {@code lastTake} holds the latest possible
+   * linearization point of that take.
+   */
   private final int[] firstTake;
 
   private final int[] lastTake;
@@ -86,7 +92,7 @@ final class FifoOrder {
       Json value = value(i);
       if (isPut(i) && !Operations.isCompletion(event)) {
         if (value instanceof Json.Null || open.containsKey(value)) {
-          repeated.add(value); // Null is also the answer of a take that found nothing.
+          repeated.add(value); // Null is ambiguous with the result of a take on an empty queue.
         }
         open.computeIfAbsent(value, unused -> new ArrayDeque<>()).add(i);
       } else if (!isPut(i) && Operations.isCompletion(event) && !(value instanceof Json.Null)) {
@@ -103,7 +109,7 @@ final class FifoOrder {
     lastTake[put] = last;
   }
 
-  /** Returns the operations but those on values that cannot be told apart. */
+  /** Returns all operations except those on values that are enqueued more than once or are null. */
   int[] withoutRepeated() {
     return all(i -> isLostTake(i) || !repeated.contains(value(i))).toArray();
   }
@@ -127,7 +133,8 @@ final class FifoOrder {
   }
 
   /**
-   * Gives indeterminate takes to values that must be out of the way; tells if there are too few.
+   * Assigns indeterminate takes to values that must have left the queue. Returns null on success,
+   * and a contradiction or an undecided result if there are too few.
    */
   private @Nullable Conclusion lend() {
     Deque<Integer> takes = new ArrayDeque<>();
@@ -182,7 +189,10 @@ final class FifoOrder {
     return null;
   }
 
-  /** Tells that no take is left for {@code value}, which is in the way of {@code take}. */
+  /**
+   * Returns the contradiction that no indeterminate take remains to remove {@code value}, which
+   * blocks {@code take}.
+   */
   private Contradiction tooFew(Set<Integer> evidence, int value, int take) {
     return Contradiction.of(evidence.stream())
         .told(
@@ -249,12 +259,18 @@ final class FifoOrder {
         : ObjectAlgorithm.UNDECIDED;
   }
 
-  /** Returns when {@code put} is over at the latest: what was taken had been put in. */
+  /**
+   * Returns the latest possible linearization point of {@code put}: its completion, or that of its
+   * take if earlier.
+   */
   private int lastPut(int put) {
     return Math.min(operations.completion(put), lastTake[put]);
   }
 
-  /** Finds a value that was there before {@code late} and was not taken before it. */
+  /**
+   * Finds a witness of a FIFO violation: a value enqueued before {@code late} but not dequeued
+   * before it.
+   */
   private Conclusion overtaken(int late) {
     return all(this::isPut)
         .filter(put -> lastPut(put) < operations.invocation(late))
@@ -267,7 +283,10 @@ final class FifoOrder {
         .orElse(ObjectAlgorithm.UNDECIDED);
   }
 
-  /** Finds the fewest values of which one was inside whenever {@code take} can have looked. */
+  /**
+   * Finds a smallest set of values whose time in the queue covers the whole interval of {@code
+   * take}, which found the queue empty.
+   */
   private Conclusion covered(int take) {
     List<Integer> cover = new ArrayList<>();
     int moment = operations.invocation(take);
@@ -292,7 +311,7 @@ final class FifoOrder {
         .told(ObjectAnomaly.NOT_EMPTY, wording -> neverEmpty(wording, take, inside));
   }
 
-  /** Tells that something was inside all the time while {@code take} found nothing. */
+  /** Describes a {@code take} that found the queue empty although it held a value throughout. */
   private String neverEmpty(Wording wording, int take, List<Integer> inside) {
     String values = inside.stream().sorted().map(this::text).collect(Collectors.joining(", "));
     return wording.told(operations.invocation(take), "found the queue empty")
@@ -301,7 +320,10 @@ final class FifoOrder {
             : ", but it held at least one of " + values + " the whole time");
   }
 
-  /** Tells that the value of {@code late} was taken while that of {@code put} was still inside. */
+  /**
+   * Describes that the value of {@code late} was dequeued while the earlier value of {@code put}
+   * was still in the queue.
+   */
   private String tooEarly(Wording wording, int put, int late) {
     return "%s, but %s, enqueued %s before %s, was still in the queue"
         .formatted(

@@ -7,13 +7,19 @@ import dev.faultline.checkers.linearizability.operations.Refusals;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
 import org.jspecify.annotations.Nullable;
 
-/** A lock of any kind: it is acquired and released, and neither leaves it as it is. */
+/**
+ * The common interface of lock models, whose operations are {@code acquire} and {@code release}.
+ * Neither is read-only.
+ */
 interface Lock<S> extends Model<S>, ObjectAlgorithm {
 
   String ACQUIRE = "acquire";
   String RELEASE = "release";
 
-  /** It is not known whether it was taken, or whether there was no time to look. */
+  /**
+   * Returns whether the result is negative, as for a failed try-lock. Such a result does not reveal
+   * whether the lock was held or the attempt timed out.
+   */
   @Override
   default boolean isRefused(Call call) {
     return Refusals.isNo(call.result());

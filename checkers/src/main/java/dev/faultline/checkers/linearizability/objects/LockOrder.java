@@ -12,24 +12,26 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides a lock or semaphore that does not tell who has it, in O(n log n).
+ * Decides linearizability of a lock or semaphore that does not track owners, in O(n log n).
  *
- * <p>All acquisitions are alike, and so are all releases; there are never fewer of the former than
- * of the latter, nor more than {@code permits} beyond them. The events are walked in order, and an
- * operation is placed only at its completion, if need be after one of the other kind, of those in
- * flight the one that is due first; those that never complete come last. What is put off could
- * still be placed later, and of two that are alike the one that is due first can take the place of
- * the other, so that this choice is as good as any: if it fails, there is no order.
+ * <p>All acquisitions are interchangeable, and so are all releases. At every point, acquisitions
+ * minus releases must be between 0 and {@code permits}. The algorithm processes events in order and
+ * linearizes an operation only at its completion. If necessary, it first linearizes the operation
+ * of the other kind in flight that completes earliest, with indeterminate ones last. A postponed
+ * operation can still be linearized later, and of two interchangeable operations the one that
+ * completes first can replace the other. This greedy choice is therefore as good as any: if it
+ * fails, no linearization exists.
  *
- * <p>A contradiction is a span of time in which there are more of one kind than the permits, and
- * all of the other kind that can have come between, allow.
+ * <p>The witness of a contradiction is an interval in which the operations of one kind outnumber,
+ * by more than the number of permits, all operations of the other kind that could have taken effect
+ * in it.
  */
 final class LockOrder {
 
   private final Operations operations;
   private final int permits;
 
-  /** Those in flight that have no place yet, the one that is due first in front. */
+  /** The acquisitions in flight that have not been linearized, in order of completion. */
   private final NavigableSet<Integer> acquisitions;
 
   private final NavigableSet<Integer> releases;
@@ -80,8 +82,9 @@ final class LockOrder {
   }
 
   /**
-   * Returns those in the last span of time in which there are too many like {@code blocked}, or all
-   * that were placed if only the beginning tells.
+   * Returns the operations in the latest interval with too many operations of the same kind as
+   * {@code blocked}. If the contradiction depends on the initial state, returns all operations
+   * linearized so far and {@code blocked}.
    */
   private Contradiction tooMany(int blocked) {
     int end = operations.completion(blocked);
@@ -98,7 +101,8 @@ final class LockOrder {
     for (int at = events.length - 1; at >= 0 && surplus <= permits; at--) {
       int operation = events[at] >> 1;
       boolean alike = acquires(operation) == acquires(blocked);
-      // Those that are alike were also invoked in it, the others can have begun before.
+      // Operations of the same kind must be invoked within the interval; the others need only
+      // complete in it.
       if (operations.completion(operation) <= end && alike != Operations.isCompletion(events[at])) {
         span.add(operation);
         surplus += alike ? 1 : -1;

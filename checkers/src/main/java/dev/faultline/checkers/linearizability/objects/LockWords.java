@@ -14,21 +14,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a lock did wrong by who had it: {@code client 3 acquired the lock at 7 s while client 2
- * had held it since 5 s}.
+ * Describes a lock violation in terms of who held the lock: {@code client 3 acquired the lock at 7
+ * s while client 2 had held it since 5 s}.
  *
- * <p>A lock is got when that is answered, and released when that is asked for. What is kept of a
- * violation has no order, so whoever is named had not released the lock yet.
+ * <p>The time shown for an acquisition is its completion, and for a release its invocation. The
+ * kept operations of a violation are not linearizable, so the named holder cannot have released the
+ * lock yet.
  *
- * @param lock what is got and released
- * @param it the same where it was named before
- * @param taken when it cannot be got
- * @param free when it cannot be released
- * @param hasTokens whether acquisitions are answered with fencing tokens
+ * @param lock the noun for what is acquired and released, such as "the lock"
+ * @param it the pronoun for later mentions
+ * @param taken the phrase for why an acquisition is illegal
+ * @param free the phrase for why a release is illegal
+ * @param hasTokens whether acquisitions return fencing tokens
  */
 record LockWords(String lock, String it, String taken, String free, boolean hasTokens) {
 
-  /** So many operations beside the impossible one are counted, not told. */
+  /**
+   * With this many other operations or more, the message gives their count instead of listing them.
+   */
   private static final int MOST_TOLD = 4;
 
   static final LockWords FENCED = ofLock("when it was free", true);
@@ -68,7 +71,10 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
             blocked));
   }
 
-  /** Returns what cannot be placed; of two acquisitions the one that was answered last. */
+  /**
+   * Returns the operation to blame: the blocked one, or the last to complete if all are completed
+   * acquisitions.
+   */
   private static Operation last(Violation violation) {
     boolean areAlike =
         violation.kept().stream().allMatch(each -> acquires(each) && !each.isIndeterminate());
@@ -77,7 +83,10 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
         : violation.blocked();
   }
 
-  /** Returns what was wrong if that shows by who had the lock, {@code holder}; else null. */
+  /**
+   * Describes the conflict with the acquisition {@code holder}, or returns null if that does not
+   * explain the violation.
+   */
   private @Nullable String byHolder(Operation blocked, Operation holder, Wording wording) {
     Long before = token(holder);
     Long after = token(blocked);
@@ -115,7 +124,7 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
     return operation.call().f().equals(Lock.ACQUIRE);
   }
 
-  /** Returns the fencing token that an operation told, if it did. */
+  /** Returns the fencing token of an operation, or null if it has none. */
   private @Nullable Long token(Operation operation) {
     Json told = acquires(operation) ? operation.call().result() : operation.call().argument();
     return hasTokens && told instanceof Json.Int(long token) ? token : null;

@@ -14,10 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several registers, each at first {@code initialValue}, read and written at once: {@code txn
- * [["r", k, null], ["w", k, v]]}, with reads filled in on completion; {@code read} and {@code
- * write}, {@code get} and {@code set} are understood for {@code r} and {@code w}, and the function
- * may have any name.
+ * A model of several registers that are read and written in atomic transactions, each starting at
+ * {@code initialValue}. A transaction has the form {@code txn [["r", k, null], ["w", k, v]]}, and
+ * its completion fills in the values read. {@code read} and {@code get} are accepted for {@code r},
+ * and {@code write} and {@code set} for {@code w}. The function may have any name.
  */
 public record MultiRegister(Json initialValue) implements Model<Map<Json, Json>> {
 

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register that is also counted in, as a key of Redis is: what {@link Register} understands, and
- * {@code add n}, answered like that of a {@link Counter}.
+ * A model of a register that is also a counter, like a Redis key. It supports the operations of
+ * {@link Register}, and {@code add n} as in {@link Counter}.
  *
- * <p>Such stores keep numbers as texts, and have nothing where a client may see 0 or an empty text.
- * So {@code "5"} is 5 here, and nothing is 0.
+ * <p>Such stores keep numbers as strings, and a client may see an absent key as 0 or an empty
+ * string. This model therefore treats {@code "5"} as 5, and null and the empty string as 0.
  *
- * @param counter what additions tell
+ * @param counter the counter model that interprets the results of additions
  */
 public record NumberRegister(Counter counter) implements Model<Json> {
 

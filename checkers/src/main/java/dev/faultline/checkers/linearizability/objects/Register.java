@@ -21,11 +21,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register: {@code read}, {@code write v}, deletions, and, if {@code withCas}, {@code cas
- * [expected, new]}.
+ * A model of a register with the operations {@code read}, {@code write v}, {@code delete} and, if
+ * {@code withCas} is true, {@code cas [expected, new]}.
  *
- * @param initial what it holds at first
- * @param deleted what a deletion leaves
+ * @param initial the initial value
+ * @param deleted the value after a deletion
  */
 public record Register(String name, boolean withCas, Json initial, Json deleted)
     implements Model<Json> {
@@ -35,7 +35,7 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
   private static final String CAS = "cas";
   private static final String DELETE = "delete";
 
-  /** Creates a register in which {@code delete} leaves null. */
+  /** Creates a register in which {@code delete} writes null. */
   public Register(String name, boolean withCas, Json initial) {
     this(name, withCas, initial, Json.NULL);
   }
@@ -45,16 +45,20 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
     return call.f().equals(DELETE) ? new Call(WRITE, deleted, call.result(), call.answer()) : call;
   }
 
-  /** Stands for an initial value that each key has of its own, and that only reads show. */
+  /**
+   * A placeholder for an initial value that may differ between keys and is inferred from each key's
+   * reads.
+   */
   public static final Json FOUND = new Json.Obj(Map.of("found", Json.NULL));
 
   /**
-   * Returns the register that the operations which {@code invocations} begin are of. Where it held
-   * something before them, that is what was found first, if no write of it had begun by then and no
-   * change was over; otherwise null.
+   * Returns this model specialized to the key whose operations start at {@code invocations}. If the
+   * initial value is {@code FOUND}, it becomes the first value observed, provided that no write of
+   * that value was invoked before the observation completed, and no write at all completed before
+   * the observation was invoked. Otherwise it becomes null.
    *
-   * <p>A key that is not there may be read as the initial value, such as an empty text. So {@code
-   * delete} leaves that unless null was read.
+   * <p>A system may return an explicit initial value, such as an empty string, for an absent key.
+   * {@code delete} therefore restores such an initial value, unless some read returned null.
    */
   public Register in(History history, int[] invocations) {
     if (!initial.equals(FOUND)) {

@@ -21,14 +21,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises the anomalies of a register that have a name.
+ * Classifies a register's linearizability violation as a named anomaly, such as a stale read or a
+ * lost update.
  *
- * <p>Throughout, {@code blocked} is the operation that cannot be placed and {@code seen} the value
- * that it saw.
+ * <p>Throughout this class, {@code blocked} is the operation that cannot be linearized and {@code
+ * seen} is the value that it observed.
  */
 public final class RegisterAnomalies {
 
-  /** What could not be shrunk to fewer operations is of no shape that has a name. */
+  /** The maximum size of a counterexample to classify. Larger ones match no named anomaly. */
   private static final int MOST_KEPT = 100;
 
   private final Model<?> model;
@@ -49,7 +50,9 @@ public final class RegisterAnomalies {
     wasInitial = seen.equals(model.initial());
   }
 
-  /** Returns the most telling anomaly of a register, if one fits. */
+  /**
+   * Returns an explanation for the most specific anomaly that matches {@code violation}, if any.
+   */
   public static Optional<Explanation> find(Model<?> model, Violation violation) {
     return violation.kept().size() > MOST_KEPT
         ? Optional.empty()
@@ -72,11 +75,13 @@ public final class RegisterAnomalies {
   }
 
   /**
-   * Two operations changed a value that was there only once. Neither has to be the one that cannot
-   * be placed: often this is a read of what one of the two left.
+   * Detects a lost update: two operations replaced a value that the register held only once.
+   * Neither has to be the blocked operation, which is often a read of a value that one of them
+   * wrote.
    */
   private Optional<Explanation> forked() {
-    // Those kept know only what was known when the one that cannot be placed was answered.
+    // The kept operations lack results that arrived after the blocked one completed, so look them
+    // up in the full list.
     Set<Integer> kept =
         violation.kept().stream().map(Operation::invocation).collect(Collectors.toSet());
     Map<Json, List<Operation>> changes = new LinkedHashMap<>();
@@ -114,7 +119,7 @@ public final class RegisterAnomalies {
     return Optional.of(new Explanation(ObjectAnomaly.LOST_UPDATE, sentence, writers, later));
   }
 
-  /** The value was written only by an operation that was reported as definitely failed. */
+  /** Detects an aborted read: the value was written only by an operation that definitely failed. */
   private Optional<Explanation> failedWrite() {
     return violation.failed().stream()
         .filter(o -> seen.equals(leaves(o)) && o.invocation() < blocked.completion())
@@ -143,7 +148,10 @@ public final class RegisterAnomalies {
                 List.of(writer)));
   }
 
-  /** Several processes saw the old value after an acknowledged write that no operation ever saw. */
+  /**
+   * Detects a lost write: several processes read the old value after an acknowledged write that no
+   * operation ever observed.
+   */
   private Optional<Explanation> lostWrite() {
     return overwriter()
         .filter(write -> finders(valueOf(write)).findAny().isEmpty() && !comesAndGoes(write))
@@ -159,7 +167,10 @@ public final class RegisterAnomalies {
                 lastWriter()));
   }
 
-  /** The value that was overwritten is back, and later operations see it too. */
+  /**
+   * Detects a resurrected value: an overwritten value reappeared, and later operations observed it
+   * too.
+   */
   private Optional<Explanation> cameBack() {
     Operation write = overwriter().orElse(null);
     Operation later =
@@ -189,8 +200,8 @@ public final class RegisterAnomalies {
   }
 
   /**
-   * Tells whether after {@code since} another value was seen, and then {@code seen} again. Some
-   * node still has the old value then; the object has not gone back to it.
+   * Returns whether, after {@code since}, another value was observed and then {@code seen} again.
+   * That suggests that one node still has the old value, not that the register reverted to it.
    */
   private boolean comesAndGoes(Operation since) {
     int other =
@@ -209,7 +220,10 @@ public final class RegisterAnomalies {
             new Explanation(ObjectAnomaly.STALE_READ, afterAcknowledged(write), lastWriter()));
   }
 
-  /** Another value was seen in between, though the value seen was written only once. */
+  /**
+   * Detects a non-monotonic read: a newer value was observed before {@code seen}, which was written
+   * only once.
+   */
   private Optional<Explanation> wentBack() {
     if (timesWritten() > 1) {
       return Optional.empty();
@@ -237,9 +251,13 @@ public final class RegisterAnomalies {
     return wording.client(operation.invocation());
   }
 
-  /** The latest acknowledged write of another value that came after every write of {@code seen}. */
+  /**
+   * Returns the latest acknowledged write of another value that follows the writes of {@code seen}
+   * and precedes the blocked operation.
+   */
   private Optional<Operation> overwriter() {
-    // What was written once was there when it had been seen, though its write was never answered.
+    // If the value was written only once, its first observation proves that the write had taken
+    // effect, even if that write is indeterminate.
     int firstSeen =
         timesWritten() > 1
             ? Integer.MAX_VALUE
@@ -257,7 +275,10 @@ public final class RegisterAnomalies {
     return found != null && !found.equals(seen) && !seen.equals(leaves(operation));
   }
 
-  /** Tells whether {@code seen} had certainly been there when {@code other} saw another value. */
+  /**
+   * Returns whether the register certainly held {@code seen} before {@code other} observed a
+   * different value.
+   */
   private boolean isOlderThan(Operation other) {
     return wasInitial
         || writersBefore().allMatch(writer -> writer.precedes(other))
@@ -268,12 +289,18 @@ public final class RegisterAnomalies {
     return writersBefore().count() + (wasInitial ? 1 : 0);
   }
 
-  /** The last write of {@code seen}, which shows where the value came from; none if initial. */
+  /**
+   * Returns the last write of {@code seen}, to show where the value came from, or an empty list if
+   * it is only the initial value.
+   */
   private List<Operation> lastWriter() {
     return writersBefore().max(Comparator.comparingInt(Operation::invocation)).stream().toList();
   }
 
-  /** Tells whether {@code later} may have seen what was written after {@code overwriting}. */
+  /**
+   * Returns whether {@code seen} may have been written again after {@code overwriting}, in time for
+   * {@code later} to observe it.
+   */
   private boolean mayBeWrittenAgain(Operation overwriting, Operation later) {
     return writers().anyMatch(o -> !o.precedes(overwriting) && o.invocation() < later.completion());
   }
@@ -287,7 +314,7 @@ public final class RegisterAnomalies {
   }
 
   private Stream<Operation> writers(Json value) {
-    // An operation that leaves the value that it found writes nothing.
+    // A compare-and-set from a value to itself does not count as a write.
     return all.stream().filter(o -> value.equals(leaves(o)) && !value.equals(needs(o)));
   }
 

@@ -18,15 +18,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock, or a semaphore, at first free: {@code acquire} takes a permit, and {@code release} gives
- * one back.
+ * A model of a lock or semaphore, initially free. {@code acquire} takes a permit and {@code
+ * release} returns one.
  *
  * @param name the model's name
- * @param asksWhoCalled whether a permit is given back by who took it; the process that calls is
- *     taken for the owner. Otherwise all processes are one owner
- * @param owners how many owners may have permits at once
- * @param holds how many permits one owner may have at once
- * @param permits how many there are
+ * @param asksWhoCalled whether only the owner of a permit may release it, the owner being the
+ *     process that acquired it. If false, all processes count as one owner
+ * @param owners the maximum number of owners that hold permits at the same time
+ * @param holds the maximum number of permits that one owner may hold
+ * @param permits the total number of permits
  */
 public record Semaphore(String name, boolean asksWhoCalled, int owners, int holds, int permits)
     implements Lock<Map<Json, Integer>> {
@@ -41,7 +41,7 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
     return new Semaphore("owned-mutex", true, 1, 1, 1);
   }
 
-  /** A mutex that its owner may acquire again, and releases as often. */
+  /** Returns a mutex that its owner may acquire repeatedly, and must release as many times. */
   public static Semaphore reentrant() {
     return new Semaphore("reentrant-mutex", true, 1, UNLIMITED, UNLIMITED);
   }
@@ -54,7 +54,9 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
     return new Semaphore("owned-semaphore", true, UNLIMITED, UNLIMITED, permits);
   }
 
-  /** Returns how many permits each owner has. */
+  /**
+   * Returns the initial state, an empty map from each owner to the number of permits that it holds.
+   */
   @Override
   public Map<Json, Integer> initial() {
     return Map.of();
@@ -97,14 +99,14 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
   }
 
   /**
-   * Decides a lock that knows its owners, in O(n log n), where each of them does one thing after
-   * the other.
+   * Decides a lock with owners in O(n log n), provided that each owner's operations are sequential.
    *
-   * <p>To acquire as late and to release as early as possible is best for all operations: each
-   * acquisition is placed at its completion and each release at its invocation. If one is not
-   * possible then, it was so in no order. An acquisition without an answer is best taken for none,
-   * and such a release for one if it is possible; that is right as long as its owner does nothing
-   * afterwards, which could tell. Otherwise the search decides.
+   * <p>Acquiring as late and releasing as early as possible constrains all other operations least,
+   * so each acquisition is linearized at its completion and each release at its invocation. An
+   * operation that is illegal there is illegal in every order. An indeterminate acquisition is best
+   * assumed not to have taken effect, and an indeterminate release to have taken effect if it is
+   * legal. This is sound as long as the owner performs no later operation, which could reveal the
+   * outcome. Otherwise the history is left to the search.
    */
   private Conclusion decideByOwner(Operations operations) {
     if (!isOneAfterTheOther(operations)) {
@@ -129,7 +131,7 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
     return new Ordered(() -> placed.stream().mapToInt(operation -> operation).toArray());
   }
 
-  /** Tells whether no owner does anything before what it did last has completed. */
+  /** Returns whether every owner invokes an operation only after its previous one has completed. */
   private static boolean isOneAfterTheOther(Operations operations) {
     Map<Json, Integer> busyUntil = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
@@ -141,7 +143,10 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
     return true;
   }
 
-  /** Returns what is impossible after those {@code placed}, with who has the lock then. */
+  /**
+   * Returns a witness consisting of the operation that is illegal after those in {@code placed},
+   * and the acquisitions still held at that point.
+   */
   private Contradiction withHolders(Operations operations, List<Integer> placed, int impossible) {
     Map<Json, Deque<Integer>> held = new HashMap<>();
     for (int operation : placed) {
@@ -153,7 +158,7 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
         int unused = own.removeLast();
       }
     }
-    // That others have a permit tells nothing of a release, unless there can be only one owner.
+    // Other holders are irrelevant to an illegal release, unless the lock allows only one owner.
     long telling =
         operations.callOf(impossible).f().equals(ACQUIRE) ? placed.size() : owners == 1 ? 1 : 0;
     return Contradiction.of(

@@ -13,13 +13,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values in a row, at first none: a FIFO queue ({@code enqueue x}, {@code dequeue}) or a stack
- * ({@code push x}, {@code pop}). What is taken from nothing is null.
+ * A model of an initially empty sequence: a FIFO queue ({@code enqueue x}, {@code dequeue}) or a
+ * stack ({@code push x}, {@code pop}). Removing from an empty sequence returns null.
  *
  * @param name the model's name
- * @param put the function that adds a value at the end
- * @param take the function that takes one away and answers with it
- * @param fromTheFront whether it is taken from the front, otherwise from the end
+ * @param put the function that appends a value
+ * @param take the function that removes and returns a value
+ * @param fromTheFront whether values are removed from the front (a queue) rather than the end (a
+ *     stack)
  */
 public record Sequence(String name, String put, String take, boolean fromTheFront)
     implements Model<List<Json>>, ObjectAlgorithm {
@@ -55,8 +56,9 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
   }
 
   /**
-   * Decides queues, and refutes stacks and queues of which a value was taken more often than it had
-   * been put in. Where values were put in more than once, a queue is also refuted by the others.
+   * Refutes a queue or stack history in which a value was removed more often than it was added, and
+   * otherwise tries to decide a queue history. If some values were enqueued more than once, the
+   * operations on the remaining values can still refute it.
    */
   @Override
   public Conclusion decide(Operations operations) {
@@ -70,7 +72,7 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
     if (conclusion instanceof Ordered || once.length == operations.size()) {
       return conclusion;
     }
-    // From an order of all operations a value can be taken away, and it is one of the others.
+    // Removing all operations on one value from a linearization leaves a linearization of the rest.
     return new FifoOrder(operations.only(once), this).decide()
             instanceof Contradiction(var witness, var words)
         ? new Contradiction(witness.stream().map(i -> once[i]).toList(), words)

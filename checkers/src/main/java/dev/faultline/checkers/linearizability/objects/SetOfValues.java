@@ -15,15 +15,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set, at first empty: {@code add x}, {@code remove x}, {@code contains x}, which answers with
- * {@code true} or {@code false}, and {@code read}, which answers with all elements in any order.
+ * A model of an initially empty set with the operations {@code add x}, {@code remove x}, {@code
+ * contains x}, which returns {@code true} or {@code false}, and {@code read}, which returns all
+ * elements in any order.
  *
- * <p>{@code write x} is another word for {@code add x}, as Jepsen's tests of causal order have it,
- * and {@code delete x} one for {@code remove x}.
+ * <p>{@code write x} is a synonym for {@code add x}, as in Jepsen's causal-order tests, and {@code
+ * delete x} is a synonym for {@code remove x}.
  *
- * <p>A {@code read} of null finds no element: a set that no client has touched is not there.
+ * <p>A {@code read} that returns null counts as empty, because a set may not exist until it is
+ * first updated.
  *
- * <p>An {@code add} or {@code remove} that answers with a boolean tells whether the set changed.
+ * <p>If {@code add} or {@code remove} returns a boolean, it indicates whether the set changed.
  */
 public record SetOfValues() implements Model<Set<Json>>, ObjectAlgorithm {
 

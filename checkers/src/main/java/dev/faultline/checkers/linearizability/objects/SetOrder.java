@@ -25,20 +25,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides a set that only grows: walks the events, and places every operation when it has to be.
+ * Decides linearizability of a grow-only set by processing the events in order and linearizing each
+ * operation as late as possible.
  *
- * <p>An element is added when its {@code add} completes, or when an operation completes that found
- * it. Before that come all in flight that did not find it, the reads of the fewest elements first,
- * each after what it found. Nothing is chosen, and nothing happens earlier than it must: where that
- * fails there is no order.
+ * <p>An element is added when its {@code add} completes, or when an operation that observed it
+ * completes. All queries in flight that did not observe it are linearized before that: the smallest
+ * reads first, each after the additions that it observed. The algorithm makes no choices and
+ * linearizes nothing earlier than necessary, so if it fails, no linearization exists.
  *
- * <p>Of several additions of one element the first counts. An indeterminate one happened if an
- * operation saw its element, and is otherwise left out. A set from which something is removed, or
- * that tells whether it changed, is not decided here.
+ * <p>If an element is added several times, the first addition counts. An indeterminate addition
+ * took effect if some operation observed its element, and is omitted otherwise. Histories with
+ * removals, or with additions that return whether the set changed, are left undecided.
  */
 final class SetOrder {
 
-  /** What a question in flight is going to find: an element less, or all of a read. */
+  /**
+   * The result of a query in flight: either the element that a {@code contains} did not find, or
+   * all elements that a read returned.
+   */
   private record Question(int operation, int missed, @Nullable BitSet found, int size) {
 
     boolean misses(int element) {
@@ -46,7 +50,7 @@ final class SetOrder {
     }
   }
 
-  /** Ends the walk with operations that have no order. */
+  /** Aborts the pass with a contradiction. */
   private static final class NoOrderException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -62,7 +66,8 @@ final class SetOrder {
   private final Map<Json, Integer> numbers = new HashMap<>();
 
   /**
-   * The first addition of each element, and why it had to be there: who saw it, and who was due.
+   * The first addition of each element. {@code causes} records why the element had to be present:
+   * the operation that observed it, and the one whose completion forced the addition.
    */
   private final Map<Integer, Integer> additions = new HashMap<>();
 
@@ -103,7 +108,7 @@ final class SetOrder {
   }
 
   private int number(Json element) {
-    operations.limits().look(steps++); // A read may be as large as the whole set.
+    operations.limits().look(steps++); // A single read can be as large as the whole set.
     return numbers.computeIfAbsent(element, unused -> numbers.size());
   }
 
@@ -137,7 +142,10 @@ final class SetOrder {
     }
   }
 
-  /** Sees to it that {@code element} is there, which {@code seer} saw, now that one is due. */
+  /**
+   * Ensures that {@code element}, which the operation {@code seer} observed, has been added before
+   * the operation {@code due} completes.
+   */
   private void add(int element, int seer, int due) {
     if (there.get(element)) {
       return;
@@ -160,7 +168,10 @@ final class SetOrder {
     }
   }
 
-  /** Places a question, once what it found is there and nothing else. */
+  /**
+   * Linearizes a query: adds the elements that it observed, and checks that none that it missed is
+   * present.
+   */
   private void answer(Question question, int due) {
     if (!questions.remove(question)) {
       return;
@@ -172,17 +183,17 @@ final class SetOrder {
     if (found != null) {
       BitSet more = (BitSet) found.clone();
       more.andNot(there);
-      // What is wrong with the answer alone is told before what others have to do with it.
+      // Report errors in the result itself before conflicts with other operations.
       more.stream()
           .filter(element -> !additions.containsKey(element))
           .forEach(element -> add(element, operation, due));
       if (found.cardinality() < question.size()) {
-        throw new NoOrderException(Contradiction.of(operation)); // One element twice.
+        throw new NoOrderException(Contradiction.of(operation)); // A duplicate element.
       }
       more.stream().forEach(element -> add(element, operation, due));
       BitSet missed = (BitSet) there.clone();
       missed.andNot(found);
-      // What was there before the question was asked shows it best.
+      // An element observed before the query was invoked makes the clearest witness.
       wrong =
           missed.stream()
               .filter(
@@ -201,7 +212,8 @@ final class SetOrder {
   }
 
   /**
-   * Tells that {@code seer} found something that no client had added, or not before {@code due}.
+   * Explains that {@code seer} observed an element whose addition was never invoked, or was invoked
+   * only after {@code due} completed.
    */
   private Optional<Explanation> notAdded(Violation violation, int seer, int due, int element) {
     Wording wording = violation.wording();
@@ -227,7 +239,7 @@ final class SetOrder {
                 adds));
   }
 
-  /** Tells that {@code later} did not find what {@code seer} had found or added. */
+  /** Explains that {@code later} missed an element that {@code seer} had observed or added. */
   private Optional<Explanation> missed(Wording wording, int seer, int later, int element) {
     int seen = operations.invocation(seer);
     int asked = operations.invocation(later);
@@ -242,7 +254,7 @@ final class SetOrder {
                   wording.between(operations.completion(seer), asked),
                   added ? "its addition was acknowledged" : wording.client(seen) + " saw it"));
     }
-    // Two reads of which each found what the other did not.
+    // A long fork: each of two reads observed an element that the other missed.
     Set<Json> found = new HashSet<>(elements(seer));
     return elements(later).stream()
         .filter(other -> !found.isEmpty() && !found.contains(other))
@@ -257,7 +269,7 @@ final class SetOrder {
         });
   }
 
-  /** Returns what a read found. */
+  /** Returns the elements that a read returned. */
   private List<Json> elements(int operation) {
     return operations.callOf(operation).result() instanceof Json.Array(List<Json> elements)
         ? elements

@@ -17,20 +17,22 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Decides a counter that never goes down, and whose additions are answered with the sum, in O(n log
+ * Decides linearizability of a non-decreasing counter whose additions return the sum, in O(n log
  * n).
  *
- * <p>An addition takes the counter from one sum to the next. No other can lead over the same way,
- * and nothing can have seen the counter in between; so sums tell the order. Two that were told the
- * same sum have no order, whenever they came: one of them is lost.
+ * <p>Each addition covers the range from the previous sum to the new one. No other addition can
+ * overlap that range, and no read can observe a value inside it, so the sums determine the order.
+ * Two additions that returned the same sum are not linearizable regardless of their timing: one of
+ * them was lost.
  *
- * <p>Where the sums leave a gap, additions without an answer fill it that began before anything was
- * over that comes after the gap. If they are all of one amount, it does not matter which of them;
- * so if there are too few, there is no order. Of several amounts some are taken that fit. If that
- * leads nowhere, others might have, and the search decides.
+ * <p>A gap between sums must be filled by indeterminate additions that were invoked before any
+ * operation after the gap completed. If these all have the same amount, they are interchangeable,
+ * so if there are too few, no linearization exists. With different amounts, the algorithm picks one
+ * subset that fits. If that fails, another choice might have succeeded, so the history is left to
+ * the search.
  *
  * <pre>{@code
- * add 1 → 1        add 1 → 3        add 1 → no answer: it led from 1 to 2, if it began in time
+ * add 1 → 1        add 1 → 3        add 1 → indeterminate: covers 1 to 2, if invoked in time
  * }</pre>
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
@@ -64,7 +66,10 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
         : filled(order);
   }
 
-  /** Tells whether some additions tell the sum, and all others have no answer at all. */
+  /**
+   * Returns whether some addition returned the sum, and every operation that returned no sum is
+   * indeterminate.
+   */
   private boolean allTell() {
     return told.stream().anyMatch(i -> amounts[i] > 0)
         && IntStream.range(0, operations.size())
@@ -92,7 +97,7 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
         + (amounts[operation] == 0 ? "" : " after adding " + amounts[operation]);
   }
 
-  /** Puts additions without an answer where the sums leave a gap. */
+  /** Fills the gaps between the observed sums with indeterminate additions. */
   private Conclusion filled(List<Integer> order) {
     int[] free =
         IntStream.range(0, amounts.length).filter(i -> !told.get(i) && amounts[i] > 0).toArray();
@@ -116,7 +121,10 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
     return new Ordered(() -> all.stream().mapToInt(Integer::intValue).toArray());
   }
 
-  /** Returns for each place in {@code order} when the first that stands there or later was over. */
+  /**
+   * Returns, for each position in {@code order}, the earliest completion among the operations at or
+   * after that position.
+   */
   private int[] firstOver(List<Integer> order) {
     int[] first = new int[order.size()];
     int over = Integer.MAX_VALUE;
@@ -127,7 +135,7 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
     return first;
   }
 
-  /** Additions that may have happened, by amount, and what they are used for. */
+  /** The pool of unused indeterminate additions, grouped by amount, from which gaps are filled. */
   private static final class Gaps {
 
     private static final int MOST_STEPS = 2_000;
@@ -144,12 +152,15 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
       unused.computeIfAbsent(amounts[operation], one -> new ArrayDeque<>()).add(operation);
     }
 
-    /** Adds some that make {@code gap} together to {@code used}; false if none were found. */
+    /**
+     * Moves additions whose amounts sum to {@code gap} from the pool to {@code used}. Returns false
+     * if no such subset was found.
+     */
     boolean fill(long gap, List<Integer> used) {
       if (gap == 0) {
         return true;
       }
-      // What there is most of is missed least.
+      // Use the most plentiful amounts first, to save the scarce ones.
       List<Deque<Integer>> alike =
           unused.values().stream()
               .filter(some -> !some.isEmpty())

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source of ids, none of which it gives out twice: {@code generate}, answered with an id
- * (Jepsen's {@code unique-ids}).
+ * A model of an ID generator whose only operation, {@code generate}, must never return the same ID
+ * twice (Jepsen's {@code unique-ids}).
  */
 public record UniqueIds() implements Model<Set<Json>>, ObjectAlgorithm {
 
@@ -53,7 +53,10 @@ public record UniqueIds() implements Model<Set<Json>>, ObjectAlgorithm {
     return call -> isReadOnly(call) || given.add(call.result());
   }
 
-  /** An id that no client got to know is as good as none. */
+  /**
+   * Returns true for a call without a result, because an ID that no client received cannot be a
+   * duplicate.
+   */
   @Override
   public boolean isReadOnly(Call call) {
     return call.answer() != Call.Answer.OK;
@@ -69,7 +72,7 @@ public record UniqueIds() implements Model<Set<Json>>, ObjectAlgorithm {
         : null;
   }
 
-  /** Decides in O(n): there is an order unless two got the same. */
+  /** Decides the history in O(n): it is linearizable unless two operations returned the same ID. */
   @Override
   public Conclusion decide(Operations operations) {
     int[] completed = operations.byCompletion();

@@ -21,16 +21,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that need not keep its order: {@code enqueue x}, {@code dequeue}, and {@code drain},
- * which dequeues until nothing is left and answers with a list. {@code push} and {@code pop} are
- * other words for the first two.
+ * A model of a queue that may deliver values in any order, with the operations {@code enqueue x},
+ * {@code dequeue} and {@code drain}, which dequeues until the queue is empty and returns a list.
+ * {@code push} and {@code pop} are synonyms for the first two.
  *
- * <p>Nothing comes out that was not put in, or more often than it was. A {@code dequeue} that finds
- * nothing tells nothing: a message may be on its way to another client. What never came out
- * although the queue was drained is lost ({@link #loss}).
+ * <p>A value may not be dequeued more often than it was enqueued. A {@code dequeue} that returns
+ * nothing imposes no constraint, because a message may be in transit to another client. A value
+ * that was never dequeued although the queue was drained is lost ({@link #loss}).
  *
- * @param redelivers whether a value may come out again, as where a consumer that did not confirm it
- *     is followed by another one: at least once for each time it was put in
+ * @param redelivers whether delivery is at-least-once: an enqueued value may be dequeued
+ *     repeatedly, as when a message that one consumer did not acknowledge is redelivered to another
  */
 public record UnorderedQueue(boolean redelivers)
     implements Model<Map<Json, Integer>>, ObjectAlgorithm {
@@ -59,9 +59,9 @@ public record UnorderedQueue(boolean redelivers)
   }
 
   /**
-   * A drain takes one value after the other. To take all of them at its end is as good: no other
-   * operation has taken them by then. Where values may come again, the state is what was ever put
-   * in.
+   * Applies {@code call} to the multiset of queued values. A drain removes values one by one, but
+   * removing them all at its end is equivalent, because no other operation has taken them by then.
+   * With redelivery, the state is the set of all values ever enqueued.
    */
   @Override
   public @Nullable Map<Json, Integer> step(Map<Json, Integer> state, Call call) {
@@ -81,7 +81,7 @@ public record UnorderedQueue(boolean redelivers)
     return Collections.unmodifiableMap(after);
   }
 
-  /** Returns what {@code call} is known to have taken out. */
+  /** Returns the values that {@code call} is known to have dequeued. */
   static List<Json> taken(Call call) {
     if (call.f().equals(ENQUEUE) || call.answer() != Call.Answer.OK) {
       return List.of();
@@ -93,7 +93,10 @@ public record UnorderedQueue(boolean redelivers)
     };
   }
 
-  /** A client that did not learn what came out may as well have taken nothing. */
+  /**
+   * Returns whether {@code call} leaves the queue unchanged. An indeterminate dequeue can be
+   * assumed to have removed nothing.
+   */
   @Override
   public boolean isReadOnly(Call call) {
     return !call.f().equals(ENQUEUE) && (redelivers || taken(call).isEmpty());
@@ -128,14 +131,14 @@ public record UnorderedQueue(boolean redelivers)
   }
 
   /**
-   * Finds what was put in and acknowledged, and never came out although the queue was drained
+   * Finds acknowledged enqueues whose values were never dequeued although the queue was drained
    * (Jepsen's {@code total-queue}).
    *
-   * <p>It came out if any operation ever took it, also after the drain. A client that took
-   * something out and got no answer can have had one of those that are missing, or, if that was a
-   * drain, all of them.
+   * <p>A value counts as delivered if any operation returned it, even after the drain. Each
+   * indeterminate dequeue can account for one missing value, and an indeterminate drain for all of
+   * them.
    *
-   * @param operations all that may have happened
+   * @param operations all operations that did not definitely fail
    */
   public static Optional<Explanation> loss(List<Operation> operations, Wording wording) {
     Operation drain = null;
@@ -163,7 +166,7 @@ public record UnorderedQueue(boolean redelivers)
         : Optional.of(explanation(lost, drain, wording));
   }
 
-  /** Returns how many values came out beyond one for each time that they were put in. */
+  /** Returns the number of deliveries in excess of one per enqueue. */
   public static long redeliveries(List<Operation> operations) {
     Map<Json, Integer> surplus = taken(operations);
     operations.stream()
@@ -176,7 +179,7 @@ public record UnorderedQueue(boolean redelivers)
     return operation.call().f().equals(ENQUEUE);
   }
 
-  /** Returns how often each value came out. */
+  /** Returns how many times each value was dequeued. */
   private static Map<Json, Integer> taken(List<Operation> operations) {
     Map<Json, Integer> taken = new HashMap<>();
     for (Operation operation : operations) {

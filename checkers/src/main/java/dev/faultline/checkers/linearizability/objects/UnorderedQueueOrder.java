@@ -18,14 +18,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides a queue without an order, in O(n log n), exactly.
+ * Decides linearizability of an unordered queue in O(n log n). It never leaves a history undecided.
  *
- * <p>To put as early and to take as late as possible is best for all operations: each put is placed
- * at its invocation and each take at its completion. If a value is then taken that is not there, it
- * was taken more often than puts of it had begun, and there is no order.
+ * <p>Enqueuing as early and dequeuing as late as possible constrains all other operations least, so
+ * each enqueue is linearized at its invocation and each dequeue at its completion. If a dequeued
+ * value is absent in that order, it was dequeued more often than its enqueues had been invoked, and
+ * no linearization exists.
  *
- * @param put the function that puts a value in
- * @param redelivers whether what was taken stays there
+ * @param put the function that enqueues a value
+ * @param redelivers whether a dequeued value remains available for redelivery
  */
 record UnorderedQueueOrder(String put, boolean redelivers) {
 
@@ -62,7 +63,9 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
     return isPut(call) ? call.argument().equals(value) : UnorderedQueue.taken(call).contains(value);
   }
 
-  /** Tells of a value that was taken and not put in, or more often than it was. */
+  /**
+   * Explains a value that was dequeued without being enqueued, or more often than it was enqueued.
+   */
   private Optional<Explanation> explanation(Violation violation, Json value) {
     Operation blocked = violation.blocked();
     Wording wording = violation.wording();

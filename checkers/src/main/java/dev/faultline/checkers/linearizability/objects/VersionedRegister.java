@@ -10,13 +10,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register that counts its changes, at first null in version 0: {@code read}, {@code write v} and
- * {@code cas [expected, new]}; every answer tells the version after it, as {@code meta.version} or
- * as the first of {@code [version, value]}. An argument may leave room for it, as jepsen.etcd
- * writes them: {@code [null, v]} is {@code v}.
+ * A model of a register with a version that every write increments. It starts as null at version 0,
+ * and supports {@code read}, {@code write v} and {@code cas [expected, new]}. Each result includes
+ * the version after the operation, either as {@code meta.version} or as {@code [version, value]}.
+ * An argument may contain a null placeholder for the version, as in jepsen.etcd: {@code [null, v]}
+ * means {@code v}.
  *
- * <p>A version tells the place of a write, so that histories are decided at once that would take a
- * plain register long (jepsen.etcd's model). An answer without a version is taken as it is.
+ * <p>Versions reveal the order of writes, so this model (from jepsen.etcd) quickly decides
+ * histories that would take long for a plain register. A result without a version is treated as a
+ * plain register result.
  */
 public record VersionedRegister()
     implements ForwardingModel<VersionedRegister.State>, ObjectAlgorithm {
@@ -70,13 +72,14 @@ public record VersionedRegister()
     return value != null && (told == null || told.version() == next.version()) ? next : null;
   }
 
-  /** Returns what the answer to {@code call} tells of the version after it; null if nothing. */
+  /** Returns the version and value in the result of {@code call}, or null if it has no version. */
   private static @Nullable State told(Call call) {
     return call.answer() == Call.Answer.OK
             && call.result() instanceof Json.Array(List<Json> pair)
             && pair.size() == 2
             && pair.getFirst() instanceof Json.Int(long version)
-            // What a compare-and-set answers with is a version only beside a pair of values.
+            // For a compare-and-set, the first element is a version only if the second is a pair of
+            // values.
             && !(call.f().equals(CAS) && !(pair.get(1) instanceof Json.Array))
         ? new State(version, pair.get(1))
         : null;
@@ -97,7 +100,10 @@ public record VersionedRegister()
     return new ChangeOrder(VersionedRegister::position).decide(operations);
   }
 
-  /** Returns what the version in the answer to {@code call} tells of its place. */
+  /**
+   * Returns the position of {@code call} among the register's writes, or null if its result has no
+   * version.
+   */
   private static @Nullable ChangePosition position(Call call) {
     State told = told(call);
     if (told == null) {
@@ -113,7 +119,7 @@ public record VersionedRegister()
     };
   }
 
-  /** Returns what {@code call} was answered, without the version, which may be null. */
+  /** Returns the result of {@code call} without its version, which may be null. */
   private static Json seen(Call call) {
     return call.result() instanceof Json.Array(List<Json> pair) && pair.size() == 2
         ? pair.get(1)

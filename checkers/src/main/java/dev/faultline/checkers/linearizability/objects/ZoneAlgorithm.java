@@ -10,24 +10,25 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Decides a register in which every value that is seen was written once, in near-linear time
- * (Gibbons &amp; Korach, "Testing Shared Memories", 1997, section 4).
+ * Decides linearizability of a register in near-linear time, provided that every observed value was
+ * written only once (Gibbons &amp; Korach, "Testing Shared Memories", 1997, section 4).
  *
- * <p>A write and the reads of its value are a <em>block</em>: nothing else can come between them. A
- * compare-and-set that found the value glues its own block behind it, so that blocks form chains. A
- * chain P must come before a chain Q if an operation of P completes before one of Q is invoked,
- * that is, if the first completion in P is before the last invocation in Q. If any order of the
- * chains keeps to that, the one by {@code min(first completion, last invocation)} does; the same
- * test applies to the blocks of one chain, whose order is given.
+ * <p>A write and the reads of its value form a <em>block</em>, which no other write can interrupt
+ * in a linearization. The block of a successful compare-and-set must directly follow the block of
+ * the value that it expected, so blocks form chains. Real-time order requires chain P to precede
+ * chain Q if an operation of P completes before an operation of Q is invoked, that is, if the first
+ * completion in P precedes the last invocation in Q. If any order of the chains satisfies these
+ * constraints, then so does the order by {@code min(first completion, last invocation)}. The same
+ * test applies to the blocks within a chain, whose order is fixed.
  *
- * <p>An indeterminate write happened if its value was seen, directly or through the
- * compare-and-sets of a chain; otherwise it may be taken as not having happened. A refusal ("the
- * value is not v") is no part of a block: the order found is laid out as early as possible, and if
- * a refusal does not fit that layout this algorithm has no answer.
+ * <p>An indeterminate write took effect if its value was observed, directly or through a chain of
+ * compare-and-sets. Otherwise it can be assumed not to have taken effect. A refused compare-and-set
+ * ("the value is not v") belongs to no block. The blocks are scheduled as early as possible in the
+ * order found, and if a refusal does not fit that schedule, the history is left undecided.
  */
 public final class ZoneAlgorithm {
 
-  /** Where there is no order, it is not told which operations show it. */
+  /** The result for a non-linearizable history. This algorithm provides no witness. */
   private static final ObjectAlgorithm.Conclusion CONTRADICTION =
       ObjectAlgorithm.Contradiction.of();
 
@@ -38,7 +39,9 @@ public final class ZoneAlgorithm {
   final Operations operations;
   private final Limits limits;
 
-  /** The block of the initial value; the others have the number of the operation that writes. */
+  /**
+   * The ID of the initial value's block. Every other block is identified by the index of its write.
+   */
   final int initial;
 
   /** The block of each value, {@link #NONE} or {@link #SEVERAL}. */
@@ -48,7 +51,7 @@ public final class ZoneAlgorithm {
   private final int[] firstCompletion;
   final int[] lastInvocation;
 
-  /** The block that a compare-and-set glued behind each block. */
+  /** For each block, the block of the compare-and-set that must directly follow it. */
   private final int[] successor;
 
   private ZoneAlgorithm(RegisterSpace space, Operations operations) {
@@ -66,7 +69,8 @@ public final class ZoneAlgorithm {
   }
 
   /**
-   * Decides {@code operations}, unless one saw a value written twice, or a refusal does not fit.
+   * Decides {@code operations}. The result is undecided if the object is not a register, an
+   * observed value was written more than once, or a refusal does not fit the schedule.
    */
   public static ObjectAlgorithm.Conclusion decide(Operations operations) {
     return operations.space() instanceof RegisterSpace register
@@ -103,7 +107,10 @@ public final class ZoneAlgorithm {
     }
   }
 
-  /** Finds what happened; false if a value that was seen was written more than once. */
+  /**
+   * Marks the operations that must have taken effect. Returns false if an observed value was
+   * written more than once.
+   */
   private boolean happenings() {
     int[] queue = new int[initial + 1];
     int queued = 0;
@@ -133,7 +140,10 @@ public final class ZoneAlgorithm {
     return true;
   }
 
-  /** Puts every operation into its block; false if there is none for it. */
+  /**
+   * Assigns every operation to its block. Returns false if that reveals a contradiction, such as a
+   * read of an unwritten value.
+   */
   private boolean fillBlocks() {
     firstCompletion[initial] = NONE;
     lastInvocation[initial] = NONE;
@@ -170,7 +180,10 @@ public final class ZoneAlgorithm {
     return true;
   }
 
-  /** Returns the first block of each chain, in their order; none if they have no order. */
+  /**
+   * Returns the first block of each chain in linearization order, or an empty array if no valid
+   * order exists.
+   */
   private int[] chains() {
     int[] heads =
         IntStream.rangeClosed(0, initial)
@@ -192,7 +205,7 @@ public final class ZoneAlgorithm {
       }
     }
     if (reached <= IntStream.range(0, initial).filter(this::isWrite).count()) {
-      return new int[0]; // Compare-and-sets that lead to each other in a circle are on no chain.
+      return new int[0]; // A cycle of compare-and-sets is on no chain.
     }
     int[] order = Operations.sorted(heads.length, i -> Math.min(first[i], last[i]));
     int latest = NONE;

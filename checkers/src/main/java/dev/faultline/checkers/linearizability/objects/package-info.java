@@ -1,14 +1,14 @@
 /**
- * The objects that can be checked: the model of each, an algorithm where one decides or refutes it
- * without a search, and words for what the object did wrong.
+ * The built-in data types: their models, specialized algorithms that decide or refute a history
+ * without a search, and descriptions of their anomalies.
  *
- * <p>{@link dev.faultline.checkers.linearizability.objects.ZoneAlgorithm} decides every model that
- * describes its calls as accesses to a register, not only those here, and {@link
+ * <p>{@link dev.faultline.checkers.linearizability.objects.ZoneAlgorithm} applies to every model
+ * that describes its calls as register accesses, including models defined elsewhere. {@link
  * dev.faultline.checkers.linearizability.objects.ChangeOrder} refutes histories of any object that
- * counts its changes and tells the count.
+ * numbers its updates and returns those numbers.
  *
- * <p>{@code ModelOracleTest} and {@code ObjectAlgorithmTest} hold all of them, and the tests of
- * this package what is special about each.
+ * <p>{@code ModelOracleTest} and {@code ObjectAlgorithmTest} cover all models. The tests of this
+ * package cover the behavior specific to each.
  */
 @NullMarked
 package dev.faultline.checkers.linearizability.objects;

@@ -5,9 +5,9 @@ import dev.faultline.checkers.linearizability.Model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object with states of its own that says of calls what another one does. It is asked about
- * calls in that object's own words, not about those of a history. It is no register, even if that
- * one is: {@link #access} is not forwarded.
+ * A model that has its own states but delegates the properties of calls to another model. It
+ * receives calls that the delegate has already normalized. It is never treated as a register,
+ * because {@link #access} is not forwarded.
  */
 public interface ForwardingModel<S> extends Model<S> {
 

@@ -13,19 +13,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one key as a model is told of them: one by one, or in columns.
+ * The operations of one key, converted for a model either individually or to columnar form.
  *
- * @param invocations the indexes at which they begin in {@code history}
+ * @param invocations the indexes of the key's invocations in {@code history}
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 public record KeyHistory(History history, Model<?> model, int[] invocations) {
 
   /**
-   * Returns the invocations of each key of a history; keys are in the order of first appearance.
+   * Groups the invocation indexes of {@code history} by key, with keys in order of first
+   * appearance.
    */
   public static int[][] invocationsByKey(History history, Limits limits) {
     int[] counts = new int[history.keyCount()];
-    int[] byAppearance = new int[counts.length]; // There may be millions.
+    int[] byAppearance = new int[counts.length]; // Possibly millions of keys.
     int keys = 0;
     for (int i = 0; i < history.size(); i++) {
       limits.look(i);
@@ -47,9 +48,9 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
   }
 
   /**
-   * Returns them in columns, but for those that constrain no order.
+   * Encodes the operations in columnar form, omitting those that do not constrain a linearization.
    *
-   * @throws UnsuitableCallException if one is none of the model's, even if it did not happen
+   * @throws UnsuitableCallException if the model does not support an operation, even a failed one
    */
   public Operations encode(Limits limits) {
     return Operations.of(model, invocations.length, i -> suitable(invocations[i]), limits);
@@ -64,13 +65,19 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     return constrains(operation) ? operation : null;
   }
 
-  /** Tells whether an order has to account for {@code operation}, or may use what it changes. */
+  /**
+   * Returns whether {@code operation} must be linearized, or is indeterminate and could change the
+   * state.
+   */
   private boolean constrains(Operation operation) {
     return !operation.isFailed()
         && !(operation.isIndeterminate() && model.isReadOnly(operation.call()));
   }
 
-  /** Returns all of them, by invocation, with those that {@linkplain Operation#isFailed failed}. */
+  /**
+   * Returns all operations in invocation order, including those that {@linkplain Operation#isFailed
+   * failed}.
+   */
   public List<Operation> all(Limits limits) {
     List<Operation> all = new ArrayList<>(invocations.length);
     for (int invocation : invocations) {
@@ -80,7 +87,10 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     return all;
   }
 
-  /** Returns an operation, which {@linkplain Operation#isFailed may have failed}. */
+  /**
+   * Returns the operation invoked at index {@code invocation}, even if it {@linkplain
+   * Operation#isFailed failed}.
+   */
   public Operation operation(int invocation) {
     int completion = history.counterpart(invocation);
     EventType end = completion < 0 ? EventType.INFO : history.type(completion);
@@ -102,7 +112,10 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
         tellsNothing ? Operation.unanswered(call) : call);
   }
 
-  /** Tells whether {@code answer} means no. */
+  /**
+   * Returns whether the model treats the result {@code answer} of an {@code ok} completion as a
+   * refusal.
+   */
   private boolean isRefused(int invocation, Json answer) {
     String function = Synonyms.usual(history.f(invocation));
     return model.isRefused(new Call(function, history.value(invocation), answer, Call.Answer.OK));
@@ -114,8 +127,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
   }
 
   /**
-   * Returns {@code call}, which {@code process} made, in the words of {@code model}; if it does not
-   * know the function, by its {@linkplain Synonyms usual name}.
+   * Normalizes a call by {@code process} for {@code model}. If the model does not support the call
+   * as recorded, tries the function's {@linkplain Synonyms canonical name}.
    */
   public static Call understood(Model<?> model, Call call, int process) {
     Call own = model.understood(call, process);

@@ -4,18 +4,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The time and memory that one search may spend.
+ * The time and memory limits of one search.
  *
- * @param deadlineNanos when to stop, as {@code clock} tells the time
- * @param memoryBytes how large the tables of the search may grow, in bytes
- * @param clock the time in nanoseconds
+ * @param deadlineNanos the deadline, measured by {@code clock}
+ * @param memoryBytes the maximum size of the search's tables, in bytes
+ * @param clock a monotonic clock, in nanoseconds
  */
 public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
 
-  /** For what is so small that it need not be stopped. */
+  /** No limits, for work that is too small to need cancellation. */
   public static final Limits NONE = new Limits(0, Long.MAX_VALUE, () -> -1);
 
-  /** How many small steps are taken between two looks at the clock: some tens of microseconds. */
+  /** Mask for polling the clock once every 2,048 small steps, which take tens of microseconds. */
   private static final int LOOK_MASK = (1 << 11) - 1;
 
   public Limits(long deadlineNanos, long memoryBytes) {
@@ -26,7 +26,7 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
     return clock.getAsLong() - deadlineNanos >= 0;
   }
 
-  /** Returns limits whose time is also up as soon as {@code stopped} says so. */
+  /** Returns a copy of these limits that also expires as soon as {@code stopped} returns true. */
   public Limits until(BooleanSupplier stopped) {
     return new Limits(
         deadlineNanos,
@@ -34,7 +34,7 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
         () -> stopped.getAsBoolean() ? deadlineNanos : clock.getAsLong());
   }
 
-  /** Throws if the time is up. */
+  /** Throws {@code BudgetSpentException} if the deadline has passed. */
   public void check() {
     if (isTimeUp()) {
       throw new BudgetSpentException();
@@ -42,10 +42,10 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
   }
 
   /**
-   * Looks at the clock now and then.
+   * Checks the deadline once every 2,048 steps, so that it is cheap to call in a tight loop.
    *
-   * @param step counts the caller's steps, each of which does little
-   * @throws BudgetSpentException if the time is up
+   * @param step the caller's loop counter; each step should be short
+   * @throws BudgetSpentException if the deadline has passed
    */
   public void look(int step) {
     if ((step & LOOK_MASK) == LOOK_MASK) {
@@ -54,11 +54,10 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
   }
 
   /**
-   * Signals that time or memory are spent, out of an algorithm that has nothing to show for half of
-   * its work.
+   * Thrown when time or memory runs out in an algorithm that has no useful partial result.
    *
-   * <p>Unchecked, because it crosses code that knows nothing of budgets; the caller that hands out
-   * {@link Limits} catches it.
+   * <p>It is unchecked because it propagates through code that is unaware of budgets. The caller
+   * that creates the {@link Limits} catches it.
    */
   public static final class BudgetSpentException extends RuntimeException {
 

@@ -14,14 +14,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a model's state graph that a search has met.
+ * The part of a model's state graph that a search has explored.
  *
- * <p>States and distinct calls are numbered as they appear; each transition is asked of the model
- * once and then found in an open-addressing table.
+ * <p>States and distinct calls are numbered in order of appearance. The model computes each
+ * transition once, and the result is cached in an open-addressing table.
  */
 public final class ModelSpace<S> implements StateSpace {
 
-  /** What an entry of the two hash maps is taken to cost, object headers included. */
+  /** The estimated memory per entry of the two hash maps, including object headers. */
   private static final long STATE_BYTES = 200;
 
   private final Model<S> model;
@@ -38,7 +38,7 @@ public final class ModelSpace<S> implements StateSpace {
 
   @Override
   public int number(Call call) {
-    // The answer to a blind call tells nothing, so that calls with different ones are equal.
+    // The result of a blind call is irrelevant, so calls that differ only in it share a number.
     Call canonical =
         call.answer() == Call.Answer.OK && model.isBlind(call) ? Operation.unanswered(call) : call;
     return callNumbers.computeIfAbsent(
@@ -84,13 +84,13 @@ public final class ModelSpace<S> implements StateSpace {
     S next = next(states.get(state), asked);
     int target = next == null ? IMPOSSIBLE : numberOf(next);
     if (next != null && asked.answer() == Call.Answer.REFUSED) {
-      target = state; // It was refused, and so changed nothing.
+      target = state; // A refused call never changes the state.
     }
     transitions.put(key, target);
     return target;
   }
 
-  /** Asks the model itself, and remembers no states: they can be large. */
+  /** Replays calls directly on the model without interning the states, which can be large. */
   @Override
   public IntPredicate replay() {
     Predicate<Call> inPlace = model instanceof ObjectAlgorithm object ? object.inPlace() : null;

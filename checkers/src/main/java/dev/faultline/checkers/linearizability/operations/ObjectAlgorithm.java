@@ -13,28 +13,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a model knows of its object beyond the steps: an algorithm that decides without searching,
- * where the history allows it, and words for what the object did wrong.
+ * An optional extension of a model: a specialized algorithm that decides suitable histories without
+ * a search, and explanations of the object's anomalies.
  *
- * <p>The algorithm never guesses. {@link Ordered} means that an order was found and checked, or
- * that a theorem guarantees one; {@link Contradiction} names operations that have none. What it
- * cannot decide is left to the search.
+ * <p>The algorithm must be sound. {@link Ordered} means that a linearization was found and
+ * verified, or that a theorem guarantees one. {@link Contradiction} identifies operations that have
+ * no linearization. Histories that the algorithm cannot decide are left to the search.
  */
 public interface ObjectAlgorithm {
 
   Conclusion decide(Operations operations);
 
   /**
-   * Returns an object that changes in place: given one call after the other, it tells of each
-   * whether it is possible, as the model does, but without a new state each time, which can be as
-   * large as the history is long. Null if states are small.
+   * Returns a mutable instance of the object for replaying a sequence of calls, or null if the
+   * model's states are small. The predicate applies each call and returns whether it is legal. It
+   * agrees with the model, but avoids copying a state whose size can be proportional to the
+   * history.
    */
   default @Nullable Predicate<Call> inPlace() {
     return null;
   }
 
   /**
-   * Says what the object did wrong, however that was found; nothing if its operations say it best.
+   * Explains a violation, whichever algorithm found it. Returns empty if the generic list of
+   * operations is the best explanation.
    */
   default Optional<Explanation> explain(Violation violation) {
     return Optional.empty();
@@ -43,16 +45,18 @@ public interface ObjectAlgorithm {
   sealed interface Conclusion {}
 
   /**
-   * There is an order, which is only made if it is to be shown; what need not have happened is left
-   * out.
+   * A linearization exists. The supplier computes it on demand, omitting the indeterminate
+   * operations that it does not need.
    */
   record Ordered(Supplier<int[]> order) implements Conclusion {}
 
   /**
-   * There is no order, because the operations of the witness have none, with or without the others.
+   * No linearization exists, because the operations of the witness have none, with or without the
+   * other operations.
    *
-   * @param witness the operations; empty if it is not told which
-   * @param words what the object did wrong, if that says more than a list of operations
+   * @param witness the contradictory operations, or an empty list if the algorithm does not
+   *     identify them
+   * @param words explains the violation, or returns empty if a list of the operations is enough
    */
   record Contradiction(List<Integer> witness, Function<Violation, Optional<Explanation>> words)
       implements Conclusion {
@@ -69,18 +73,18 @@ public interface ObjectAlgorithm {
       return witness.stream().mapToInt(i -> i);
     }
 
-    /** Returns the same, which is told in a sentence that names no further operations. */
+    /** Returns a copy that is explained by {@code sentence} and refers to no further operations. */
     public Contradiction told(ObjectAnomaly kind, Function<Wording, String> sentence) {
       return explained(violation -> Explanation.of(kind, sentence.apply(violation.wording())));
     }
 
-    /** Returns the same in other words. */
+    /** Returns a copy that is explained by {@code other}. */
     public Contradiction explained(Function<Violation, Optional<Explanation>> other) {
       return new Contradiction(witness, other);
     }
   }
 
-  /** The history is none that this algorithm decides. */
+  /** The algorithm cannot decide this history. */
   record Undecided() implements Conclusion {}
 
   Conclusion UNDECIDED = new Undecided();

@@ -7,25 +7,27 @@ import dev.faultline.checkers.linearizability.RegisterAccess;
 import java.util.Objects;
 
 /**
- * One operation of one key.
+ * One operation on one key.
  *
- * @param invocation index of its invocation in the history
- * @param completion index of its completion, {@link #NEVER} if it has none that bounds it
- * @param call what the model is told
+ * @param invocation the index of its invocation in the history
+ * @param completion the index of its completion, or {@link #NEVER} if it is indeterminate
+ * @param call the call that is passed to the model
  */
 public record Operation(int invocation, int completion, Call call) {
 
-  /** The completion of an operation that may take effect at any later moment. */
+  /**
+   * The completion index of an indeterminate operation, which may take effect at any later time.
+   */
   public static final int NEVER = Integer.MAX_VALUE;
 
   private static final RegisterAccess NO_ACCESS = new RegisterAccess(null, null, null);
 
-  /** Tells whether it may take effect at any later moment, or never. */
+  /** Returns whether this operation may take effect at any time after its invocation, or never. */
   public boolean isIndeterminate() {
     return completion == NEVER;
   }
 
-  /** Tells whether it definitely did not happen, without that being an observation. */
+  /** Returns whether this operation definitely did not take effect and observed nothing. */
   public boolean isFailed() {
     return !isIndeterminate() && call.answer() == Call.Answer.UNKNOWN;
   }
@@ -34,12 +36,15 @@ public record Operation(int invocation, int completion, Call call) {
     return completion < other.invocation;
   }
 
-  /** Returns this operation without its answer. */
+  /** Returns an indeterminate copy of this operation, without its completion and result. */
   public Operation unanswered() {
     return new Operation(invocation, NEVER, unanswered(call));
   }
 
-  /** Returns this as an access to a register that {@code model} is; of no value if it is none. */
+  /**
+   * Returns this operation as a register access in {@code model}, or an access with all components
+   * null if it is not one.
+   */
   public RegisterAccess access(Model<?> model) {
     return Objects.requireNonNullElse(model.access(call), NO_ACCESS);
   }

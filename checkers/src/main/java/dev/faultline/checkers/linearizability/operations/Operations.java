@@ -13,27 +13,29 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one key in columns, by invocation; the arrays are not changed.
+ * The operations of one key in columnar form, sorted by invocation. The arrays must not be
+ * modified.
  *
- * @param invocations indexes in the history, ascending
- * @param completions the same, or {@link Operation#NEVER}
- * @param calls what the space calls them
- * @param limits what algorithms should look at that walk over all operations
+ * @param invocations the history index of each invocation, in ascending order
+ * @param completions the history index of each completion, or {@link Operation#NEVER}
+ * @param calls the number of each call in the state space
+ * @param limits the limits that algorithms should poll while iterating over the operations
  */
-@SuppressWarnings("ArrayRecordComponent") // They are equal only if they are the same.
+@SuppressWarnings("ArrayRecordComponent") // Equality is by array identity.
 public record Operations(
     StateSpace space, int[] invocations, int[] completions, int[] calls, Limits limits) {
 
   private static final int COLUMNS = 3;
 
-  /** Encodes {@code operations}, which are by invocation. */
+  /** Encodes {@code operations}, which must be sorted by invocation. */
   public static Operations of(Model<?> model, List<Operation> operations) {
     return of(model, operations.size(), operations::get, Limits.NONE);
   }
 
   /**
-   * Encodes up to {@code count} operations, which are by invocation; those that are null are left
-   * out. They are asked for once more if the object turns out to be no register.
+   * Encodes up to {@code count} operations, which must be sorted by invocation, skipping nulls. It
+   * tries the register encoding first, and requests the operations a second time if one of them is
+   * not a register access.
    */
   static Operations of(
       Model<?> model, int count, IntFunction<@Nullable Operation> operations, Limits limits) {
@@ -80,7 +82,9 @@ public record Operations(
     return invocations[operation];
   }
 
-  /** Returns the operation with a completion, of which there must be one. */
+  /**
+   * Returns the operation whose completion has the history index {@code completion}. It must exist.
+   */
   public int completedBy(int completion) {
     return IntStream.range(0, size())
         .filter(i -> completions[i] == completion)
@@ -97,8 +101,8 @@ public record Operations(
   }
 
   /**
-   * Returns what a model is told of an operation; not for registers, which are numbers. It looks at
-   * the clock, so that a walk over the operations of an object can be stopped.
+   * Returns the {@code Call} of an operation. Not available for registers, whose calls are stored
+   * only as numbers. Also polls the deadline, so that loops over the operations can be cancelled.
    */
   public Call callOf(int operation) {
     limits.look(operation);
@@ -106,8 +110,8 @@ public record Operations(
   }
 
   /**
-   * Returns the invocations and completions in their order, each as twice the operation, and one
-   * more if it {@linkplain #isCompletion is a completion}.
+   * Returns all invocations and completions in real-time order. Each event is encoded as twice the
+   * operation's index, plus one if it {@linkplain #isCompletion is a completion}.
    */
   public int[] events() {
     int[] completed = byCompletion();
@@ -132,14 +136,14 @@ public record Operations(
     return (event & 1) != 0;
   }
 
-  /** Returns those that completed, the first completion first. */
+  /** Returns the completed operations in order of completion. */
   public int[] byCompletion() {
     return sorted(size(), this::completion);
   }
 
   /**
-   * Returns the numbers below {@code count} by their keys; those whose key is {@link
-   * Operation#NEVER} are left out.
+   * Returns the indexes below {@code count} sorted by {@code key}, omitting those whose key is
+   * {@link Operation#NEVER}.
    */
   public static int[] sorted(int count, IntUnaryOperator key) {
     long[] keys = new long[count];
@@ -156,7 +160,10 @@ public record Operations(
     return sorted;
   }
 
-  /** Returns these operations on the object as they can know it. */
+  /**
+   * Returns these operations over a state space that merges the states that their calls cannot
+   * distinguish.
+   */
   public Operations withFewerStates() {
     StateSpace knowing = space.knowing(Arrays.stream(calls).distinct());
     return knowing.equals(space)
@@ -164,13 +171,13 @@ public record Operations(
         : new Operations(knowing, invocations, completions, calls, limits);
   }
 
-  /** Returns these operations with other calls in the place of theirs. */
+  /** Returns a copy in which each call number is mapped through {@code other}. */
   public Operations withCalls(IntUnaryOperator other) {
     int[] others = Arrays.stream(calls).map(other).toArray();
     return new Operations(space, invocations, completions, others, limits);
   }
 
-  /** Returns these operations, on which no more than {@code other} limits may be spent. */
+  /** Returns a copy that uses the limits {@code other}. */
   public Operations within(Limits other) {
     return new Operations(space, invocations, completions, calls, other);
   }
@@ -187,7 +194,7 @@ public record Operations(
     return space.isReadOnly(calls[operation]);
   }
 
-  /** Returns those with the given numbers, which ascend. */
+  /** Returns the subset with the indexes in {@code kept}, which must be ascending. */
   public Operations only(int[] kept) {
     return new Operations(
         space,
@@ -197,7 +204,10 @@ public record Operations(
         limits);
   }
 
-  /** Returns what was known at {@code event}: without the answers that came later. */
+  /**
+   * Returns the history prefix up to and including {@code event}. Operations in flight at that
+   * point become indeterminate, or are omitted if they are read-only.
+   */
   public Operations knownAt(int event) {
     int[] knownCompletions = completions.clone();
     int[] knownCalls = calls.clone();
@@ -214,13 +224,17 @@ public record Operations(
     return new Operations(space, invocations, knownCompletions, knownCalls, limits).only(kept);
   }
 
-  /** Returns those that were invoked before {@code event}, with all answers. */
+  /**
+   * Returns the operations invoked before {@code event}, with their results even if they completed
+   * later.
+   */
   public Operations invokedBefore(int event) {
     return only(IntStream.range(0, size()).filter(i -> invocations[i] < event).toArray());
   }
 
   /**
-   * Tells whether {@code order} agrees with real time and all answers, and has all that completed.
+   * Returns whether {@code order} is a linearization: it respects real-time order, is legal for the
+   * model, and contains every completed operation.
    */
   public boolean isOrder(int[] order, Limits within) {
     boolean[] placed = new boolean[size()];

@@ -4,14 +4,17 @@ import dev.faultline.checkers.json.Json;
 import java.util.List;
 import java.util.Map;
 
-/** Recognises the answers that mean no: {@code false}, {@code "false"}, {@code {"ok": false}}. */
+/**
+ * Recognizes results that denote a refusal, such as {@code false}, {@code "false"} and {@code
+ * {"ok": false}}.
+ */
 public final class Refusals {
 
   private static final List<String> SUCCESS = List.of("ok", "success", "succeeded", "swapped");
 
   private Refusals() {}
 
-  /** Tells whether {@code answer} means that what was asked for was not done. */
+  /** Returns whether the result {@code answer} means that the request was refused. */
   public static boolean isNo(Json answer) {
     return switch (answer) {
       case Json.Bool(boolean done) -> !done;
@@ -24,8 +27,9 @@ public final class Refusals {
   }
 
   /**
-   * Does the same for the compare-and-set {@code pair} of values. A program that answers with
-   * numbers says 0; where 0 was expected it can also be the value that was there.
+   * Returns whether {@code answer} means that a compare-and-set with the arguments {@code pair} was
+   * refused. A result of 0 also counts as a refusal, unless the expected value was 0, in which case
+   * it could be the previous value.
    */
   public static boolean isNo(Json answer, Json pair) {
     return isNo(answer)

@@ -13,27 +13,35 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states of a register: its values, numbered as they appear; the initial one is number 0.
+ * The state space of a register. Its states are its values, numbered in order of appearance; the
+ * initial value is number 0.
  *
- * <p>A call is known by what it needs, refutes and leaves, and not by its function and answer: a
- * write that was acknowledged and one that was not are the same call.
+ * <p>A call is identified by the values that it requires, excludes and writes ({@code needs},
+ * {@code refutes} and {@code leaves}), not by its function or outcome. An acknowledged write and an
+ * indeterminate write of the same value are the same call.
  */
 public final class RegisterSpace implements StateSpace {
 
-  /** The value that stands for "any" in needs, "none" in refutes and "no change" in leaves. */
+  /**
+   * The absence of a value: "any" in {@code needs}, "none" in {@code refutes} and "no change" in
+   * {@code leaves}.
+   */
   public static final int NONE = -1;
 
-  /** The number of a call that is no access to a register. */
+  /** The number returned for a call that is not a register access. */
   static final int NO_ACCESS = -3;
 
   private static final int INITIAL_CALLS = 16;
 
-  /** What an entry of the hash map is taken to cost, object headers included. */
+  /** The estimated memory per entry of the hash map, including object headers. */
   private static final long VALUE_BYTES = 100;
 
   private final Model<?> model;
 
-  /** Workloads write integers, millions of them. */
+  /**
+   * The numbers of integer values. They have a primitive table because workloads write millions of
+   * them.
+   */
   private final LongTable integers = new LongTable();
 
   private final Map<Json, Integer> otherValues = new HashMap<>();
@@ -44,7 +52,9 @@ public final class RegisterSpace implements StateSpace {
   private int[] needs = new int[INITIAL_CALLS];
   private int[] refutes = new int[INITIAL_CALLS];
 
-  /** What a call leaves, even if that is what it needs, so that it changes nothing. */
+  /**
+   * The value that each call writes, even if it equals the required value and so changes nothing.
+   */
   private int[] leaves = new int[INITIAL_CALLS];
 
   private int size;
@@ -80,7 +90,7 @@ public final class RegisterSpace implements StateSpace {
   }
 
   private int number(int need, int refuted, int left) {
-    // What refutes a value does nothing else.
+    // A call that excludes a value neither requires nor writes one.
     long key = refuted == NONE ? (need + 1L) << Integer.SIZE | (left + 1L) : -1L - refuted;
     int known = calls.get(key);
     if (known == LongTable.NONE) {
@@ -104,21 +114,25 @@ public final class RegisterSpace implements StateSpace {
 
   @Override
   public StateSpace knowing(IntStream some) {
-    return this; // There are no values but those of calls.
+    return this; // Only values that occur in calls are states.
   }
 
-  /** Returns how many states there are: those that calls need, refute or leave. */
+  /**
+   * Returns the number of states: the initial value and the values that calls require, exclude or
+   * write.
+   */
   public int states() {
     return values;
   }
 
   @Override
   public int unanswered(int call) {
-    return call; // What it does is the same.
+    return call; // A call's number does not depend on its outcome.
   }
 
   /**
-   * Returns the call that leaves the same value as {@code call}, and is possible in every state.
+   * Returns the unconditional write of the value that {@code call} writes, or {@code call} itself
+   * if it writes nothing.
    */
   public int unconditional(int call) {
     return leaves[call] == NONE ? call : number(NONE, NONE, leaves[call]);
@@ -156,7 +170,7 @@ public final class RegisterSpace implements StateSpace {
 
   @Override
   public @Nullable Object part(int call) {
-    return null; // A register is one part.
+    return null; // A register has no partitions.
   }
 
   @Override
@@ -175,7 +189,9 @@ public final class RegisterSpace implements StateSpace {
     return refutes[call];
   }
 
-  /** Returns the value that {@code call} changes the register to. */
+  /**
+   * Returns the value that {@code call} writes, or {@code NONE} if it does not change the register.
+   */
   public int leaves(int call) {
     return isReadOnly(call) ? NONE : leaves[call];
   }

@@ -5,19 +5,19 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The states of an object and the distinct calls of one history, in numbers. */
+/** The states of an object and the distinct calls of one history, encoded as integers. */
 public sealed interface StateSpace permits RegisterSpace, ModelSpace {
 
   int IMPOSSIBLE = -1;
   int INITIAL = 0;
 
   /**
-   * Returns the number of {@code call}; calls that cannot be told apart have equal numbers. It is
-   * {@link RegisterSpace#NO_ACCESS} if the object turns out to be no register after all.
+   * Returns the number of {@code call}; equivalent calls have the same number. A register's state
+   * space returns {@link RegisterSpace#NO_ACCESS} for a call that is not a register access.
    */
   int number(Call call);
 
-  /** Returns the number of {@code call} without its answer. */
+  /** Returns the number of the indeterminate version of {@code call}, which has no result. */
   int unanswered(int call);
 
   /** Returns the state after {@code call}, or {@link #IMPOSSIBLE}. */
@@ -27,19 +27,24 @@ public sealed interface StateSpace permits RegisterSpace, ModelSpace {
 
   boolean isBlind(int call);
 
-  /** Tells whether {@code call} is blind and leads from every state to the same one. */
+  /**
+   * Returns whether {@code call} is legal in every state and takes every state to the same state.
+   */
   boolean overwrites(int call);
 
-  /** Returns the part of the object that {@code call} is about, or null if about several. */
+  /** Returns the partition that {@code call} accesses, or null if it accesses several. */
   @Nullable Object part(int call);
 
   /**
-   * Returns an object that is given one call after the other, and tells of each whether it is
-   * possible.
+   * Returns a stateful predicate that starts in the initial state, applies each call passed to it,
+   * and returns whether the call was legal.
    */
   IntPredicate replay();
 
-  /** Returns the states that {@code calls} can tell apart, with equal numbers for all calls. */
+  /**
+   * Returns a state space that merges the states that {@code calls} cannot distinguish. All calls
+   * keep their numbers.
+   */
   StateSpace knowing(IntStream calls);
 
   long bytes();

@@ -2,7 +2,7 @@ package dev.faultline.checkers.linearizability.operations;
 
 import dev.faultline.checkers.linearizability.Call;
 
-/** Signals an operation that is none of the model's. */
+/** Thrown when a history contains an operation that the model does not support. */
 public final class UnsuitableCallException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

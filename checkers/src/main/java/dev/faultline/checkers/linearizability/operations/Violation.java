@@ -6,22 +6,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A violation that is to be put into words.
+ * The input for explaining a violation.
  *
- * @param kept operations that have no order, by invocation
- * @param blocked the one of them that cannot be placed
- * @param all all operations of the key, also those that failed
- * @param wording names operations and their times
+ * @param kept a non-linearizable set of operations, sorted by invocation
+ * @param blocked the operation in {@code kept} that cannot be linearized
+ * @param all all operations on the key, including failed ones
+ * @param wording formats operations and times
  */
 public record Violation(
     List<Operation> kept, Operation blocked, List<Operation> all, Wording wording) {
 
-  /** Returns the operations of the key that may have happened. */
+  /** Returns the operations on the key that did not definitely fail. */
   public List<Operation> possible() {
     return all.stream().filter(operation -> !operation.isFailed()).toList();
   }
 
-  /** Returns those that did not happen; where their values show up, this is where they are from. */
+  /**
+   * Returns the failed and refused operations, with their outcomes erased. They identify the source
+   * of a value in an aborted read.
+   */
   public List<Operation> failed() {
     return all.stream()
         .filter(
@@ -35,11 +38,11 @@ public record Violation(
   }
 
   /**
-   * A violation in words.
+   * The explanation of a violation.
    *
-   * @param sentence what happened, without the title and a full stop
-   * @param further the operations that it names beside those kept
-   * @param impossible the operation with the impossible result; null if it is the blocked one
+   * @param sentence what happened, without the anomaly's title or a final period
+   * @param further the operations that the sentence mentions in addition to the kept ones
+   * @param impossible the operation with the impossible result, or null if it is the blocked one
    */
   public record Explanation(
       ObjectAnomaly kind,
@@ -51,7 +54,7 @@ public record Violation(
       this(kind, sentence, further, null);
     }
 
-    /** Returns one that names no further operations. */
+    /** Returns an explanation that mentions no further operations. */
     public static Optional<Explanation> of(ObjectAnomaly kind, String sentence) {
       return Optional.of(new Explanation(kind, sentence, List.of()));
     }

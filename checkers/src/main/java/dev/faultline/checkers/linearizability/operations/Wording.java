@@ -27,12 +27,15 @@ public final class Wording {
   private final boolean isRegister;
   private final boolean timed;
 
-  /** Names operations of {@code history}, as accesses to a register if {@code model} is one. */
+  /**
+   * Creates a formatter for operations of {@code history}. If {@code isRegister} is true, it
+   * describes them as register accesses.
+   */
   public Wording(History history, Model<?> model, boolean isRegister) {
     this.history = history;
     this.model = model;
     this.isRegister = isRegister;
-    this.timed = history.hasTimes(); // Otherwise places in the history have to do.
+    this.timed = history.hasTimes(); // Otherwise show event positions.
   }
 
   /** Returns, for example, {@code client 2 read k1=17 at 12.402 s}. */
@@ -40,7 +43,10 @@ public final class Wording {
     return told(operation.invocation(), did(operation));
   }
 
-  /** Returns that the client of {@code event} {@code did} something, and when. */
+  /**
+   * Returns a clause of the form "client did at time" for {@code event}, with the verb phrase
+   * {@code did}.
+   */
   public String told(int event, String did) {
     return client(event) + " " + did + " at " + moment(event);
   }
@@ -84,7 +90,7 @@ public final class Wording {
     return history.key(operation.invocation());
   }
 
-  /** Returns the content of a register for people: null is {@code empty}. */
+  /** Formats a register's value for display; null is shown as {@code empty}. */
   public static String content(Json value) {
     return value instanceof Json.Null ? "empty" : text(value);
   }
@@ -148,13 +154,13 @@ public final class Wording {
   }
 
   private String called(Call call) {
-    // Where it matters who called, that is all that the argument tells.
+    // If the model depends on the process, the argument only identifies the caller.
     boolean asks = call.argument() instanceof Json.Null || model.asksWhoCalled();
     if (asks && tells(call) && call.f().equals("read")) {
       return "read " + text(call.result());
     }
     String called = "called " + call.f() + (asks ? "" : " " + text(call.argument()));
-    // A client that is refused was told only that it did not happen.
+    // A refusal has no result to show.
     return call.answer() == Call.Answer.REFUSED
         ? called + " and was refused"
         : called + (tells(call) ? " and got " + text(call.result()) : "");

@@ -1,14 +1,14 @@
 /**
- * The operations of one key as numbers, and everything that the algorithms share.
+ * The integer encoding of one key's operations, and the types that all algorithms share.
  *
- * <p>{@link dev.faultline.checkers.linearizability.operations.KeyHistory} makes {@link
- * dev.faultline.checkers.linearizability.operations.Operations} of a history: columns of integers
- * over a {@link dev.faultline.checkers.linearizability.operations.StateSpace}, which asks the model
- * once for each distinct call and transition. A model that knows an algorithm for its object is an
- * {@link dev.faultline.checkers.linearizability.operations.ObjectAlgorithm} too. Every room may use
- * this one; it uses none.
+ * <p>{@link dev.faultline.checkers.linearizability.operations.KeyHistory} converts a history to
+ * {@link dev.faultline.checkers.linearizability.operations.Operations}: columns of integers that
+ * refer to a {@link dev.faultline.checkers.linearizability.operations.StateSpace}, which consults
+ * the model once per distinct call and transition. A model with a specialized algorithm also
+ * implements {@link dev.faultline.checkers.linearizability.operations.ObjectAlgorithm}. The sibling
+ * packages may depend on this one; it depends on none of them.
  *
- * <p>{@code KeyHistoryTest} and {@code SpacesTest} hold it.
+ * <p>Tested by {@code KeyHistoryTest} and {@code SpacesTest}.
  */
 @NullMarked
 package dev.faultline.checkers.linearizability.operations;

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Counts the configurations that a search visits, and stops it when its budget is spent. */
+/**
+ * Counts the configurations that a search visits, and aborts the search when it exceeds its time or
+ * memory limit.
+ */
 final class BudgetMeter {
 
   private static final int CHECK_MASK = 16 - 1;
@@ -18,7 +21,9 @@ final class BudgetMeter {
   private long peakBytes;
   private boolean outOfMemory;
 
-  /** Starts to count, with {@code fixedBytes} taken before the search begins. */
+  /**
+   * Creates a meter. {@code fixedBytes} is the memory already allocated before the search starts.
+   */
   BudgetMeter(Limits limits, long fixedBytes) {
     this.limits = limits;
     this.fixedBytes = fixedBytes;
@@ -30,9 +35,9 @@ final class BudgetMeter {
   }
 
   /**
-   * Counts one configuration more.
+   * Counts one configuration, and periodically checks the limits.
    *
-   * @throws BudgetSpentException if time or memory are spent
+   * @throws BudgetSpentException if the time or memory limit is exceeded
    */
   void tick() {
     if ((states++ & CHECK_MASK) != 0) {
@@ -41,7 +46,7 @@ final class BudgetMeter {
     limits.check();
     long grown = grownBytes();
     peakBytes = Math.max(peakBytes, fixedBytes + grown);
-    // Tables double: while one grows, it is there twice.
+    // Tables grow by doubling, and the old and new copies coexist during a resize.
     outOfMemory = 2 * grown + fixedBytes > limits.memoryBytes();
     if (outOfMemory) {
       throw new BudgetSpentException();
@@ -52,7 +57,7 @@ final class BudgetMeter {
     return growing.stream().mapToLong(LongSupplier::getAsLong).sum();
   }
 
-  /** Returns the limits, for steps of which no configuration comes. */
+  /** Returns the limits, for polling in loops that do not produce configurations. */
   Limits limits() {
     return limits;
   }

@@ -1,47 +1,53 @@
 package dev.faultline.checkers.linearizability.search;
 
 /**
- * The layout of a configuration in {@code long} words.
+ * Defines how a search configuration is packed into {@code long} words.
  *
- * <p>Word 0 is the state. Then come, a bit for each slot, the operations in flight that may still
- * be <em>used</em>, and those that still <em>must</em> be: a new operation may and must be used,
- * one that was used neither, and one that could have been placed where no operation would notice
- * may be used but need not. At the end it is counted how many operations of each indeterminate
- * class were used, in fields that are just wide enough and one guard bit wider, so that all fields
- * of a word are compared by one subtraction.
+ * <p>Word 0 is the model state. Two bit sets follow, with one bit per slot: the operations in
+ * flight that <em>may</em> still be linearized, and those that still <em>must</em> be. A newly
+ * invoked operation has both bits and a linearized one has neither. One that could have been
+ * linearized at a point where no operation observes it has only the <em>may</em> bit. The last
+ * words count the used operations of each class of indeterminate operations. Each count has the
+ * minimum width plus one guard bit, so that one subtraction compares all counts in a word.
  *
- * <p>A configuration stands for all ways to go on from it: sequences of operations, each placed
- * within its interval, possible one after the other from the state on, with every operation that
- * must be used, no operation that neither may nor must, and of each class no more members than are
- * left. An operation that only observes needs no leave to be used: it changes nothing, and is in no
- * way unless it must be. Thus there are four kinds of operations in flight:
+ * <p>A configuration represents its set of <em>continuations</em>. A continuation is a sequence of
+ * operations, each linearized within its interval, that is legal from the configuration's state. It
+ * contains every operation with the <em>must</em> bit, no operation with neither bit, and no more
+ * members of each class than remain. A read-only operation needs no <em>may</em> bit: it changes
+ * nothing, so it appears in a continuation only if it must. An operation in flight is therefore in
+ * one of four conditions:
  *
  * <ul>
- *   <li><em>may and must</em>: it changes something and has no place yet;
- *   <li><em>must</em> alone: it only observes and has no place yet;
- *   <li><em>may</em> alone: it is optional, because it has a place where no operation notices,
- *       which it can still give up for a visible one, or because configurations were {@link
- *       #join}ed of which only some had used it. Of the first kind are only operations that are
- *       blind, or that change nothing in some state; of the second kind can be any;
- *   <li><em>neither</em>: it has its place for good.
+ *   <li><em>may and must</em>: it can change the state and has not been linearized;
+ *   <li><em>must</em> only: it is read-only and has not been linearized;
+ *   <li><em>may</em> only: it is optional. Either it has a tentative linearization point where no
+ *       operation observes it, which it can still exchange for a visible one, or configurations
+ *       were {@link #join}ed of which only some had used it. The first case applies only to
+ *       operations that are blind or that leave some state unchanged; the second can apply to any
+ *       operation;
+ *   <li><em>neither</em>: its linearization point is final.
  * </ul>
  *
- * <p>A configuration that was made by placing operations is real: each way to go on from it
- * completes a linearization, once optional operations that it uses have given up their place. One
- * that was joined need not be real, but has every way to go on that any of its origins had.
+ * <p>A configuration reached only by linearizing operations is <em>real</em>: each of its
+ * continuations completes a linearization, once the optional operations that it uses are moved from
+ * their tentative points. A joined configuration need not be real, but has every continuation of
+ * the configurations that were joined.
  *
- * <p>A configuration is at least as good as another of the same state if what it may use includes
- * what the other may, what it must use is included in what the other must, and it used no more of
- * any class: it can still do all that the other can.
+ * <p>A configuration <em>dominates</em> (is at least as good as) another with the same state if its
+ * <em>may</em> set is a superset of the other's, its <em>must</em> set is a subset of the other's,
+ * and it has used no more of any class. It then has all continuations of the other.
  */
 final class ConfigurationLayout {
 
   static final int WORD_SHIFT = 6;
 
-  /** How much one operation in flight weighs in {@link #burden}, owed ones twice. */
+  /** The weight of one operation in flight in {@link #burden}. Required operations count double. */
   private static final int UNIT = 16;
 
-  /** What the last operation of an indeterminate class weighs; of more, each weighs less. */
+  /**
+   * The weight of an exhausted indeterminate class. The weight falls with the number of members
+   * left.
+   */
   private static final int SCARCITY = 4096;
 
   final int slotWords;
@@ -49,13 +55,16 @@ final class ConfigurationLayout {
   final int must;
   final int counts;
 
-  /** How many words make two configurations different. */
+  /** The number of words that identify a configuration. */
   final int width;
 
-  /** How many words are kept: one more, the place in a {@link PlacementTrail}, if one is laid. */
+  /**
+   * The number of words stored per configuration: the width, plus one for the position in a {@link
+   * PlacementTrail} if one is recorded.
+   */
   final int stride;
 
-  /** Where the count of each class begins, in bits. */
+  /** The bit offset of each class's count. */
   private final int[] fields;
 
   private final long[] fieldMasks;
@@ -88,12 +97,14 @@ final class ConfigurationLayout {
     return field(configuration, 0, classNumber);
   }
 
-  /** Counts one operation of a class more as used; there must be one. */
+  /** Increments the used count of a class, which must have an unused member. */
   void use(long[] configuration, int classNumber) {
     configuration[fields[classNumber] >> WORD_SHIFT] += 1L << fields[classNumber];
   }
 
-  /** Tells whether {@code a[from..]}, of the same state as {@code b}, is at least as good. */
+  /**
+   * Returns whether {@code a[from..]} dominates {@code b[bFrom..]}. Both must have the same state.
+   */
   boolean isAsGood(long[] a, int from, long[] b, int bFrom) {
     for (int i = may, j = must; i < must; i++, j++) {
       if (((b[bFrom + i] & ~a[from + i]) | (a[from + j] & ~b[bFrom + j])) != 0) {
@@ -108,7 +119,9 @@ final class ConfigurationLayout {
     return true;
   }
 
-  /** Makes {@code a} at least as good as both it and {@code b}, and no better than it must. */
+  /**
+   * Replaces {@code a} with the least configuration that dominates both {@code a} and {@code b}.
+   */
   void join(long[] a, long[] b) {
     for (int i = may; i < must; i++) {
       a[i] |= b[i];
@@ -131,8 +144,9 @@ final class ConfigurationLayout {
   }
 
   /**
-   * Returns how much a configuration has spent and owes; less is more promising. What is scarce is
-   * dear: of an indeterminate class, using the last member costs most.
+   * Returns a heuristic cost of a configuration, based on the operations that it has used and those
+   * that it still requires. Lower is more promising. Scarce operations cost more: using the last
+   * member of an indeterminate class costs most.
    */
   int burden(long[] words, int from, InFlight inFlight) {
     int burden = 0;

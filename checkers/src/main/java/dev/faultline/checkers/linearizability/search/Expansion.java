@@ -7,37 +7,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step from one configuration to the next: one operation in flight gets its place.
+ * Computes the successors of a configuration, each by linearizing one more operation in flight.
  *
- * <p>That happens only up to the completion of an operation that has none yet. Nothing is placed
- * earlier than it must be (just-in-time linearization: Lowe 2017), except what costs nothing.
+ * <p>Configurations are expanded only at the completion of an operation that has no final
+ * linearization point yet. No operation is linearized earlier than necessary (just-in-time
+ * linearization: Lowe 2017), unless doing so loses no continuation.
  *
- * <p><b>Why an arrival proves an order.</b> Every configuration that is not joined is real ({@link
- * ConfigurationLayout}). Leaving out some operations that could be placed, for any reason, makes
- * none that is not real.
+ * <p><b>Soundness: reaching the end proves that a linearization exists.</b> Every configuration
+ * that was not joined is real (see {@link ConfigurationLayout}). Skipping some successors, for any
+ * reason, cannot create a configuration that is not real.
  *
- * <p><b>Why dying proves that there is none.</b> Claim: if a configuration, real or joined, can be
- * continued to the end, so can one of its successors. Among all its continuations take one that
- * places the fewest operations visibly; a blind operation directly before one that overwrites it is
- * hidden. Either its first step is tried, or an exchange below gives a continuation that is no
- * longer and begins with a step that is:
+ * <p><b>Completeness: an empty frontier proves that none exists.</b> The claim is that if a
+ * configuration, real or joined, has a continuation to the end of the history, then so does one of
+ * its successors. Choose a continuation with the fewest visible operations, where a blind operation
+ * directly before an overwriting one counts as hidden. Either its first step is explored, or one of
+ * the following exchange arguments gives a continuation that is no longer and whose first step is
+ * explored:
  *
  * <ul>
- *   <li><em>Unchanging at once.</em> What does not change the state is owed in no configuration,
- *       since its obligation is dropped on invocation and on arrival in a state. If it hides
- *       nothing that is owed, it can be left out of the way, which then was not the shortest. An
- *       overwriting one that hides something is tried, whether it is going to complete or not.
- *   <li><em>Absorption.</em> To drop obligations only adds ways to go on.
- *   <li><em>Equal calls.</em> Let the way begin with an operation while one of equal call is due
- *       earlier and was tried. If it is used later on, the two trade places: the one due later also
- *       meets the other's deadline. If it is not used, it takes the place, and the other one is not
- *       used, which may be only if that one is not owed; if both are owed, the first case applies.
- *   <li><em>Domination, joining.</em> The better or joined configuration has all ways of the other,
- *       except that operations which only observe may be missing from them: no longer ones.
+ *   <li><em>Operations that leave the state unchanged.</em> No configuration requires such an
+ *       operation, because its <em>must</em> bit is cleared on invocation and on entering a state.
+ *       If it hides no required operation, it can be removed from the continuation, which
+ *       contradicts minimality. An overwriting operation that does hide a required one is explored,
+ *       whether or not it will complete.
+ *   <li><em>Absorption of blind operations.</em> Clearing <em>must</em> bits only adds
+ *       continuations.
+ *   <li><em>Equal calls.</em> Suppose that the continuation starts with A, and that B has an equal
+ *       call, completes earlier and was explored instead. If B occurs later in the continuation,
+ *       swap the two: A completes later, so it also meets B's deadline. If B does not occur,
+ *       replace A with B. That leaves A unused, which is allowed only if A is not required. But B
+ *       stands in for a required A only if B is required too, and then the first case applies.
+ *   <li><em>Dominance and joining.</em> The dominating or joined configuration has all
+ *       continuations of the other, except that read-only operations may be omitted from them,
+ *       which makes none longer.
  *   <li><em>Useful values.</em> See {@link UsefulValues}.
  * </ul>
  *
- * <p>The way that is left after a step is shorter, so that the operation gets its place at last.
+ * <p>Each step shortens the remaining continuation, so the completing operation is eventually
+ * linearized.
  */
 final class Expansion {
 
@@ -72,9 +79,9 @@ final class Expansion {
   }
 
   /**
-   * Gives {@code reached} every configuration to which one operation more leads from {@code
-   * configuration}, if that is of use before {@code completing} completes. It is overwritten by the
-   * next one.
+   * Passes to {@code reached} each successor of {@code configuration} that is worth exploring
+   * before the operation {@code completing} completes. The array passed to {@code reached} is
+   * reused for the next successor.
    */
   void expand(long[] configuration, int completing, Consumer<long[]> reached) {
     current = configuration;
@@ -114,7 +121,10 @@ final class Expansion {
     }
   }
 
-  /** Returns the state after {@code call}, or that it is impossible, or of no use now. */
+  /**
+   * Returns the state after {@code call}, or {@code IMPOSSIBLE} if the call is illegal or a
+   * reduction prunes it.
+   */
   private int next(int call, boolean must, boolean completes) {
     int state = (int) current[0];
     int next = space.step(state, call);
@@ -130,8 +140,9 @@ final class Expansion {
   }
 
   /**
-   * Tells whether {@code call}, which leaves the state as it is, overwrites something that has to
-   * be put directly before it.
+   * Returns whether {@code call} overwrites the state while a blind operation is still required.
+   * That operation can be hidden directly before the call, so the call is useful even if it leaves
+   * the state unchanged.
    */
   private boolean hides(int call) {
     boolean hides = false;
@@ -142,8 +153,9 @@ final class Expansion {
   }
 
   /**
-   * Tells whether an operation with an equal call, due earlier, was tried in its stead. One that
-   * need not be placed cannot stand in for one that must: the other would still be owed.
+   * Returns whether an operation with an equal call and an earlier completion was already explored
+   * in this expansion, and records the call if not. An optional operation cannot stand in for a
+   * required one, which would remain required.
    */
   private boolean wasTried(int call, boolean must) {
     if (call >= tried.length) {
@@ -159,8 +171,9 @@ final class Expansion {
   }
 
   /**
-   * Places an operation in {@link #child}, and with it those that no operation notices there: what
-   * it overwrites comes directly before it, and what leaves the new state as it is directly after.
+   * Linearizes an operation in {@link #child}, together with the operations that are unobservable
+   * at that point: the blind operations that it overwrites go directly before it, and the
+   * operations that leave the new state unchanged go directly after it.
    */
   private void place(int operation, int call, int state) {
     if (space.overwrites(call)) {
@@ -173,7 +186,7 @@ final class Expansion {
     settle(inFlight.cachedSlots, inFlight.unchanging(state));
   }
 
-  /** Takes the obligation from the operations in {@code slots[from..]}. */
+  /** Clears the <em>must</em> bits of the operations in the bit set {@code slots[from..]}. */
   private void settle(long[] slots, int from) {
     for (int i = 0; i < layout.slotWords; i++) {
       long owed = child[layout.must + i] & slots[from + i];

@@ -7,20 +7,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Configurations at one position, none of which is as good as another.
+ * A set of configurations at one position in the history, from which dominated configurations are
+ * pruned.
  *
- * <p>All words lie in one array; configurations of equal state are chained. A configuration that
- * was superseded is marked and stays until {@link #clear}.
+ * <p>All configurations are stored in one array, and those with the same state form a linked list.
+ * A dominated configuration is marked as superseded and keeps its storage until {@link #clear}.
  */
 final class Frontier {
 
-  /** How many configurations of equal state a new one is compared with. */
+  /** The maximum number of configurations with the same state that a new one is compared with. */
   private static final int COMPARED = 96;
 
   private static final int INITIAL_CONFIGURATIONS = 16;
   private static final int SPARSE = 64;
 
-  /** More than these take so long to sort that it must be possible to stop it. */
+  /** The size above which a sort is slow enough that it must be cancellable. */
   private static final int MANY = 1 << 14;
 
   private static final int NONE = -1;
@@ -33,10 +34,10 @@ final class Frontier {
   private long[] words;
   private int[] next;
 
-  /** The last configuration of each state, or {@link #NONE}. */
+  /** The most recently added configuration of each state, or {@link #NONE}. */
   private int[] heads = none(INITIAL_CONFIGURATIONS);
 
-  /** Open addressing from all words to a configuration, to know those that were met. */
+  /** An open-addressing hash set of configuration indexes, for detecting duplicates. */
   private int[] met = none(2 * INITIAL_CONFIGURATIONS);
 
   private int size;
@@ -63,7 +64,7 @@ final class Frontier {
       }
     }
     if (met.length > SPARSE * (size + INITIAL_CONFIGURATIONS)) {
-      // Clearing what one crowded position left behind would slow down all that follow.
+      // Shrink the tables. Otherwise one large frontier would slow down every later clear.
       heads = none(INITIAL_CONFIGURATIONS);
       met = none(2 * INITIAL_CONFIGURATIONS);
       words = new long[INITIAL_CONFIGURATIONS * stride];
@@ -74,7 +75,7 @@ final class Frontier {
     Arrays.fill(met, NONE);
   }
 
-  /** Returns how many configurations there are, with those that were superseded. */
+  /** Returns the number of stored configurations, including superseded ones. */
   int size() {
     return size;
   }
@@ -106,7 +107,8 @@ final class Frontier {
   }
 
   /**
-   * Adds a configuration unless one that is there is as good; supersedes those it is as good as.
+   * Adds a configuration unless an existing one dominates it, and supersedes those that it
+   * dominates. Returns whether it was added.
    */
   boolean add(long[] configuration) {
     if (2 * (size + 1) > met.length) {
@@ -131,8 +133,8 @@ final class Frontier {
   }
 
   /**
-   * Adds a configuration, but if there are {@code most} of its state already makes the one nearest
-   * to it as good as both instead.
+   * Adds a configuration. If {@code most} configurations with its state already exist, joins it
+   * with the nearest of them instead. Returns whether a configuration was added.
    */
   boolean addOrJoin(long[] configuration, int most) {
     int count = 0;
@@ -159,7 +161,10 @@ final class Frontier {
     return add(joined);
   }
 
-  /** False if one of equal state is as good as {@code configuration}. */
+  /**
+   * Returns false if a configuration with the same state dominates {@code configuration}. Also
+   * removes the compared configurations that it dominates.
+   */
   private boolean comparesWell(long[] configuration) {
     int state = (int) configuration[0];
     int previous = NONE;
@@ -167,7 +172,7 @@ final class Frontier {
     for (int compared = 0; i != NONE && compared < COMPARED; compared++, i = next[i]) {
       int from = i * stride;
       if (layout.isAsGood(words, from, configuration, 0)) {
-        // Those already removed for the new one are superseded by this one just as well.
+        // By transitivity, this one also dominates those already removed for the new one.
         return false;
       }
       if (!layout.isAsGood(configuration, 0, words, from)) {
@@ -186,10 +191,11 @@ final class Frontier {
   }
 
   /**
-   * Returns the numbers of the {@code count} most promising, or of all if there are no more: those
-   * that have spent least and owe least, first the best of every state, then the second best.
+   * Returns the indexes of up to {@code count} most promising configurations, those with the lowest
+   * burden. The best configuration of each state comes first, then the second best of each, and so
+   * on.
    *
-   * @throws BudgetSpentException if the time is up; there may be millions
+   * @throws BudgetSpentException if the deadline passes; there can be millions of configurations
    */
   int[] best(int count, InFlight inFlight, Limits limits) {
     long[] byBurden = new long[alive];
@@ -215,7 +221,10 @@ final class Frontier {
         .toArray();
   }
 
-  /** Sorts a few at a time, since what the JDK offers cannot be stopped; it merges sorted runs. */
+  /**
+   * Sorts in chunks and checks the deadline between them, because the JDK's sort cannot be
+   * cancelled. That sort detects and merges the sorted runs.
+   */
   private static void sort(long[] keys, int from, int to, Limits limits) {
     if (to - from > MANY) {
       int middle = (from + to) >>> 1;
@@ -226,7 +235,10 @@ final class Frontier {
     Arrays.sort(keys, from, to);
   }
 
-  /** Returns the last configuration that has {@code state}, and makes room for one. */
+  /**
+   * Returns the most recently added configuration with {@code state}, growing the table of list
+   * heads if needed.
+   */
   private int last(int state) {
     if (state >= heads.length) {
       int known = heads.length;
@@ -245,7 +257,10 @@ final class Frontier {
     }
   }
 
-  /** Returns where in {@link #met} a configuration is, or is to be. */
+  /**
+   * Returns the slot of {@link #met} that holds a configuration, or the empty slot where it
+   * belongs.
+   */
   private int slot(long[] source, int from) {
     long hash = 0;
     for (int i = 0; i < width; i++) {

@@ -8,18 +8,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a {@link Timeline} with a {@link Frontier}: all configurations that some order of what
- * completed so far can have led to, as far as the width allows.
+ * One pass of the search. It advances through a {@link Timeline} and maintains a {@link Frontier}:
+ * the configurations reachable by some linearization of the operations completed so far,
+ * approximated if there are more than the width allows.
  */
 final class FrontierWalk {
 
-  /** What to do with more configurations than the width allows. */
+  /** How to approximate a frontier that exceeds the width. */
   enum Policy {
-    /** Drop the least promising: an order that is found exists, but one may be missed. */
+    /**
+     * Drop the least promising configurations. This under-approximates: a linearization that is
+     * found is valid, but one may be missed.
+     */
     DROP,
     /**
-     * Join those that are alike: if no order is found there is none, but one that is found may not
-     * exist.
+     * Join similar configurations. This over-approximates: an empty frontier proves that no
+     * linearization exists, but reaching the end does not prove that one does.
      */
     JOIN
   }
@@ -27,20 +31,28 @@ final class FrontierWalk {
   enum Ending {
     ARRIVED,
     DEAD,
-    /** There are too many different states to go on joining. */
+    /** There are too many distinct states for joining to bound the frontier. */
     OVERFLOWED
   }
 
-  /** How many configurations on the way to one completion are followed, for each of the width. */
+  /**
+   * The limit on intermediate configurations per completion when dropping, as a multiple of the
+   * width.
+   */
   private static final int DETOURS = 4;
 
-  /** Where only those of equal state are joined, there may be too many states. */
+  /**
+   * The limit on intermediate configurations when joining, as a multiple of the width. It is needed
+   * because only configurations with the same state can be joined.
+   */
   private static final int MOST_JOINED = 256;
 
-  /** A frontier is kept at every position that is a multiple of this. */
+  /** The interval between checkpoints of the frontier, in events. */
   private static final int SPACING = 64;
 
-  /** The configurations of a frontier, one after the other, and whether nothing was dropped. */
+  /**
+   * A saved frontier: its concatenated configurations, and whether none had been dropped so far.
+   */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Checkpoint(long[] words, boolean exact) {}
 
@@ -56,10 +68,10 @@ final class FrontierWalk {
 
   private Frontier current;
 
-  /** Of the operation that completes: the configurations in which it has its place. */
+  /** The configurations in which the completing operation has been linearized. */
   private Frontier after;
 
-  /** Those in which it can still get one. */
+  /** The configurations in which the completing operation can still be linearized. */
   private final Frontier before;
 
   private int position;
@@ -88,12 +100,15 @@ final class FrontierWalk {
     meter.watch(this::bytes);
   }
 
-  /** Where the walk stands; after {@link Ending#DEAD} the completion that could not be passed. */
+  /**
+   * Returns the current position. After {@link Ending#DEAD}, it is the completion at which the
+   * frontier became empty.
+   */
   int position() {
     return position;
   }
 
-  /** Tells whether nothing was dropped. */
+  /** Returns whether no configuration has been dropped. */
   boolean isExact() {
     return exact;
   }
@@ -102,7 +117,7 @@ final class FrontierWalk {
     this.width = width;
   }
 
-  /** Goes on to just before {@code target}. */
+  /** Processes the events up to, but not including, position {@code target}. */
   Ending advance(int target) {
     while (position < target) {
       if (position % SPACING == 0) {
@@ -123,7 +138,7 @@ final class FrontierWalk {
     return Ending.ARRIVED;
   }
 
-  /** Goes back to the last checkpoint at or before {@code target}, or to the beginning. */
+  /** Backtracks to the last checkpoint at or before {@code target}, or to the beginning. */
   void rewind(int target) {
     Map.Entry<Integer, Checkpoint> last =
         Objects.requireNonNull(checkpoints.floorEntry(Math.max(0, target)));
@@ -141,7 +156,10 @@ final class FrontierWalk {
     }
   }
 
-  /** Returns where the trail of one configuration ends; one must be laid. */
+  /**
+   * Returns the last trail step of an arbitrary live configuration. Requires that a trail is
+   * recorded.
+   */
   long anyTrail() {
     int alive = 0;
     while (!current.isAlive(alive)) {
@@ -172,7 +190,10 @@ final class FrontierWalk {
     }
   }
 
-  /** Goes to every configuration that {@code operation} can have completed in. */
+  /**
+   * Processes the completion of {@code operation}: replaces the frontier with the reachable
+   * configurations in which it has been linearized.
+   */
   private Ending complete(int operation) {
     after.clear();
     before.clear();
@@ -184,7 +205,7 @@ final class FrontierWalk {
       }
     }
     if (before.size() == 0) {
-      meter.tick(); // Nothing is left to place, but time goes on.
+      meter.tick(); // Nothing to expand, but the budget must still be checked.
     }
     Consumer<long[]> reach = reached -> reach(reached, operation);
     for (int i = 0; i < before.size(); i++) {
@@ -206,7 +227,10 @@ final class FrontierWalk {
     return current.alive() > 0 ? Ending.ARRIVED : Ending.DEAD;
   }
 
-  /** Takes note of a configuration: {@code operation} may complete in it, or get a place later. */
+  /**
+   * Adds a configuration to {@code before} if {@code operation} can still be linearized in it, and
+   * to {@code after} if the operation is not required. Both can apply.
+   */
   private void reach(long[] reached, int operation) {
     int slot = timeline.places[operation];
     int word = slot >> ConfigurationLayout.WORD_SHIFT;

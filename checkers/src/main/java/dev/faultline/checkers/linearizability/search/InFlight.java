@@ -4,11 +4,11 @@ import dev.faultline.checkers.linearizability.operations.StateSpace;
 import java.util.Arrays;
 
 /**
- * The operations in flight at a position of a {@link Timeline}, those due first in front, and how
- * many operations of each indeterminate class have been invoked.
+ * The operations in flight at a position of a {@link Timeline}, sorted by completion, and the
+ * number of invoked operations in each indeterminate class.
  *
- * <p>It depends on the position alone, so it is not part of a configuration: a search moves this
- * window forth and back with itself.
+ * <p>This data depends only on the position, so it is not stored in configurations. The search
+ * moves it forwards and backwards along with its own position.
  */
 final class InFlight {
 
@@ -23,15 +23,18 @@ final class InFlight {
 
   private final int[] invoked;
 
-  /** The slots of those that are blind and change something. */
+  /** A bit set of the slots whose operations are blind and not read-only. */
   final long[] blind;
 
   private final int[] bySlot;
 
-  /** Remembers {@link #unchanging} for some states, as long as nothing enters or leaves. */
+  /**
+   * The keys of a cache for {@link #unchanging}, which is invalidated whenever an operation enters
+   * or leaves.
+   */
   private final int[] cachedStates = new int[1 << CACHE_BITS];
 
-  /** For each of those the slots of the operations that would not change it. */
+  /** For each cached state, a bit set of the slots whose operations leave it unchanged. */
   final long[] cachedSlots;
 
   private final int words;
@@ -64,7 +67,7 @@ final class InFlight {
     return count;
   }
 
-  /** Returns the operation in flight that completes as the {@code i}-th. */
+  /** Returns the {@code i}-th operation in flight, in order of completion. */
   int operation(int i) {
     return byDeadline[i];
   }
@@ -79,8 +82,8 @@ final class InFlight {
   }
 
   /**
-   * Returns where in {@link #cachedSlots} the slots begin of the operations in flight that would
-   * not change {@code state}.
+   * Returns the offset in {@link #cachedSlots} of the bit set of operations in flight that are
+   * legal in {@code state} and leave it unchanged.
    */
   int unchanging(int state) {
     int entry = (state * 0x9e3779b9) >>> (Integer.SIZE - CACHE_BITS);

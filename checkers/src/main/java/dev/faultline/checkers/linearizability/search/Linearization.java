@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether the operations of one key have an order, by the quickest algorithm that can: an
- * exact one for the object where there is one, otherwise {@link Search}.
+ * Decides whether the operations of one key are linearizable. Uses the model's specialized
+ * algorithm if it can decide the history, and {@link Search} otherwise.
  */
 public final class Linearization {
 
-  /** How many completions are tried before those between are halved. */
+  /** The number of likely completions to try before falling back to binary search. */
   private static final int GUESSES = 3;
 
   private Linearization() {}
@@ -63,7 +63,10 @@ public final class Linearization {
         : whole;
   }
 
-  /** Returns the operations on each part of the object; all at once if a call is about several. */
+  /**
+   * Groups the operations by partition of the object. Returns a single group if any call accesses
+   * several partitions.
+   */
   public static List<int[]> parts(Operations operations) {
     Map<Object, List<Integer>> parts = new LinkedHashMap<>();
     for (int i = 0; i < operations.size(); i++) {
@@ -77,10 +80,10 @@ public final class Linearization {
   }
 
   /**
-   * Returns the first completion with which the algorithm of the object knows of a contradiction; a
-   * later one if time runs out. Mostly it is {@code likely}, the last one of the witness, or the
-   * one before it, so these are tried first; else it is found by halves. It need not be one of
-   * those that contradict each other: it may be the answer that rules out the last excuse.
+   * Returns the earliest completion at which the history prefix is known to be non-linearizable, or
+   * a later one if time runs out. It is usually {@code likely}, the last completion of the witness,
+   * or the one before it, so these are tried before a binary search. It need not belong to the
+   * witness: it may be the result that rules out the last explanation for the witness.
    */
   private static int firstContradiction(Operations operations, int likely, Limits limits) {
     int[] completions =
@@ -100,7 +103,10 @@ public final class Linearization {
     return completions[high];
   }
 
-  /** Tells whether the object knows of answers before they come, and so contradicts too early. */
+  /**
+   * Returns whether the reduced model uses results from later in the history, so that the search
+   * can fail before the completion that actually causes the violation.
+   */
   private static boolean looksAhead(Operations operations) {
     return operations.space() instanceof ModelSpace<?> space
         && space.model() instanceof ObjectAlgorithm
@@ -116,7 +122,8 @@ public final class Linearization {
       return switch (withoutSearch(operations)) {
         case ObjectAlgorithm.Ordered unused -> false;
         case ObjectAlgorithm.Contradiction unused -> true;
-        // What zones leave open is searched quickly; what other algorithms do may not be.
+        // Cases that the zone algorithm leaves undecided are quick to search; those of other
+        // algorithms may not be.
         case ObjectAlgorithm.Undecided unused ->
             (operations.space() instanceof RegisterSpace || looksAhead(operations))
                 && Search.run(operations, limits) instanceof SearchResult.Blocked;
@@ -127,12 +134,13 @@ public final class Linearization {
   }
 
   /**
-   * Returns an order of {@code operations} to show, as indexes of their invocations and without
-   * those that need not have happened; none if there is none, or if the limits do not suffice.
+   * Returns a linearization of {@code operations} as history indexes of their invocations, omitting
+   * the indeterminate operations that it does not need. Returns empty if none exists or the limits
+   * are exceeded.
    *
-   * <p>Most algorithms of single objects decide by making an order; otherwise the search is made
-   * once more and remembers what it placed. That can take more time or memory than there is left,
-   * where the verdict needed a part of it. What was found is replayed through the model before.
+   * <p>Most specialized algorithms construct a linearization as they decide. Otherwise the search
+   * is repeated while recording its steps, which can exceed the remaining time or memory even
+   * though the verdict did not. The linearization is verified by replaying it on the model.
    */
   public static Optional<int[]> order(Operations operations, Limits limits) {
     try {
@@ -140,7 +148,7 @@ public final class Linearization {
           .filter(order -> operations.isOrder(order, limits))
           .map(order -> Arrays.stream(order).map(operations::invocation).toArray());
     } catch (BudgetSpentException | OutOfMemoryError unused) {
-      // There is nothing to show, but the verdict stays.
+      // No linearization can be shown, but the verdict stands.
       return Optional.empty();
     }
   }
@@ -154,8 +162,8 @@ public final class Linearization {
   }
 
   /**
-   * Searches an order of each part of the object, and merges them by the moments at which the
-   * operations take effect (linearizability is local: Herlihy &amp; Wing 1990).
+   * Searches for a linearization of each partition, and merges them by linearization point
+   * (linearizability is local: Herlihy &amp; Wing 1990).
    */
   private static Optional<int[]> searched(Operations operations, Limits limits) {
     long[] byMoment = new long[operations.size()];

@@ -5,19 +5,25 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * The operations that were placed on the way to each configuration, as linked steps: a
- * configuration keeps the number of its last step, and shares those before with others.
+ * Records the sequence of operations linearized on the path to each configuration, as a tree of
+ * steps with parent links. A configuration stores the index of its last step, and shares earlier
+ * steps with other configurations.
  */
 final class PlacementTrail {
 
   private static final int START = 0;
 
-  /** Of each step the number of the one before it, and in the lower half the operation. */
+  /**
+   * For each step, the index of its parent in the upper 32 bits and its operation in the lower 32
+   * bits.
+   */
   private long[] steps = new long[64];
 
   private int size = 1;
 
-  /** Adds a step that places {@code operation} after {@code before}, and returns its number. */
+  /**
+   * Adds a step that linearizes {@code operation} after step {@code before}, and returns its index.
+   */
   long add(long before, int operation) {
     if (size == steps.length) {
       steps = Arrays.copyOf(steps, 2 * size);
@@ -27,8 +33,9 @@ final class PlacementTrail {
   }
 
   /**
-   * Returns the operations in the order that led to step {@code last}. One that had a place where
-   * no operation notices may have given it up for a visible one: the last place counts.
+   * Returns the operations on the path to step {@code last}, in order. An operation can occur twice
+   * if it moved from a tentative, unobserved linearization point to a visible one; its last
+   * occurrence counts.
    */
   int[] order(long last) {
     SequencedSet<Integer> backwards = new LinkedHashSet<>();

@@ -7,13 +7,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order for the operations of one key from both sides (the package's essay has the
- * algorithm and its sources).
+ * Searches for a linearization of one key's operations, using an under-approximating and an
+ * over-approximating pass. The parent package's documentation describes the algorithm and its
+ * sources.
  *
- * <p>One pass drops configurations when there are too many: if it arrives, there is an order. When
- * it dies, another pass comes after it that joins configurations instead: if that dies too, there
- * is none. If it does not, both go back, with more width, until one of them proves something, or
- * the budget is spent.
+ * <p>The proof pass drops configurations when there are too many: if it reaches the end, a
+ * linearization exists. If its frontier becomes empty, the refutation pass runs up to the same
+ * point and joins configurations instead: if its frontier also becomes empty, no linearization
+ * exists. Otherwise both passes backtrack with a larger width, until one is conclusive or the
+ * budget is exhausted.
  */
 public final class Search {
 
@@ -39,13 +41,15 @@ public final class Search {
 
   private boolean overflowed;
 
-  /** The furthest completion that could not be passed; all before it have an order. */
+  /**
+   * The furthest position at which the proof pass failed. The history before it is linearizable.
+   */
   private int furthest;
 
-  /** How often the proof went back from dead ends there. */
+  /** The number of times that the proof pass has backtracked near that position. */
   private int retries;
 
-  /** Until where it walks with the width of its last retry. */
+  /** The position up to which the proof pass keeps the width of its last retry. */
   private int wideUntil;
 
   private Search(Operations operations, Limits limits, @Nullable PlacementTrail trail) {
@@ -63,16 +67,16 @@ public final class Search {
     try {
       return new Search(operations.withFewerStates(), limits, null).run();
     } catch (BudgetSpentException unused) {
-      // Not even the preparations were finished.
+      // The budget ran out during setup.
       return new SearchResult.GaveUp(false, 0, 0, operations.bytes());
     }
   }
 
   /**
-   * Returns an order of {@code operations} without those that need not have happened; none if there
-   * is none, or if the limits do not suffice to find one.
+   * Returns a linearization of {@code operations}, omitting the indeterminate operations that it
+   * does not need. Returns empty if none exists or the search exceeds the limits.
    *
-   * @throws BudgetSpentException if they do not even suffice to prepare
+   * @throws BudgetSpentException if the limits are exceeded during setup
    */
   public static Optional<int[]> order(Operations operations, Limits limits) {
     PlacementTrail trail = new PlacementTrail();
@@ -115,14 +119,17 @@ public final class Search {
       if (retries > 1 && refutes(retries - 2, furthest + 1)) {
         return blocked(furthest);
       }
-      // The more often, the further back and the wider.
+      // Each retry backtracks further and uses a larger width.
       proof.rewind(dead - grown(FIRST_REWIND, FURTHER_BITS, retries - 1));
       proof.setWidth(grown(NARROW, WIDENING_BITS, retries));
       wideUntil = Math.min(furthest + FIRST_REWIND, timeline.size());
     }
   }
 
-  /** Tells whether there is certainly no order for what completed before {@code target}. */
+  /**
+   * Runs the refutation pass, and returns whether it proves that the history before position {@code
+   * target} is not linearizable.
+   */
   private boolean refutes(int times, int target) {
     boolean first = refutation == null;
     if (refutation == null) {

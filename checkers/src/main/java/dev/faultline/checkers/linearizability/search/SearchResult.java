@@ -7,7 +7,7 @@ public sealed interface SearchResult {
 
   long peakBytes();
 
-  /** Returns the result for a whole of which this and {@code other} are independent parts. */
+  /** Combines this result with that of another independent partition of the same object. */
   default SearchResult and(SearchResult other) {
     long sum = states() + other.states();
     long peak = Math.max(peakBytes(), other.peakBytes());
@@ -18,7 +18,10 @@ public sealed interface SearchResult {
     };
   }
 
-  /** A contradiction, the earliest, outranks giving up, and that outranks an order. */
+  /**
+   * Returns the precedence for combining results: the earliest violation, then an exhausted budget,
+   * then success.
+   */
   private long rank() {
     return switch (this) {
       case Blocked(int blocked, long unused, long unused2) -> 2L + Integer.MAX_VALUE - blocked;
@@ -30,13 +33,14 @@ public sealed interface SearchResult {
   record Linearizable(long states, long peakBytes) implements SearchResult {}
 
   /**
-   * There is no order for what completed up to event {@code blocked} of the history; as far as is
-   * known, there is one for what completed before it.
+   * The history up to and including event {@code blocked} is not linearizable. No shorter prefix is
+   * known to be non-linearizable.
    */
   record Blocked(int blocked, long states, long peakBytes) implements SearchResult {}
 
   /**
-   * The budget ran out, that of memory or of time, after so many completions had been explained.
+   * The search ran out of time or memory after linearizing the history through {@code
+   * completionsPassed} completions.
    */
   record GaveUp(boolean outOfMemory, int completionsPassed, long states, long peakBytes)
       implements SearchResult {}

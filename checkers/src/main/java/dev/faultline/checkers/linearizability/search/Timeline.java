@@ -8,18 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The operations of one key as a sequence of invocations and completions.
+ * The operations of one key as a sequence of invocation and completion events.
  *
- * <p>Operations that complete get a slot for as long as they are in flight, so that a set of them
- * is a few bits; a slot is used again after its operation's completion. Those that never complete
- * are counted: all with equal calls are one class, whose members are used in the order of their
- * invocations.
+ * <p>An operation that completes occupies a slot while it is in flight, so that a set of such
+ * operations is a small bit set. Slots are reused after completion. Indeterminate operations are
+ * only counted: those with equal calls form one class, whose members are used in invocation order.
  */
 final class Timeline {
 
   final Operations operations;
 
-  /** Slot of each operation that completes, or the class of one that does not. */
+  /** For each operation, its slot if it completes, or its class if it is indeterminate. */
   final int[] places;
 
   final int slots;

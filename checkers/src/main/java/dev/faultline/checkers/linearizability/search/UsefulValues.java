@@ -4,29 +4,32 @@ import dev.faultline.checkers.linearizability.operations.RegisterSpace;
 import java.util.stream.IntStream;
 
 /**
- * The values of a register that it is of use to reach from a configuration.
+ * Computes the register values that are useful to reach from a configuration, so that the search
+ * can prune transitions to all others.
  *
- * <p>Going to a value is of use only if some operation can still find it: an operation in flight
- * that needs it, or an indeterminate compare-and-set that leads from it to a value of use. A write
- * of any other value can be put off until its own completion, or happen where no operation sees it.
+ * <p>A value is <em>useful</em> if some operation can still observe it: either an operation in
+ * flight requires it, or an indeterminate compare-and-set leads from it to a useful value. A write
+ * of any other value can be postponed until its own completion, or linearized where no operation
+ * observes it.
  *
- * <p><b>Why nothing is lost.</b> Of all ways to go on from a configuration take one that places the
- * fewest operations visibly, the others hidden directly before one that overwrites them. Say that
- * it first places an operation other than the one that completes, which leads to a value that is
- * not of use, and which need not be placed or is blind. What follows on that value, up to the
- * completion, can only be indeterminate compare-and-sets that lead to further values not of use,
- * and then an operation that overwrites, in flight or indeterminate: all others need a value, which
- * would be of use. The first one can be hidden before the overwriting one, or left out if it need
- * not be placed; those between can be left out: fewer are visible, which cannot be. Only if the
- * first one hides the very operation that completes does nothing have to follow; but then that one
- * can be placed visibly instead, and the first one put off.
+ * <p><b>Why no linearization is lost.</b> Choose a continuation of the configuration with the
+ * fewest visible operations, the others being hidden directly before an overwriting operation.
+ * Suppose that its first operation A is not the completing operation, leads to a value that is not
+ * useful, and is optional or blind. Up to the completion, A can be followed only by indeterminate
+ * compare-and-sets that lead to further values that are not useful, and then by an overwriting
+ * operation, in flight or indeterminate: any other operation requires a value, which would then be
+ * useful. A can be hidden before the overwriting operation, or omitted if it is optional, and the
+ * compare-and-sets between them can be omitted. This leaves fewer visible operations, which
+ * contradicts minimality. The only case in which nothing has to follow A is that A hides the
+ * completing operation itself. In that case the completing operation can be linearized visibly
+ * instead, and A postponed.
  *
- * <p>So operations that <em>may</em> be used count like those that <em>must</em>. Where
- * configurations are joined, a compare-and-set in flight may be optional, and the order that is
- * sought may use it.
+ * <p>Optional (<em>may</em>) operations therefore make a value useful just as required
+ * (<em>must</em>) ones do. After configurations are joined, a compare-and-set in flight can be
+ * optional, and the linearization may still need it.
  *
- * <p>Without this, two of 120 recorded histories of etcd and the like end undecided after ten
- * seconds; with it all are decided in half a second.
+ * <p>Without this reduction, two of 120 recorded histories of etcd and similar systems remain
+ * undecided after ten seconds. With it, all are decided in half a second.
  */
 final class UsefulValues {
 
@@ -35,7 +38,7 @@ final class UsefulValues {
   private final InFlight inFlight;
   private final int[] stamps;
 
-  /** The indeterminate classes that need a value. */
+  /** The classes of indeterminate compare-and-sets, which require one value and write another. */
   private final int[] conditional;
 
   private int stamp;
@@ -70,7 +73,7 @@ final class UsefulValues {
       }
     }
     while (!anything && spreads()) {
-      // Until nothing is added.
+      // Iterate to a fixed point.
     }
   }
 

@@ -1,12 +1,12 @@
 /**
- * The search for an order of one key's operations, for every object.
+ * The general search for a linearization of one key's operations, which works for every model.
  *
- * <p>{@link dev.faultline.checkers.linearizability.search.Linearization} is the way in: it asks the
- * algorithm of the object first, and searches where that one is undecided. The essay of the package
- * above explains the search.
+ * <p>The entry point is {@link dev.faultline.checkers.linearizability.search.Linearization}. It
+ * tries the model's specialized algorithm first, and searches if that is undecided. The parent
+ * package's documentation explains the search.
  *
- * <p>{@code OracleTest} and {@code ModelOracleTest} hold it against all orders, {@code
- * NarrowWalksTest} each of its passes, and {@code SearchCostTest} what it costs.
+ * <p>{@code OracleTest} and {@code ModelOracleTest} compare it with a brute-force search of all
+ * orders. {@code NarrowWalksTest} covers each pass, and {@code SearchCostTest} the cost.
  */
 @NullMarked
 package dev.faultline.checkers.linearizability.search;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * A cycle of dependencies: {@code kind(i)} leads from {@code node(i)} to {@code node(i + 1)}, the
- * last one back to {@code node(0)}. No transaction is in it twice. Immutable.
+ * An immutable dependency cycle. An edge of {@code kind(i)} leads from {@code node(i)} to {@code
+ * node(i + 1)}, and the last edge leads back to {@code node(0)}. No transaction occurs twice.
  */
 public final class Cycle {
 
@@ -24,7 +24,7 @@ public final class Cycle {
     return anomaly;
   }
 
-  /** Returns the same cycle as an example of another anomaly. */
+  /** Returns a copy of this cycle classified as the anomaly {@code other}. */
   public Cycle as(Anomaly other) {
     return new Cycle(other, nodes, kinds);
   }
@@ -33,12 +33,15 @@ public final class Cycle {
     return nodes.length;
   }
 
-  /** Returns the transaction at {@code place}, counted around the cycle. */
+  /** Returns the transaction at index {@code place}, modulo the cycle's length. */
   public int node(int place) {
     return nodes[place % nodes.length];
   }
 
-  /** Returns the single kind of {@link Dependency} from {@code place} to the next. */
+  /**
+   * Returns the single {@link Dependency} kind of the edge from {@code place} to the next
+   * transaction.
+   */
   public int kind(int place) {
     return kinds[place];
   }
@@ -47,18 +50,21 @@ public final class Cycle {
     return Arrays.stream(nodes).distinct().count() == nodes.length;
   }
 
-  /** Returns this cycle with each transaction that it numbers by its place in {@code members}. */
+  /**
+   * Translates this cycle from a subgraph to the full graph, replacing each node with its entry in
+   * {@code members}.
+   */
   Cycle of(int[] members) {
     return new Cycle(anomaly, IntStream.of(nodes).map(node -> members[node]).toArray(), kinds);
   }
 
   /**
-   * Returns this cycle with neighbouring edges of real time, or of one process, joined: both orders
-   * are transitive, and only their direct successors are edges.
+   * Returns this cycle with consecutive real-time edges merged, and likewise consecutive process
+   * edges. Both orders are transitive, but the graph contains only edges to direct successors.
    */
   Cycle joined() {
     int length = nodes.length;
-    int first = 0; // Begin where nothing is joined across the seam.
+    int first = 0; // Start where no run of edges wraps around.
     while (first < length && joins(kinds[(first + length - 1) % length], kinds[first])) {
       first++;
     }

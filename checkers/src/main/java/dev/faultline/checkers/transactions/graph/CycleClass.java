@@ -11,17 +11,20 @@ import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.List;
 
 /**
- * A class of cycles: an edge that must be there, and the kinds of which the way back is made.
+ * A class of cycles, defined by a required starting edge and the edge kinds allowed on the return
+ * path.
  *
- * @param anomaly what such a cycle is
- * @param needs the required edge has one of these kinds
- * @param lacks and none of these; a cycle that could do with weaker edges is of a simpler class
- * @param way the kinds of the way back
- * @param apart whether no two anti-dependencies may be neighbours; the way back may then use them
+ * @param anomaly the anomaly that such a cycle represents
+ * @param needs the starting edge must have one of these kinds
+ * @param lacks the starting edge must have none of these kinds, because the cycle would then belong
+ *     to a simpler class
+ * @param way the edge kinds allowed on the return path
+ * @param apart whether the return path may also use anti-dependencies, provided that no two are
+ *     adjacent
  */
 record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart) {
 
-  /** The order beside that of data: none, of processes, of real time. */
+  /** The order that is added to the data dependencies: none, process order or real-time order. */
   enum Form {
     DATA(0, ""),
     PROCESS_ORDER(PROCESS, "-process"),
@@ -46,7 +49,7 @@ record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart)
 
   private static final int DATA_BUT_RW = WW | WR;
 
-  /** Returns the classes of {@code form}, the gravest first. */
+  /** Returns the cycle classes of {@code form}, the most severe first. */
   static List<CycleClass> of(Form form) {
     return List.of(writes(form), reads(form), single(form), nonadjacent(form), any(form));
   }
@@ -96,9 +99,10 @@ record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart)
   }
 
   /**
-   * Returns the components of {@code graph} that such cycles lie in. Where anti-dependencies have
-   * no neighbours these are of states: {@code 2 n} stands for {@code n} reached otherwise, {@code 2
-   * n + 1} for {@code n} reached by an anti-dependency.
+   * Returns the strongly connected component of each node, using only the edges of this class. If
+   * anti-dependencies must not be adjacent, the components are those of a product graph, in which
+   * state {@code 2n + 1} is node {@code n} reached by an anti-dependency and state {@code 2n} is
+   * node {@code n} reached by another edge.
    */
   int[] within(DependencyGraph graph, Deadline deadline) {
     if (needs != RW || isOnWay(RW)) {
@@ -114,7 +118,7 @@ record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart)
               if ((place & 1) == 0) {
                 return isOnWay(graph.kinds(edge)) ? 2 * graph.target(edge) : -1;
               }
-              // The ways into a junction and out of it are two halves of one anti-dependency.
+              // The edges into and out of a junction together form one anti-dependency.
               boolean isFree = graph.isJunction(node) == ((state & 1) == 1);
               boolean mayFollow = isFree && (graph.kinds(edge) & RW) != 0;
               return mayFollow ? 2 * graph.target(edge) + 1 : -1;

@@ -11,36 +11,36 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Finds which classes of cycles a component has, with a shortest cycle of each.
+ * Finds the classes of cycles in a strongly connected component, with a shortest cycle of each.
  *
- * <p>Classes that follow from one already found in the component are left out: who has seen a G0
- * need not be shown that there is a G1c too.
+ * <p>Classes implied by one already found in the component are skipped. For example, G1c is not
+ * reported after G0.
  *
- * @param graph the dependencies
- * @param orders the orders in the graph beside that of data: bits of {@link Dependency#PROCESS} and
- *     {@link Dependency#REALTIME}
- * @param deadline when to stop; {@link Deadline#struck} tells whether it had to
+ * @param graph the dependency graph
+ * @param orders the orders that the graph contains in addition to data dependencies, as a bit mask
+ *     of {@link Dependency#PROCESS} and {@link Dependency#REALTIME}
+ * @param deadline when to stop; {@link Deadline#struck} reports whether the search was cut short
  */
 public record CycleSearch(DependencyGraph graph, int orders, Deadline deadline) {
 
   /**
-   * Returns a cycle of each class that there is in {@code component}, the gravest first.
+   * Returns one cycle of each class found in {@code component}, the most severe first.
    *
-   * @param component one of {@link DependencyGraph#components}
+   * @param component a component returned by {@link DependencyGraph#components}
    */
   public List<Cycle> search(int[] component) {
     List<Cycle> found = new ArrayList<>();
     try {
       search(graph.among(component, deadline), found);
     } catch (Deadline.OutOfTimeException unused) {
-      // What was found until then is there.
+      // Return the cycles found so far.
     }
     return found.stream().map(cycle -> cycle.of(component)).toList();
   }
 
   /**
-   * Returns what {@link #search} would find if the transaction {@code second} had also overwritten
-   * something that {@code first} wrote; both are in {@code component}.
+   * Returns the cycles that {@link #search} would find with an additional write-write edge from
+   * {@code first} to {@code second}. Both transactions must be in {@code component}.
    */
   public List<Cycle> searchWith(int[] component, int first, int second) {
     List<Cycle> found = new ArrayList<>();
@@ -50,12 +50,12 @@ public record CycleSearch(DependencyGraph graph, int orders, Deadline deadline) 
       int to = Arrays.binarySearch(component, second);
       search(part.with(from, to, Dependency.WW), found);
     } catch (Deadline.OutOfTimeException unused) {
-      // What was found until then is there.
+      // Return the cycles found so far.
     }
     return found.stream().map(cycle -> cycle.of(component)).toList();
   }
 
-  /** Returns about how many edges {@link #searchWith} looks at. */
+  /** Estimates the number of edges that {@link #searchWith} examines. */
   public long cost(int[] component) {
     return (long) Form.values().length
         * IntStream.of(component).mapToLong(node -> graph.end(node) - graph.start(node) + 1).sum();

@@ -4,12 +4,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when a search has to stop. {@link #isOver} looks at the clock each time: ask it before work;
- * in work, {@link #check} after each small step. Not safe for use by several threads.
+ * The time limit of a search. Call {@link #isOver}, which reads the clock every time, before
+ * starting a piece of work. Call {@link #check}, which reads it only periodically, after each small
+ * step. This class is not thread-safe.
  */
 public final class Deadline {
 
-  /** How many small steps are taken between two looks at the clock: some tens of microseconds. */
+  /** Mask for reading the clock once every 2,048 small steps, which take tens of microseconds. */
   private static final int LOOK_MASK = (1 << 11) - 1;
 
   private final long nanoTime;
@@ -19,21 +20,21 @@ public final class Deadline {
   private boolean struck;
   private int steps;
 
-  /** Makes a deadline at {@code nanoTime} of {@link System#nanoTime}. */
+  /** Creates a deadline at {@code nanoTime}, as measured by {@link System#nanoTime}. */
   public Deadline(long nanoTime) {
     this(nanoTime, System::nanoTime);
   }
 
-  /** Makes a deadline at {@code nanoTime} of {@code clock}. */
+  /** Creates a deadline at {@code nanoTime}, as measured by {@code clock}. */
   public Deadline(long nanoTime, LongSupplier clock) {
     this(nanoTime, clock, null);
   }
 
   /**
-   * Signals that a deadline is over, out of work that is worth nothing if only half done.
+   * Thrown when the deadline passes during work that has no useful partial result.
    *
-   * <p>Unchecked, because it crosses code that knows nothing of deadlines; who has something to
-   * show for the time that was spent catches it.
+   * <p>It is unchecked because it propagates through code that is unaware of deadlines. A caller
+   * that has partial results to report catches it.
    */
   public static final class OutOfTimeException extends RuntimeException {
 
@@ -50,7 +51,7 @@ public final class Deadline {
     this.whole = whole;
   }
 
-  /** Returns one that is never over, for work that is too small to be stopped. */
+  /** Returns a deadline that never expires, for work that is too small to need cancellation. */
   public static Deadline never() {
     return new Deadline(0, () -> -1);
   }
@@ -60,7 +61,10 @@ public final class Deadline {
     return new Deadline(now + (nanoTime - now) / 2, clock, this);
   }
 
-  /** Tells whether time is up, and who asks stops; once it is, it stays so. */
+  /**
+   * Returns whether the deadline has passed. A true result is permanent, and records that the
+   * caller's work was cut short.
+   */
   public boolean isOver() {
     if (!over && clock.getAsLong() - nanoTime > 0) {
       over = true;
@@ -72,9 +76,9 @@ public final class Deadline {
   }
 
   /**
-   * Counts a small step, and looks at the clock after so many of them.
+   * Counts a small step, and reads the clock once every 2,048 steps.
    *
-   * @throws OutOfTimeException if time is up
+   * @throws OutOfTimeException if the deadline has passed
    */
   public void check() {
     if ((++steps & LOOK_MASK) == 0 && isOver()) {
@@ -82,7 +86,9 @@ public final class Deadline {
     }
   }
 
-  /** Tells whether a search was made to stop, by this or by a part of it. */
+  /**
+   * Returns whether any work was cut short by this deadline or by an earlier one derived from it.
+   */
   public boolean struck() {
     return struck;
   }

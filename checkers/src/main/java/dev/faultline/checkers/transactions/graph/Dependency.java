@@ -1,21 +1,28 @@
 package dev.faultline.checkers.transactions.graph;
 
-/** A reason why one transaction must come before another; kinds combine as bits of one byte. */
+/**
+ * The kinds of edge that order one transaction before another. They are bit flags that fit in one
+ * byte.
+ */
 public final class Dependency {
 
-  /** The second wrote the version after one that the first wrote. */
+  /**
+   * Write dependency: the second transaction wrote the next version after one that the first wrote.
+   */
   public static final int WW = 1;
 
-  /** The second read what the first wrote. */
+  /** Read dependency: the second transaction read a version that the first wrote. */
   public static final int WR = 2;
 
-  /** The second wrote the version after one that the first read: an anti-dependency. */
+  /**
+   * Anti-dependency: the second transaction wrote the next version after one that the first read.
+   */
   public static final int RW = 4;
 
-  /** One process executed both, in this order. */
+  /** Process order: the same process executed the first transaction and then the second. */
   public static final int PROCESS = 8;
 
-  /** The first was over before the second began. */
+  /** Real-time order: the first transaction completed before the second was invoked. */
   public static final int REALTIME = 16;
 
   private Dependency() {}

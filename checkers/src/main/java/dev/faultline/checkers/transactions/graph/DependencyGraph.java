@@ -11,27 +11,30 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Dependencies between transactions in compressed rows: the edges of a node stand side by side, in
- * the order of their targets, parallel ones joined.
+ * The dependency graph of transactions, in compressed sparse row form. The edges of a node are
+ * contiguous and sorted by target, and parallel edges are merged.
  *
- * <p>Where each of many transactions has to come before each of many others, a junction stands
- * between them: a node after all transactions, with an edge into it for each of the former and one
- * out of it for each of the latter. Both together stand for one. There are two sorts:
+ * <p>When each of many transactions precedes each of many others, the edges are routed through a
+ * <em>junction</em>: an auxiliary node, numbered after all transactions, with an edge from each
+ * predecessor and an edge to each successor. A path through a junction represents a single edge.
+ * There are two kinds of junction:
  *
  * <ul>
- *   <li>Anti-dependencies of all that read a list without the elements that no read ever had.
- *   <li>Moments in real time. What was over leads into one, what began then follows from it, and
- *       each leads to the next.
+ *   <li>Anti-dependency junctions connect the readers of a version to the writers of its several
+ *       successors, such as list elements that no read observed.
+ *   <li>Real-time junctions represent points in time. Each has edges from the transactions that
+ *       completed just before it, to the transactions invoked just after it, and to the next such
+ *       junction.
  * </ul>
  *
- * <p>Immutable and safe for use by several threads.
+ * <p>This class is immutable and thread-safe.
  */
 public final class DependencyGraph {
 
-  /** Collects edges. Not safe for use by several threads. */
+  /** Collects the edges of a graph. Not thread-safe. */
   public static final class Builder {
 
-    /** One for each kind of {@link Dependency}. */
+    /** One bit for each kind of {@link Dependency}. */
     private static final int KIND_BITS = 5;
 
     private static final int NODE_BITS = (Long.SIZE - 1 - KIND_BITS) / 2;
@@ -41,19 +44,22 @@ public final class DependencyGraph {
     private final Deadline deadline;
     private int nodes;
 
-    /** Each with where it comes from, where it leads to, and its kinds. */
+    /** The edges, each packed into a long as source, target and kinds. */
     private long[] edges = new long[1024];
 
     private int size;
 
-    /** Starts a graph of {@code transactions} with a few edges. */
+    /**
+     * Creates a builder without a deadline, for a small graph with the given number of {@code
+     * transactions}.
+     */
     public Builder(int transactions) {
       this(transactions, Deadline.never());
     }
 
     /**
-     * Starts a graph of {@code transactions}. Every method throws {@link
-     * Deadline.OutOfTimeException} once {@code deadline} is over.
+     * Creates a builder for a graph with the given number of {@code transactions}. Any method may
+     * throw {@link Deadline.OutOfTimeException} after {@code deadline} has passed.
      */
     public Builder(int transactions, Deadline deadline) {
       this.transactions = transactions;
@@ -79,12 +85,13 @@ public final class DependencyGraph {
     }
 
     /**
-     * Adds the order in real time: which transactions were over before which others began.
+     * Adds the real-time order, in which a transaction precedes all those invoked after it
+     * completed.
      *
-     * @param invocations event of each transaction's invocation; negative if it is unknown, or if
-     *     nothing shall come before the transaction
-     * @param completions event of each transaction's completion; {@link Integer#MAX_VALUE} if
-     *     nothing shall come after it
+     * @param invocations the event index of each transaction's invocation; negative if it is
+     *     unknown or the transaction should have no predecessors
+     * @param completions the event index of each transaction's completion; {@link
+     *     Integer#MAX_VALUE} if the transaction should have no successors
      */
     public void addRealTime(int[] invocations, int[] completions) {
       int moment = -1;
@@ -109,8 +116,9 @@ public final class DependencyGraph {
     }
 
     /**
-     * Returns invocations and completions as they happened, each with its transaction: twice the
-     * event, and one more for a completion. What was over after all had begun is left out.
+     * Returns the invocations and completions in real-time order. Each entry packs a sort key,
+     * which is twice the event index plus one for a completion, with its transaction. Completions
+     * after the last invocation are omitted.
      */
     private static long[] inOrder(int[] invocations, int[] completions) {
       int last = Arrays.stream(invocations).max().orElse(0);
@@ -128,7 +136,7 @@ public final class DependencyGraph {
       return Arrays.copyOf(events, count);
     }
 
-    /** Adds an edge; one from a transaction to itself says nothing and is left out. */
+    /** Adds an edge. Self-loops are ignored. */
     public void add(int from, int to, int kinds) {
       deadline.check();
       if (from != to) {
@@ -195,12 +203,12 @@ public final class DependencyGraph {
     return node >= transactions;
   }
 
-  /** Returns the first edge of {@code node}. */
+  /** Returns the index of the first outgoing edge of {@code node}. */
   int start(int node) {
     return starts[node];
   }
 
-  /** Returns the edge after the last one of {@code node}. */
+  /** Returns the index just past the last outgoing edge of {@code node}. */
   int end(int node) {
     return starts[node + 1];
   }
@@ -219,7 +227,10 @@ public final class DependencyGraph {
     return edge < 0 ? 0 : kinds[edge];
   }
 
-  /** Returns how many transactions depend on others, real time left out, each pair counted. */
+  /**
+   * Returns the number of dependencies, excluding purely real-time edges. An edge into a junction
+   * counts once for each of the junction's targets.
+   */
   public long edges() {
     return IntStream.range(0, starts[transactions])
         .filter(edge -> kinds[edge] != Dependency.REALTIME)
@@ -228,12 +239,12 @@ public final class DependencyGraph {
         .sum();
   }
 
-  /** Tells whether there is no edge at all, of real time neither. */
+  /** Returns whether the graph has no edges, not even real-time ones. */
   public boolean isEmpty() {
     return targets.length == 0;
   }
 
-  /** Visits every edge that leaves {@code node}, those to junctions as such. */
+  /** Visits every outgoing edge of {@code node}. Edges to junctions are not expanded. */
   public void visit(int node, EdgeVisitor visitor) {
     for (int edge = start(node); edge < end(node); edge++) {
       visitor.edge(node, targets[edge], kinds[edge]);
@@ -241,10 +252,10 @@ public final class DependencyGraph {
   }
 
   /**
-   * Returns the components with more than one transaction, ordered by their first: the transactions
-   * in ascending order, then the junctions between them.
+   * Returns the strongly connected components with more than one transaction, ordered by their
+   * first transaction. Each lists its transactions in ascending order, followed by its junctions.
    *
-   * @throws Deadline.OutOfTimeException if {@code deadline} comes first
+   * @throws Deadline.OutOfTimeException if {@code deadline} passes
    */
   public List<int[]> components(Deadline deadline) {
     int[] component = components(~0, deadline);
@@ -263,7 +274,10 @@ public final class DependencyGraph {
         .toList();
   }
 
-  /** Returns the number of each node's component by edges of {@code some} kinds alone. */
+  /**
+   * Returns each node's strongly connected component in the subgraph of edges with a kind in the
+   * mask {@code some}.
+   */
   int[] components(int some, Deadline deadline) {
     return StrongComponents.of(
         new Digraph(
@@ -287,7 +301,10 @@ public final class DependencyGraph {
     return all.build();
   }
 
-  /** Returns {@code members}, in ascending order, by themselves, numbered by their places. */
+  /**
+   * Returns the subgraph induced by the ascending {@code members}, with each node renumbered to its
+   * index in that array.
+   */
   DependencyGraph among(int[] members, Deadline deadline) {
     int junctions = (int) IntStream.of(members).filter(this::isJunction).count();
     Builder part = new Builder(members.length - junctions, deadline);

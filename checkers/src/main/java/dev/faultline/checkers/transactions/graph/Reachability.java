@@ -5,30 +5,34 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * Answers for 64 transactions in one pass which of them can be reached from where their own edges
- * lead.
+ * Tests, for 64 transactions in one pass, whether each is reachable from the targets of its own
+ * starting edges.
  *
- * <p>Each strong component of the way back keeps a bit for each transaction whose edges lead into
- * it. A pass hands the bits on in topological order, so that one is enough. Where two halves of a
- * cluster do not see each other, thousands of transactions can start a G-single, and none does: one
- * by one, 50,000 of them take more than 15 s, and so 0.6 s.
+ * <p>Each strongly connected component of the return-path edges has one bit per transaction, which
+ * is set if that transaction reaches the component. Propagating the bits in topological order takes
+ * a single pass. This matters when two halves of a cluster cannot see each other: thousands of
+ * transactions could then start a G-single cycle, but none does. Testing 50,000 of them takes more
+ * than 15 s one by one, and 0.6 s this way.
  */
 final class Reachability {
 
   private final DependencyGraph graph;
 
-  /** The kinds of edges that ways are made of. */
+  /** The edge kinds allowed on a path. */
   private final int way;
 
   private final Deadline deadline;
 
-  /** The strong component of each node; edges lead to smaller numbers. */
+  /**
+   * The strongly connected component of each node. Edges between components lead to smaller
+   * numbers.
+   */
   private final int[] number;
 
-  /** The nodes by their component, those that nothing leads into first. */
+  /** The nodes, sorted by component in topological order. */
   private final int[] order;
 
-  /** For each component, the bits of those that reach it. */
+  /** For each component, the bits of the transactions that reach it. */
   private final long[] reached;
 
   Reachability(DependencyGraph graph, int way, Deadline deadline) {
@@ -49,12 +53,12 @@ final class Reachability {
     Arrays.fill(reached, 0);
   }
 
-  /** Notes that an edge of the transaction with {@code bit} leads to {@code node}. */
+  /** Records that a starting edge of the transaction with {@code bit} leads to {@code node}. */
   void start(int node, long bit) {
     reached[number[node]] |= bit;
   }
 
-  /** Follows all ways from where they start; returns how many steps that took. */
+  /** Propagates the bits along all paths, and returns the number of nodes and edges as the cost. */
   int follow() {
     for (int node : order) {
       long bits = reached[number[node]];

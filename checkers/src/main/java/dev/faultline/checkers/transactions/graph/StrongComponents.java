@@ -4,8 +4,8 @@ import java.util.function.IntBinaryOperator;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Numbers the strongly connected components of a graph: Tarjan's algorithm (SIAM J. Comput. 1972)
- * with its stack on the heap.
+ * Numbers the strongly connected components of a graph with an iterative version of Tarjan's
+ * algorithm (SIAM J. Comput. 1972).
  *
  * <p>Components are numbered in the order in which they are finished, which is a reverse
  * topological order: edges between components lead to smaller numbers.
@@ -15,20 +15,29 @@ final class StrongComponents {
   private static final int NONE = -1;
 
   /**
-   * A directed graph.
+   * A directed graph, defined by functions.
    *
-   * @param places how many successors a node may have
-   * @param successor the one of a node at a place, or -1 if there is none there
+   * @param places returns the number of successor slots of a node
+   * @param successor returns the successor of a node in a given slot, or -1 if that slot is empty
    */
   record Digraph(int nodes, IntUnaryOperator places, IntBinaryOperator successor) {}
 
-  /** For a node under way, the number that it got when it was entered, below 0. */
+  /**
+   * The component of each finished node. For a node still on the stack, its negated discovery
+   * index.
+   */
   private final int[] component;
 
-  /** The least such number, above 0, that is known to be reached from a node; 0 if it is unseen. */
+  /**
+   * The lowlink of each node: the lowest discovery index known to be reachable from it, or 0 if it
+   * is unvisited.
+   */
   private final int[] low;
 
-  /** The next place of each node to look at, and the node that it was entered from. */
+  /**
+   * The next successor slot to examine for each node. {@code caller} holds its parent in the
+   * depth-first search.
+   */
   private final int[] place;
 
   private final int[] caller;
@@ -48,7 +57,7 @@ final class StrongComponents {
   /**
    * Returns the number of each node's component.
    *
-   * @throws Deadline.OutOfTimeException if {@code deadline} comes first
+   * @throws Deadline.OutOfTimeException if {@code deadline} passes
    */
   static int[] of(Digraph graph, Deadline deadline) {
     StrongComponents search = new StrongComponents(graph.nodes());
@@ -75,19 +84,22 @@ final class StrongComponents {
     return node;
   }
 
-  /** Returns the node to go on with: the successor if it is new. */
+  /**
+   * Follows an edge, and returns the node to continue with: the successor if it is unvisited,
+   * otherwise {@code node}.
+   */
   private int advance(int node, int successor) {
     if (low[successor] == 0) {
       return enter(successor, node);
     }
     if (component[successor] < 0) {
-      // Lowlinks share one array with numbers: any number on the stack below ours will do.
+      // Use the successor's lowlink instead of its index: any lower index on the stack will do.
       low[node] = Math.min(low[node], low[successor]);
     }
     return node;
   }
 
-  /** Returns the node to go on with: the one that {@code node} was entered from. */
+  /** Finishes {@code node}, and returns its parent in the depth-first search. */
   private int leave(int node) {
     if (low[node] == -component[node]) {
       int member;

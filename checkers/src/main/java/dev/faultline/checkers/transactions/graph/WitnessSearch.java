@@ -6,32 +6,41 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a shortest cycle of a class: from each transaction that one can start at, breadth first
- * back to where it began, never further than the best cycle so far.
+ * Finds a shortest cycle of one class. From each possible starting transaction, it runs a
+ * breadth-first search for a path back to that transaction, bounded by the length of the best cycle
+ * so far.
  *
- * <p>Once there is a cycle, only so many steps are spent on a shorter one: in a component of a
- * hundred thousand transactions, proving that none is shorter could take minutes.
+ * <p>Once a cycle is known, the search for a shorter one is limited to a fixed number of steps. In
+ * a component of 100,000 transactions, proving that no shorter cycle exists could take minutes.
  */
 final class WitnessSearch {
 
   private static final int FEWEST = 2;
   private static final int STEPS_FOR_SHORTER = 5_000_000;
 
-  /** Stands for no state or junction where one might stand, and for all edges where one might. */
+  /** Denotes the absence of a state or junction or, as a starting edge, any edge. */
   private static final int NONE = -1;
 
   private final DependencyGraph graph;
   private final CycleClass wanted;
 
-  /** The components that remain for the class, of nodes or of states of nodes. */
+  /**
+   * The strongly connected components under this class's edges, indexed by node or by product
+   * state.
+   */
   private final int[] within;
 
   private final Deadline deadline;
 
-  /** When this search has to stop: perhaps before the deadline, for others to have time too. */
+  /**
+   * This search's own deadline, which may be earlier than the overall one to leave time for other
+   * classes.
+   */
   private Deadline time;
 
-  /** For each state, the edge by which it was reached, and from which state. */
+  /**
+   * For each state, the edge by which it was reached. {@code cameFrom} holds the previous state.
+   */
   private final int[] edgeTo;
 
   private final int[] cameFrom;
@@ -43,9 +52,9 @@ final class WitnessSearch {
   private long steps;
 
   /**
-   * Prepares a search in {@code graph}, which is one component.
+   * Prepares a search in {@code graph}, which must be a single strongly connected component.
    *
-   * @throws Deadline.OutOfTimeException if {@code deadline} comes first
+   * @throws Deadline.OutOfTimeException if {@code deadline} passes
    */
   WitnessSearch(DependencyGraph graph, CycleClass wanted, Deadline deadline) {
     this.graph = graph;
@@ -60,19 +69,22 @@ final class WitnessSearch {
     this.queue = new int[states];
   }
 
-  /** Returns a cycle; null if there is none, or if time ran out before one was found. */
+  /**
+   * Returns the shortest cycle found, or null if there is none or time ran out before one was
+   * found.
+   */
   @Nullable Cycle shortest() {
     try {
       search(origins());
     } catch (Deadline.OutOfTimeException unused) {
-      // The best so far is a cycle, if perhaps not a shortest one.
+      // The best cycle so far is valid, though it may not be the shortest.
     }
     return best == null ? null : best.joined();
   }
 
   private void search(int[] origins) {
-    // Where the required edge may be on the way back too, sharing a component is proof enough.
-    // Otherwise there may be none, and simpler classes have time too.
+    // If the starting edge's kind is allowed on the return path, sharing a component proves that a
+    // cycle exists. Otherwise there may be none, so leave half of the time for the other classes.
     boolean isProven = (wanted.needs() & ~wanted.way()) == 0;
     time = isProven ? deadline : deadline.half();
     Reachability ways =
@@ -96,7 +108,10 @@ final class WitnessSearch {
     }
   }
 
-  /** Follows the ways of the next 64 origins, each of which has the bit of its place. */
+  /**
+   * Computes reachability for up to 64 origins from index {@code first}. Each uses the bit of its
+   * index modulo 64.
+   */
   private void follow(Reachability ways, int[] origins, int first) {
     ways.clear();
     for (int i = first; i < Math.min(origins.length, first + Long.SIZE); i++) {
@@ -111,7 +126,7 @@ final class WitnessSearch {
     steps += ways.follow();
   }
 
-  /** Returns the transactions that an edge leaves with which a cycle can start. */
+  /** Returns the transactions with an outgoing edge that can start a cycle. */
   private int[] origins() {
     return IntStream.range(0, graph.transactions())
         .filter(node ->
@@ -120,13 +135,19 @@ final class WitnessSearch {
         .toArray();
   }
 
-  /** Tells whether {@code edge} of {@code origin}, perhaps to a junction, can start a cycle. */
+  /**
+   * Returns whether {@code edge} from {@code origin}, which may lead to a junction, can start a
+   * cycle.
+   */
   private boolean canStart(int origin, int edge) {
     time.check();
     return wanted.canStart(graph.kinds(edge)) && mayClose(origin, graph.target(edge));
   }
 
-  /** Visits where a cycle gets that starts with {@code edge}: beyond it, if that is a junction. */
+  /**
+   * Visits the transactions that can come second in a cycle that starts with {@code edge},
+   * expanding junctions.
+   */
   private void start(int origin, int edge, IntConsumer visitor) {
     beyond(
         graph.target(edge),
@@ -140,7 +161,10 @@ final class WitnessSearch {
         });
   }
 
-  /** Tells whether beginning and end of an edge are in one of the components looked at. */
+  /**
+   * Returns whether both ends of a starting edge are in the same component, which is necessary for
+   * a cycle.
+   */
   private boolean mayClose(int from, int to) {
     return within.length == graph.nodes()
         ? within[from] == within[to]
@@ -148,8 +172,9 @@ final class WitnessSearch {
   }
 
   /**
-   * Visits {@code node}, or if it is a junction the transactions beyond it, and beyond the next one
-   * that it leads to, as long as {@code isNew} holds of them.
+   * Visits {@code node} if it is a transaction. If it is a junction, visits its target
+   * transactions, and continues along the chain of junctions for as long as they satisfy {@code
+   * isNew}.
    */
   private void beyond(int node, IntPredicate isNew, IntConsumer visitor) {
     if (!graph.isJunction(node)) {
@@ -187,7 +212,10 @@ final class WitnessSearch {
     return simple;
   }
 
-  /** Looks for a cycle that starts with {@code startEdge}, or with any edge of {@code origin}. */
+  /**
+   * Searches for a cycle of at most {@code limit} edges that starts with {@code startEdge}, or with
+   * any suitable edge of {@code origin} if that is {@code NONE}.
+   */
   private @Nullable Cycle from(int origin, int startEdge, int limit) {
     stamp++;
     filled = 0;
@@ -198,7 +226,7 @@ final class WitnessSearch {
       }
     }
     int goal = 2 * origin;
-    int length = 1; // Of the cycle, if the next edge closes it: the edges walked, and that one.
+    int length = 1; // The number of edges walked so far.
     int levelEnd = filled;
     for (int head = 0; head < filled && length < limit; head++) {
       expand(queue[head]);
@@ -229,10 +257,11 @@ final class WitnessSearch {
   }
 
   /**
-   * Goes along {@code edge}, and once in a search through each junction: nothing that is beyond one
-   * is nearer from elsewhere.
+   * Follows {@code edge} from {@code state}. Each junction is expanded only once per search,
+   * because a later visit cannot give a shorter path to its targets.
    *
-   * @param overwrites 1 if it is taken for an anti-dependency that must have no neighbour
+   * @param overwrites 1 if the edge is used as an anti-dependency, which must not be followed by
+   *     another; otherwise 0
    */
   private void go(int state, int edge, int overwrites) {
     int target = graph.target(edge);

@@ -1,43 +1,45 @@
 /**
- * The graph of dependencies between transactions, and the search for cycles in it.
+ * The dependency graph of transactions, and the search for cycles in it.
  *
  * <h2>The problem</h2>
  *
- * A history is serializable if and only if its dependencies have no cycle (Adya 1999); which weaker
- * models it still satisfies depends on what kinds of edges its cycles are made of. A component may
- * hold thousands of transactions and more simple cycles than atoms in the universe, so that looking
- * at cycles one by one must give up at some point.
+ * A history is serializable if and only if its dependency graph is acyclic (Adya 1999). Which
+ * weaker models it still satisfies depends on the kinds of edges in its cycles. A strongly
+ * connected component may contain thousands of transactions and exponentially many simple cycles,
+ * so enumerating cycles is infeasible.
  *
  * <h2>The design</h2>
  *
- * {@link dev.faultline.checkers.transactions.graph.DependencyGraph} keeps edges in compressed rows,
- * one byte of {@link dev.faultline.checkers.transactions.graph.Dependency} kinds for each. Real
- * time would be most of them. It leads over moments instead, nodes between what was over and what
- * began then, so that each transaction has one edge to its past and one to its future. Tarjan's
- * algorithm, without recursion, cuts the graph into components.
+ * {@link dev.faultline.checkers.transactions.graph.DependencyGraph} stores edges in compressed
+ * sparse row form, with one byte of {@link dev.faultline.checkers.transactions.graph.Dependency}
+ * kinds per edge. Direct real-time edges would far outnumber the others, so real-time order is
+ * routed through auxiliary nodes that represent points in time. Each transaction then needs one
+ * edge from its past and one to its future. An iterative version of Tarjan's algorithm finds the
+ * strongly connected components.
  *
- * <p>Within a component {@link dev.faultline.checkers.transactions.graph.CycleSearch} never
- * enumerates cycles. Whether there is one of a class is a question of reachability in the product
- * of the graph with a state of one bit (was the last edge an anti-dependency?): linear for all
- * classes but G-single, and for that 64 anti-dependencies are answered in one pass. Only then a
- * breadth-first search, bounded by the shortest cycle so far, finds the witness.
+ * <p>Within a component, {@link dev.faultline.checkers.transactions.graph.CycleSearch} never
+ * enumerates cycles. Whether a cycle of a given class exists is a reachability question in the
+ * product of the graph with one bit of state: whether the last edge was an anti-dependency. This
+ * takes linear time for every class except G-single, for which one pass tests 64 starting
+ * transactions at once. Only then does a breadth-first search, bounded by the shortest cycle so
+ * far, find the witness.
  *
- * <p>All passes over a component look at the clock ({@link
- * dev.faultline.checkers.transactions.graph.Deadline}) each 2,048 steps. One that must stop leaves
- * by an exception; the cycles found until then are reported.
+ * <p>Every pass over a component checks the {@link
+ * dev.faultline.checkers.transactions.graph.Deadline} every 2,048 steps. A pass that runs out of
+ * time throws an exception, and the cycles found so far are reported.
  *
- * <p>Closed walks need not be simple cycles. Cut at a vertex that it visits twice, the shortest
- * closed walk without neighbouring anti-dependencies leaves a shorter such walk or a cycle of no
- * anti-dependency at all, which is G0 or G1c and found as such; so nothing is lost by reporting
- * simple cycles alone.
+ * <p>The search finds closed walks, which need not be simple cycles. Take the shortest closed walk
+ * without adjacent anti-dependencies, and split it at a vertex that it visits twice. The result is
+ * either a shorter walk of the same kind, or a cycle without anti-dependencies, which is G0 or G1c
+ * and is found as such. Reporting only simple cycles therefore misses nothing.
  *
  * <h2>A worked example</h2>
  *
- * T0 did not see what T1 appended to x (rw), T1 was over before T2 began (real time), and T2 did
- * append what T0 saw (wr): a cycle with one anti-dependency and one edge of real time, {@code
+ * T0 missed T1's append to x (rw), T1 completed before T2 was invoked (real time), and T0 observed
+ * T2's append (wr). This cycle has one anti-dependency and one real-time edge, so it is {@code
  * G-single-item-realtime}.
  *
- * <p>The tests that hold it: {@code WitnessOracleTest}.
+ * <p>Tested by {@code WitnessOracleTest}.
  */
 @NullMarked
 package dev.faultline.checkers.transactions.graph;

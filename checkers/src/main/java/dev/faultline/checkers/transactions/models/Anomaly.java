@@ -6,29 +6,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Something that a history of transactions can show and a consistency model may forbid.
+ * An isolation anomaly: a phenomenon in a history of transactions that a consistency model may
+ * forbid.
  *
- * <p>Cycles come in three forms: of data dependencies alone; with the order within a process; with
- * the order of real time. Each form implies the next, for a longer order only adds edges.
+ * <p>Each class of cycles has three variants: with data dependencies only, with process order
+ * added, and with real-time order added. Each variant implies the next, because a larger order only
+ * adds edges.
  */
 public enum Anomaly implements Finding.Kind {
-  /** A transaction's read contradicts what it itself read or wrote before. */
+  /** A read contradicts an earlier read or write of the same transaction. */
   INTERNAL("internal"),
-  /** A transaction reads what it writes only later. */
+  /** A transaction read a value that it writes only later. */
   FUTURE_READ("future-read"),
-  /** Aborted read: a committed transaction saw a write of one that failed. */
+  /** Aborted read: a committed transaction observed a write of a failed transaction. */
   G1A("G1a"),
-  /** Intermediate read: a transaction saw a value that its writer went on to overwrite. */
+  /**
+   * Intermediate read: a transaction observed a value that its writer later overwrote in the same
+   * transaction.
+   */
   G1B("G1b"),
-  /** A committed version was built upon an aborted one. */
+  /** A committed version is based on an aborted one. */
   DIRTY_UPDATE("dirty-update"),
-  /** An element is twice in one list. */
+  /** A list contains the same element twice. */
   DUPLICATE_ELEMENTS("duplicate-elements"),
-  /** Two reads of a list of which neither is a prefix of the other. */
+  /** Neither of two reads of a list is a prefix of the other. */
   INCOMPATIBLE_ORDER("incompatible-order"),
   /** Two transactions read the same version of a key, and both wrote the key. */
   LOST_UPDATE("lost-update"),
-  /** What is known of the order of a key's versions contradicts itself. */
+  /** The inferred version order of a key is contradictory. */
   CYCLIC_VERSIONS("cyclic-versions"),
   /** A read saw a value that no transaction wrote. */
   GARBAGE_READ("garbage-read"),
@@ -39,7 +44,7 @@ public enum Anomaly implements Finding.Kind {
   G1C("G1c"),
   /** A cycle with exactly one anti-dependency between items: read skew. */
   G_SINGLE_ITEM("G-single-item"),
-  /** A cycle of which no two anti-dependencies are neighbours: a long fork. */
+  /** A cycle in which no two anti-dependencies are adjacent, such as a long fork. */
   G_NONADJACENT_ITEM("G-nonadjacent-item"),
   /** A cycle with anti-dependencies between items: write skew. */
   G2_ITEM("G2-item"),
@@ -54,7 +59,8 @@ public enum Anomaly implements Finding.Kind {
   G_NONADJACENT_ITEM_REALTIME("G-nonadjacent-item-realtime"),
   G2_ITEM_REALTIME("G2-item-realtime"),
 
-  // What follows is never found as such: classes of the above, and what needs predicates.
+  // The rest are never reported directly: they generalize the anomalies above, or require predicate
+  // reads.
   G1("G1"),
   G1_PROCESS("G1-process"),
   G1_REALTIME("G1-realtime"),
@@ -82,12 +88,15 @@ public enum Anomaly implements Finding.Kind {
     this.word = word;
   }
 
-  /** Tells whether this is ever found as such; what it includes may be also if it is not. */
+  /**
+   * Returns whether the checker can report this anomaly directly. If not, it may still report a
+   * special case of it.
+   */
   public boolean isFound() {
     return compareTo(G2_ITEM_REALTIME) <= 0;
   }
 
-  /** Returns the field's name for it, such as {@code G-single-item}. */
+  /** Returns the name used in the literature, such as {@code G-single-item}. */
   @Override
   public String word() {
     return word;
@@ -146,7 +155,7 @@ public enum Anomaly implements Finding.Kind {
     return Arrays.stream(values()).filter(anomaly -> anomaly.word.equals(word)).findFirst();
   }
 
-  /** Returns what this is directly a special case of. */
+  /** Returns the more general anomalies that this one directly implies. */
   List<Anomaly> implies() {
     return switch (this) {
       case FUTURE_READ -> List.of(G1C);

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A promise about what transactions, or single operations, may observe. */
+/**
+ * A consistency model or isolation level: a guarantee about what transactions or single operations
+ * may observe.
+ */
 public enum ConsistencyModel {
   READ_UNCOMMITTED("read-uncommitted", "PL-1"),
   READ_COMMITTED("read-committed", "PL-2"),
@@ -45,7 +48,7 @@ public enum ConsistencyModel {
 
   private final String word;
 
-  @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
+  @SuppressWarnings("ImmutableEnumChecker") // Immutable, from List.of.
   private final List<String> aliases;
 
   ConsistencyModel(String word, String... aliases) {
@@ -53,12 +56,12 @@ public enum ConsistencyModel {
     this.aliases = List.of(aliases);
   }
 
-  /** Returns the name by which it is chosen and shown. */
+  /** Returns the name used to select and display this model. */
   public String word() {
     return word;
   }
 
-  /** Returns other names for it. */
+  /** Returns the alternative names of this model, such as Adya's {@code PL-2}. */
   public List<String> aliases() {
     return aliases;
   }
@@ -116,7 +119,10 @@ public enum ConsistencyModel {
     };
   }
 
-  /** Returns what this proscribes itself, beyond what weaker models proscribe. */
+  /**
+   * Returns the anomalies that this model proscribes directly, in addition to those of weaker
+   * models.
+   */
   List<Anomaly> proscribes() {
     return switch (this) {
       case READ_UNCOMMITTED ->
@@ -124,8 +130,7 @@ public enum ConsistencyModel {
               Anomaly.G0,
               Anomaly.CYCLIC_VERSIONS,
               Anomaly.DUPLICATE_ELEMENTS,
-              // Every read is of some version; one that no transaction wrote has no place in any
-              // history.
+              // Every read must return an existing version, so no model allows an unwritten value.
               Anomaly.GARBAGE_READ);
       case READ_COMMITTED -> List.of(Anomaly.G1);
       case CURSOR_STABILITY -> List.of(Anomaly.G_CURSOR, Anomaly.LOST_UPDATE);

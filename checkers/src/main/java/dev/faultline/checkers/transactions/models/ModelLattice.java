@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The closure of what {@link ConsistencyModel} and {@link Anomaly} say directly.
+ * The transitive closure of the implications declared by {@link ConsistencyModel} and {@link
+ * Anomaly}.
  *
- * <p>Immutable and safe for use by several threads.
+ * <p>This class is immutable and thread-safe.
  */
 public final class ModelLattice {
 
@@ -38,7 +39,7 @@ public final class ModelLattice {
 
   private ModelLattice() {}
 
-  /** Returns for each constant all that follows from it, itself included. */
+  /** Returns the reflexive transitive closure of {@code direct} for each enum constant. */
   private static <E extends Enum<E>> Map<E, Set<E>> closures(
       Class<E> type, Function<E, List<E>> direct) {
     Map<E, Set<E>> closures = new EnumMap<>(type);
@@ -57,10 +58,10 @@ public final class ModelLattice {
   }
 
   /**
-   * What anomalies rule out.
+   * The consistency models that a set of anomalies rules out.
    *
    * @param not the weakest models that are ruled out, in alphabetical order
-   * @param alsoNot the stronger ones, which are ruled out with them
+   * @param alsoNot the stronger models, which are ruled out as a consequence
    */
   public record Impossible(List<ConsistencyModel> not, List<ConsistencyModel> alsoNot) {
 
@@ -70,12 +71,12 @@ public final class ModelLattice {
     }
   }
 
-  /** Returns every anomaly that cannot be where {@code model} holds. */
+  /** Returns every anomaly that {@code model} forbids. */
   public static Set<Anomaly> prohibited(ConsistencyModel model) {
     return EnumSet.copyOf(PROHIBITED.getOrDefault(model, Set.of()));
   }
 
-  /** Returns {@code anomalies} with every anomaly that is a special case of one of them. */
+  /** Returns {@code anomalies} together with all their special cases. */
   public static Set<Anomaly> including(Collection<Anomaly> anomalies) {
     Set<Anomaly> all = EnumSet.noneOf(Anomaly.class);
     for (Anomaly anomaly : Anomaly.values()) {
@@ -86,25 +87,25 @@ public final class ModelLattice {
     return all;
   }
 
-  /** Returns all that {@code anomaly} is a special case of, itself included. */
+  /** Returns {@code anomaly} together with all anomalies of which it is a special case. */
   public static Set<Anomaly> implied(Anomaly anomaly) {
     return IMPLIED.getOrDefault(anomaly, Set.of());
   }
 
-  /** Tells whether a system that keeps {@code strong} keeps {@code weak} too. */
+  /** Returns whether a system that satisfies {@code strong} also satisfies {@code weak}. */
   public static boolean implies(ConsistencyModel strong, ConsistencyModel weak) {
     return WEAKER.getOrDefault(strong, Set.of()).contains(weak);
   }
 
-  /** Returns the models that cannot hold where {@code found} was found. */
+  /** Returns the models that the anomalies in {@code found} rule out. */
   public static Impossible impossible(Collection<Anomaly> found) {
     return impossible(found, Set.of(), ConsistencyModel.STRICT_SERIALIZABLE);
   }
 
   /**
-   * Returns the models that cannot hold where {@code found} was found, and {@code assumed} only by
-   * taking something for true that {@code promising} and stronger models promise: what is found
-   * like that says nothing of others.
+   * Returns the models ruled out by two sets of anomalies. Those in {@code found} count against
+   * every model. Those in {@code assumed} were derived by assuming a guarantee of the model {@code
+   * promising}, so they count only against that model and stronger ones.
    */
   public static Impossible impossible(
       Collection<Anomaly> found, Collection<Anomaly> assumed, ConsistencyModel promising) {
