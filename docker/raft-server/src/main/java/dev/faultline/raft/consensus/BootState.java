@@ -5,16 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a node's disk when it starts.
+ * The state that a node recovers from its disk at startup.
  *
- * @param snapshot what the log begins with, or null if it begins with entry 1
- * @param log without gaps; the snapshot may stand for some of it already
- * @param incarnation how often this node has been started, this time included; durable by now
+ * @param snapshot the latest snapshot, or null if the log starts at index 1
+ * @param log consecutive entries, the first of which may already be covered by the snapshot
+ * @param incarnation the number of times this node has started, including this start; already
+ *     durable
  */
 public record BootState(
     DurableState state, @Nullable Snapshot snapshot, List<Entry> log, long incarnation) {
 
-  /** Where disks begin to count that are put into a cluster that exists. */
+  /** The base of the incarnation numbers of nodes that join an existing cluster. */
   private static final long NEWCOMERS = 1L << 40;
 
   public BootState {
@@ -22,25 +23,29 @@ public record BootState(
   }
 
   /**
-   * Returns the first incarnation of a disk that is put into a cluster that exists. Whoever had the
-   * node's name before has begun less often: what it proposed is not taken for this one's.
+   * Returns the first incarnation number for a node that joins an existing cluster with an empty
+   * disk. It exceeds the incarnations of any earlier node of the same name, so that the proposals
+   * of the two are not confused.
    */
   public static long newcomer(long nowMillis) {
     return NEWCOMERS + nowMillis;
   }
 
-  /** Tells whether the cluster was there before this disk: then only the log knows its members. */
+  /**
+   * Returns whether this node joined an existing cluster. If so, it must learn the membership from
+   * the log.
+   */
   public boolean isNewcomer() {
     return incarnation >= NEWCOMERS;
   }
 
   /**
-   * The promises of a node, apart from its log, that must outlive it: in Raft its term and vote.
-   * Only the protocol that they belong to looks inside.
+   * The protocol state, other than the log, that must survive a restart: in Raft, the current term
+   * and vote. It is opaque to everything but its protocol.
    */
   public interface DurableState {
 
-    /** Returns the latest term that the node has taken part in; it never falls. */
+    /** Returns the highest term that the node has taken part in. It never decreases. */
     long term();
 
     int sizeBytes();
@@ -49,14 +54,15 @@ public record BootState(
   }
 
   /**
-   * The state that the first entries of a log have led to, in place of those entries (Raft paper,
-   * section 7). All of them are committed, so that a snapshot is as good from any node.
+   * The state produced by applying a prefix of the log, which replaces that prefix (Raft paper,
+   * section 7). A snapshot covers only committed entries, so it is valid whichever node it comes
+   * from.
    *
-   * @param protocolState what only the protocol reads, such as which proposals have taken effect
-   * @param contents the replicated data in blocks; may be gone through more than once, by any
-   *     thread
+   * @param protocolState metadata that only the protocol reads, such as which proposals were
+   *     applied
+   * @param contents the replicated data in blocks; may be iterated more than once, by any thread
    */
-  @SuppressWarnings("ArrayRecordComponent") // Opaque, handed through, never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Opaque bytes, never compared.
   public record Snapshot(long index, long term, byte[] protocolState, Iterable<byte[]> contents) {
 
     @Override

@@ -14,30 +14,30 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a cluster from one entry of its log on. Immutable.
+ * The cluster membership in effect from a given log index. Immutable.
  *
- * <p>Entry 0 stands for what the nodes are told when a cluster begins. A node that comes into a
- * cluster that exists knows no members until the log names them.
+ * <p>Index 0 denotes the initial membership that the nodes of a new cluster are configured with. A
+ * node that joins an existing cluster knows no members until it learns them from the log.
  */
 public final class Configuration {
 
   public static final Configuration UNKNOWN = new Configuration(0, List.of());
 
   public enum Standing {
-    /** Counts in every majority. */
+    /** A voting member, which counts toward quorums. */
     VOTER,
-    /** Follows, and votes as soon as it has caught up. */
+    /** A non-voting member that is promoted automatically once it has caught up. */
     JOINING,
-    /** Follows until a client has it promoted. */
+    /** A non-voting member that is promoted only at a client's request. */
     LEARNER
   }
 
   /**
-   * A node from the entry that added it to the one that removes it. A node that comes back is
-   * another member: its disk may be another one, too.
+   * A cluster member, which exists from the entry that adds it to the entry that removes it. A node
+   * that is added again is a different member, because it may have a different disk.
    *
-   * @param since the entry that added it, 0 for a member from the beginning
-   * @param peerUrls what clients are told of how its peers reach it; empty for the same as ever
+   * @param since the index of the entry that added the member, or 0 for an initial member
+   * @param peerUrls the peer URLs that are reported to clients; empty for the default
    */
   public record Member(NodeId node, long since, Standing standing, List<String> peerUrls) {
 
@@ -50,7 +50,7 @@ public final class Configuration {
   private final SortedMap<NodeId, Member> members = new TreeMap<>();
   private final SortedSet<NodeId> voters = new TreeSet<>();
 
-  /** Makes that of a cluster that begins. */
+  /** Creates the initial configuration of a new cluster, in which every member is a voter. */
   public Configuration(Collection<NodeId> voters) {
     this(0, voters.stream().map(node -> new Member(node, 0, Standing.VOTER, List.of())).toList());
   }
@@ -65,7 +65,7 @@ public final class Configuration {
     }
   }
 
-  /** Returns the entry that it begins with. */
+  /** Returns the index of the log entry that introduced this configuration. */
   public long index() {
     return index;
   }
@@ -86,7 +86,7 @@ public final class Configuration {
     return voters.size() / 2 + 1;
   }
 
-  // ---- as bytes, in entries and snapshots
+  // ---- serialization, for entries and snapshots
 
   private static final int LEAST_MEMBER_BYTES = 2 + Long.BYTES + 1 + Integer.BYTES;
 

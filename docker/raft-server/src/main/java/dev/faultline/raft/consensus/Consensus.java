@@ -8,28 +8,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in agreeing on a log: a state machine from {@link Input}s to {@link Effect}s.
- * Deterministic; owned by one thread.
+ * The consensus protocol state machine of one node, which maps {@link Input}s to {@link Effect}s.
+ * Implementations are deterministic and confined to one thread.
  */
 public interface Consensus {
 
   /**
-   * Takes several inputs as one step, in order, and returns what has to be done.
+   * Processes the inputs in order as one step, and returns the effects that the caller must
+   * execute.
    *
    * @param entropy 64 random bits; the only source of jitter
-   * @throws IllegalStateException if an invariant is broken; the node must not go on
+   * @throws IllegalStateException if an invariant is violated; the node must then stop
    */
   List<Effect> step(List<Input> inputs, long nowNanos, long entropy);
 
   /**
-   * Returns the time at which the next {@link Input.Tick} is due. An earlier tick is harmless, a
-   * later one delays elections, heartbeats and time-outs.
+   * Returns the time at which the next {@link Input.Tick} is due. An early tick is harmless. A late
+   * one delays elections, heartbeats and timeouts.
    */
   long nextDeadlineNanos();
 
   /**
-   * Returns a snapshot of all that is applied. By default null: the protocol keeps its whole log,
-   * and never gets an {@link Input.Compact} or an {@link Input.SnapshotReceived}.
+   * Returns a snapshot that covers all applied entries. The default returns null, which means that
+   * the protocol keeps its whole log and never receives an {@link Input.Compact} or an {@link
+   * Input.SnapshotReceived}.
    */
   default @Nullable Snapshot snapshot(Iterable<byte[]> contents) {
     return null;
@@ -44,47 +46,61 @@ public interface Consensus {
     record Receive(NodeId from, Message message) implements Input {}
 
     /**
-     * A client proposes a command, which may be a {@link MemberChange}. Sequences grow by one with
-     * each, from 1 in each incarnation.
+     * A command proposed by a client, which may be a {@link MemberChange}. Sequence numbers are
+     * consecutive and start at 1 in each incarnation.
      */
-    @SuppressWarnings("ArrayRecordComponent") // Opaque, handed through, never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Opaque bytes, never compared.
     record Propose(long sequence, byte[] command) implements Input {}
 
-    /** A client wants to read linearizably; no incarnation uses a token twice. */
+    /** A request for a linearizable read. Tokens are unique within an incarnation. */
     record Read(long token) implements Input {}
 
-    /** All up to and including the {@link Effect.Persist} of this sequence is durable. */
+    /**
+     * Reports that all writes up to and including the {@link Effect.Persist} with this sequence
+     * number are durable.
+     */
     record Persisted(long sequence) implements Input {}
 
     /**
-     * Entries up to {@code index} may be forgotten: a snapshot of them is on the disk.
+     * Allows the entries up to {@code index} to be discarded, because a durable snapshot covers
+     * them.
      *
-     * @param tooOld up to where they are not to be kept for nodes that lag behind either: it would
-     *     cost more than another snapshot
+     * @param tooOld the index up to which entries should not be retained even for lagging
+     *     followers, because sending another snapshot is cheaper
      */
     record Compact(long index, long tooOld) implements Input {}
 
-    /** Another node's snapshot has come. It may be late: this node may have come further. */
+    /**
+     * Delivers a snapshot from another node. It may be stale: this node may already be further
+     * ahead.
+     */
     record SnapshotReceived(Snapshot snapshot) implements Input {}
 
-    /** This node is about to end. If it leads, it lets another one do so, if it can. */
+    /**
+     * Announces that this node is about to shut down. A leader transfers its leadership if it can.
+     */
     record MakeWay() implements Input {}
   }
 
-  /** Something that the node around the protocol has to do, in the order in which it comes. */
+  /** An action that the host of the protocol must execute. Effects must be executed in order. */
   sealed interface Effect {
 
-    /** May be lost, delayed, repeated. Every durable promise in it is kept already. */
+    /**
+     * Sends a message, which may be lost, delayed or duplicated. Any state that the message reports
+     * as durable is already on disk.
+     */
     record Send(NodeId to, Message message) implements Effect {}
 
     /**
-     * Make this durable, in order with the others, then step with {@link Input.Persisted}. The
-     * protocol keeps back what depends on it until then.
+     * Requests a durable write. The host must perform writes in order and report completion with
+     * {@link Input.Persisted}. Until then the protocol withholds everything that depends on the
+     * write.
      *
-     * @param state null if it is as it was
-     * @param snapshot one that takes the place of the whole log and of all that the state machine
-     *     has, or null
-     * @param entries consecutive; they replace all that the log has from the first one's index on
+     * @param state the new durable state, or null if it is unchanged
+     * @param snapshot a snapshot that replaces the whole log and the contents of the state machine,
+     *     or null
+     * @param entries consecutive entries, which replace the log from the index of the first one
+     *     onward
      */
     record Persist(
         long sequence,
@@ -99,22 +115,29 @@ public interface Consensus {
     }
 
     /**
-     * Send {@code to} a snapshot of what is applied here: it lacks entries that this node has
-     * forgotten. This comes again for as long as that is so, and only the first time begins
-     * anything.
+     * Requests that a snapshot of the applied state be sent to {@code to}, which needs entries that
+     * this node has compacted. The effect repeats for as long as that is the case, and only the
+     * first one starts a transfer.
      */
     record SendSnapshot(NodeId to) implements Effect {}
 
     /**
-     * Apply a committed entry. They come in order, each once. A duplicate took effect before, or
-     * its origin has been started anew since: it must leave the state as it is.
+     * Applies a committed entry. Each entry is delivered once, in log order. A duplicate must not
+     * change the state: either its proposal was applied before, or the proposing node has since
+     * restarted.
      */
     record Apply(Entry entry, boolean duplicate) implements Effect {}
 
-    /** As leader, this node has appended a command to its log. Nothing is promised yet. */
+    /**
+     * Reports that this node, as leader, has appended a command to its log. It may never be
+     * committed.
+     */
     record Appended(Entry entry) implements Effect {}
 
-    /** A proposal of this node is given up; if that is definite, it never takes effect. */
+    /**
+     * Reports that a local proposal was abandoned. If {@code definite} is true, it will never take
+     * effect. Otherwise its outcome is unknown.
+     */
     record ProposalDropped(long sequence, boolean definite) implements Effect {}
 
     record ReadReady(long token, long index) implements Effect {}
@@ -124,7 +147,7 @@ public interface Consensus {
     record RoleChanged(Role role, long term, @Nullable NodeId leader) implements Effect {}
   }
 
-  /** How a node stands; {@code members} are those of the last entry that it has applied. */
+  /** The status of a node. {@code members} is the configuration as of the last applied entry. */
   record ConsensusStatus(
       NodeId self,
       Role role,
@@ -136,7 +159,10 @@ public interface Consensus {
       int pendingProposals,
       Configuration members) {}
 
-  /** A pre-candidate asks whether it could win before it stands; not every protocol has them. */
+  /**
+   * The role of a node. A pre-candidate checks that it could win an election before it starts one
+   * (PreVote). Not every protocol uses that role.
+   */
   enum Role {
     FOLLOWER,
     PRE_CANDIDATE,

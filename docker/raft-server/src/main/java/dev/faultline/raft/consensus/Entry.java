@@ -3,27 +3,29 @@ package dev.faultline.raft.consensus;
 import dev.faultline.raft.consensus.Entry.Payload;
 import dev.faultline.raft.consensus.Entry.ProposalId;
 
-/** An entry of the replicated log, counted from 1, with the term of the leader that made it. */
+/**
+ * An entry of the replicated log, with the term of the leader that created it. Indexes start at 1.
+ */
 public record Entry(long index, long term, Payload payload) {
 
   public sealed interface Payload {
 
-    /** Nothing: an entry that a new leader opens its term with. */
+    /** The empty entry that a new leader appends at the start of its term. */
     record NoOp() implements Payload {}
 
-    /** A command for the state machine; its bytes are not copied, and never changed. */
-    @SuppressWarnings("ArrayRecordComponent") // Opaque, handed through, never compared.
+    /** A command for the state machine. The array is not copied and must not be modified. */
+    @SuppressWarnings("ArrayRecordComponent") // Opaque bytes, never compared.
     record Command(ProposalId id, byte[] command) implements Payload {}
   }
 
   /**
-   * Names a proposal once and for all, so that it takes effect once however often it was sent on
-   * (thesis, section 6.3).
+   * Uniquely identifies a proposal, so that it is applied at most once however often it is
+   * retransmitted (Raft thesis, section 6.3).
    *
-   * @param incarnation how often the origin had been started
-   * @param sequence counts the proposals of one incarnation, from 1
-   * @param firstPending the lowest sequence that the origin still awaited; what lies below is
-   *     answered for good
+   * @param incarnation the incarnation (start count) of the proposing node
+   * @param sequence the number of the proposal within that incarnation, starting at 1
+   * @param firstPending the lowest sequence number that the proposing node was still waiting for;
+   *     all lower ones have received their final answer
    */
   public record ProposalId(NodeId origin, long incarnation, long sequence, long firstPending) {}
 }

@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes log entries as bytes, the same on the disk and between nodes. What embeds them carries the
- * version: the segment's header on disk, the handshake on the wire.
+ * Serializes log entries, in the same format on disk and on the wire. The format has no version
+ * field of its own: the segment header carries the version on disk, and the handshake on the wire.
  */
 public final class EntryCodec {
 
@@ -100,7 +100,10 @@ public final class EntryCodec {
     return bytes;
   }
 
-  /** Reads how many parts follow, each of {@code leastBytes} or more. */
+  /**
+   * Reads an element count, and checks that the remaining bytes can hold that many elements of at
+   * least {@code leastBytes} each.
+   */
   public static int readCount(ByteBuffer in, int leastBytes) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining() / leastBytes) {
@@ -114,7 +117,7 @@ public final class EntryCodec {
     return 1 + (constant == null ? 0 : constant.name().length());
   }
 
-  /** Writes a constant by its name: others may be added before it. */
+  /** Writes an enum constant by name, so that adding constants does not change the format. */
   public static void writeConstant(ByteBuffer out, @Nullable Enum<?> constant) {
     byte[] name = (constant == null ? "" : constant.name()).getBytes(StandardCharsets.UTF_8);
     out.put((byte) name.length).put(name);

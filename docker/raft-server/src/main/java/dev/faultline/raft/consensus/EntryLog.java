@@ -3,7 +3,10 @@ package dev.faultline.raft.consensus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Entries without gaps, from any one on; the term of the entry before the first is known. */
+/**
+ * An in-memory sequence of consecutive log entries that may start at any index. It also records the
+ * term of the entry that precedes the first.
+ */
 public class EntryLog {
 
   protected final List<Entry> entries = new ArrayList<>();
@@ -38,7 +41,7 @@ public class EntryLog {
     return (int) (index - previousIndex) - 1;
   }
 
-  /** Returns the term of an entry that is here, or of the last one that was forgotten. */
+  /** Returns the term of an entry in this log, or of the last compacted entry. */
   public final long termAt(long index) {
     return index == previousIndex ? previousTerm : entryAt(index).term();
   }
@@ -51,7 +54,10 @@ public class EntryLog {
     return termAt(lastIndex());
   }
 
-  /** Tells whether the term at {@code index} is known; that before the first entry is. */
+  /**
+   * Returns whether the term at {@code index} is known, which includes the index just before the
+   * first entry.
+   */
   public final boolean reaches(long index) {
     return index >= previousIndex && index <= lastIndex();
   }

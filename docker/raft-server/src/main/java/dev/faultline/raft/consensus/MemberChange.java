@@ -11,16 +11,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's wish to change who belongs to the cluster, or who leads it: the one kind of command
- * that a protocol reads as well. So it finds the leader and takes effect once, as any other.
+ * A request to change the cluster membership or to transfer leadership. It is the only kind of
+ * command that the protocol itself interprets. Like any command, it is forwarded to the leader and
+ * applied at most once.
  *
- * <p>The leader decides about it, and puts what it has decided into the log. A protocol without
- * member changes returns it undecided.
+ * <p>The leader accepts or rejects the request and appends its decision to the log. A protocol that
+ * does not support membership changes returns the request undecided.
  *
- * @param refusal why nothing changes, or null
- * @param member the member that it is about; to remove or promote one, the node and its beginning
- *     are enough
- * @param outcome all members from this entry on; empty if it is refused, or not decided yet
+ * @param refusal the reason for the rejection, or null
+ * @param member the affected member; a removal or promotion needs only its node and {@code since}
+ * @param outcome the complete membership from this entry onward; empty if rejected or undecided
  */
 public record MemberChange(
     Action action, @Nullable Refusal refusal, Member member, List<Member> outcome) {
@@ -30,7 +30,7 @@ public record MemberChange(
     PROMOTE,
     REMOVE,
     UPDATE,
-    /** Let this member lead. */
+    /** Transfers leadership to the member. */
     LEAD
   }
 
@@ -41,12 +41,15 @@ public record MemberChange(
     NOT_CAUGHT_UP,
     TOO_MANY_LEARNERS,
     LAST_VOTER,
-    /** Voters that the cluster needs after the change are missing. */
+    /** Voters that the cluster would need after the change are not responding. */
     UNHEALTHY,
     NO_VOTER
   }
 
-  /** What such a command begins with, and no other: no text and no version of a format does. */
+  /**
+   * The first byte of a serialized change. No text and no format version starts with it, so it
+   * distinguishes a change from all other commands.
+   */
   private static final byte MARK = (byte) 0xff;
 
   public MemberChange {
@@ -65,7 +68,10 @@ public record MemberChange(
     return new MemberChange(action, why, member, List.of());
   }
 
-  /** Returns it as the entry {@code index}, which follows on {@code now}, has it. */
+  /**
+   * Returns the accepted form of this change, to be stored at log index {@code index}. Its outcome
+   * is the result of applying the change to the configuration {@code now}.
+   */
   public MemberChange accepted(Configuration now, long index) {
     SortedMap<NodeId, Member> members = new TreeMap<>();
     now.members().forEach(each -> members.put(each.node(), each));
@@ -89,7 +95,7 @@ public record MemberChange(
     return command.length > 0 && command[0] == MARK;
   }
 
-  /** Returns the members that {@code entry} brings, or null if they stay as they are. */
+  /** Returns the configuration that {@code entry} introduces, or null if it introduces none. */
   public static @Nullable Configuration broughtBy(Entry entry) {
     if (!(entry.payload() instanceof Payload.Command(var unused, byte[] command))
         || !isIn(command)) {

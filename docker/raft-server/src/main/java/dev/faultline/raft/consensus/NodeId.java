@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 public record NodeId(String name) implements Comparable<NodeId> {
 
-  // Written out: what the compiler makes for records is put together anew at every start, and nodes
-  // look each other up for every message.
+  // Handwritten because the generated record methods are bootstrapped at every JVM start, and node
+  // IDs are looked up for every message.
 
   @Override
   public boolean equals(@Nullable Object other) {

@@ -1,6 +1,6 @@
 package dev.faultline.raft.consensus;
 
-/** Tells which rules a node keeps: all of them, unless it shows a known bug. */
+/** Determines which rules a node obeys. A node obeys all of them unless a bug is injected. */
 public interface NodePolicy {
 
   NodePolicy SOUND = new NodePolicy() {};

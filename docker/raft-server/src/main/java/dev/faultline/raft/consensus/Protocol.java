@@ -4,19 +4,20 @@ import dev.faultline.raft.consensus.BootState.DurableState;
 import java.nio.ByteBuffer;
 
 /**
- * A consensus protocol: makes a node's part in it, and reads what its nodes wrote to each other and
- * to their disks. Immutable.
+ * A consensus protocol: creates the state machine of a node, and decodes the protocol's messages
+ * and durable state. Immutable.
  *
- * <p>Readers take what was written and no byte more, and trust nothing: malformed bytes end in an
- * {@link IllegalArgumentException} or a {@link java.nio.BufferUnderflowException}, and no length is
- * believed before that many bytes are there.
+ * <p>The read methods consume exactly the bytes that were written and treat them as untrusted.
+ * Malformed input causes an {@link IllegalArgumentException} or a {@link
+ * java.nio.BufferUnderflowException}, and every length is checked against the remaining bytes
+ * before it is used.
  */
 public interface Protocol {
 
   /**
-   * Begins an incarnation of node {@code self}.
+   * Starts a new incarnation of node {@code self} from its recovered state.
    *
-   * @throws IllegalArgumentException if no node of this protocol can have left {@code boot}
+   * @throws IllegalArgumentException if {@code boot} is not a valid state for this protocol
    */
   Consensus begin(
       NodeId self, Configuration configuration, BootState boot, long nowNanos, long entropy);
@@ -29,12 +30,18 @@ public interface Protocol {
 
   Message readMessage(ByteBuffer in);
 
-  /** One-way; an answer is another message. Only the protocol that it belongs to looks inside. */
+  /**
+   * A one-way message; a response is a separate message. It is opaque to everything but its
+   * protocol.
+   */
   interface Message {
 
     int sizeBytes();
 
-    /** The first byte is 16 or more: what is below tells the transport's own frames apart. */
+    /**
+     * Serializes this message. The first byte must be at least 16, because lower values are
+     * reserved for the transport's own frames.
+     */
     void write(ByteBuffer out);
   }
 }

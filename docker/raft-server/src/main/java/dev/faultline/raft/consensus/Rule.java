@@ -1,115 +1,140 @@
 package dev.faultline.raft.consensus;
 
-/** Something that a sound node always does. Each is short to write and easy to get wrong. */
+/**
+ * A rule that a correct node always obeys, and that an injected bug can violate. Each is simple to
+ * implement and easy to get wrong.
+ */
 public enum Rule {
 
-  // ---- Raft's elections
+  // ---- Raft elections
 
-  /** A node that starts anew knows in which term it voted (paper, figure 2). */
+  /** A node restores its current term after a restart (paper, figure 2). */
   REMEMBER_TERM,
   REMEMBER_VOTE,
-  /** A vote stands for the whole term, also once there is a leader (paper, section 5.2). */
+  /** A vote holds for the whole term, even after a leader is elected (paper, section 5.2). */
   KEEP_VOTE,
-  /** A vote is on the disk before another node hears of it (paper, figure 2). */
+  /** A vote is durable before it is sent to another node (paper, figure 2). */
   PROMISE_WHEN_DURABLE,
-  /** A node votes for no candidate whose log is behind its own (section 5.4.1). */
+  /**
+   * A node votes only for a candidate whose log is at least as up-to-date as its own (section
+   * 5.4.1).
+   */
   COMPARE_LOGS,
   COUNT_VOTES_OF_THIS_TERM,
   COUNT_VOTES_ONCE,
   ASK_A_MAJORITY,
-  /** A node asks whether it could win before it stands (thesis, section 9.6). */
+  /**
+   * PreVote: a node checks that it could win before it starts an election (thesis, section 9.6).
+   */
   ASK_BEFORE_STANDING,
-  /** A leader that no majority answers makes way (thesis, section 6.2). */
+  /** CheckQuorum: a leader steps down if a majority stops responding (thesis, section 6.2). */
   STEP_DOWN_UNHEARD,
 
-  // ---- Raft's members (thesis, chapter 4)
+  // ---- Raft membership changes (thesis, chapter 4)
 
-  /** No node stands against a leader that others hear, nor do these listen: it may be removed. */
+  /**
+   * A node does not start an election while others still hear from the leader, and those ignore its
+   * vote requests. This prevents disruption by removed servers.
+   */
   HEED_THE_LEADER,
   COUNT_VOTERS_ONLY,
-  /** From the entry on that changes the members, majorities are of the new ones. */
+  /** Quorums use a new configuration as soon as its entry is in the log. */
   COUNT_PRESENT_MEMBERS,
-  /** A leader changes the members once it has committed an entry of its own term. */
+  /** A leader changes the membership only after it has committed an entry of its own term. */
   CHANGE_IN_OWN_TERM,
-  /** A node that comes back with another disk is not the member that it was. */
+  /** A node that rejoins with a different disk is treated as a new member. */
   NEW_DISK_IS_NEW_MEMBER,
 
-  // ---- Raft's log
+  // ---- Raft log replication
 
-  /** Entries follow the one that the leader says they do (paper, section 5.3). */
+  /**
+   * A follower accepts entries only if the preceding entry matches the leader's (paper, section
+   * 5.3).
+   */
   MATCH_PREVIOUS_ENTRY,
-  /** What a follower has already stays, and so does what follows: a request may be late. */
+  /** A follower truncates its log only at a conflicting entry, because a request may be stale. */
   KEEP_WHAT_MATCHES,
-  /** A request shows a follower no more of its log to be the leader's than it names. */
+  /** A follower acknowledges its log only up to the last entry that a request has verified. */
   ACKNOWLEDGE_WHAT_MATCHES,
-  /** Nor does it commit more (paper, figure 2). */
+  /** A follower commits only up to the last entry that a request has verified (paper, figure 2). */
   COMMIT_WHAT_MATCHES,
-  /** A follower has the leader's entries once they are on its disk. */
+  /** A follower acknowledges entries only after they are durable. */
   ACKNOWLEDGE_WHEN_WRITTEN,
-  /** A write under way does not stand for entries that took the place of its own. */
+  /** Completing a write does not mark as durable the entries that have since replaced its own. */
   CLIP_REPLACED_WRITES,
-  /** Only entries of the leader's own term are committed by counting (paper, figure 8). */
+  /** Only entries of the leader's term are committed by counting replicas (paper, figure 8). */
   COUNT_OWN_TERM_ONLY,
   APPLY_ONCE_COMMITTED,
-  /** A follower takes no snapshot of less than it has committed. */
+  /** A follower ignores a snapshot that does not extend beyond its commit index. */
   REFUSE_OLD_SNAPSHOTS,
-  /** A log goes on after the term that a snapshot ends in (paper, section 7). */
+  /** A log retains the term of the last entry that its snapshot covers (paper, section 7). */
   REMEMBER_SNAPSHOT_TERM,
 
-  // ---- Raft's reads and proposals (thesis, sections 6.3 and 6.4)
+  // ---- Raft reads and proposals (thesis, sections 6.3 and 6.4)
 
-  /** A leader answers a read once a majority has told it that it still leads. */
+  /** A leader serves a read only after a majority has confirmed its leadership. */
   CONFIRM_READS,
-  /** The answer to a heartbeat says who led when that was sent, and not when it came in. */
+  /**
+   * A heartbeat response confirms leadership as of the time the heartbeat was sent, not the time
+   * the response arrived.
+   */
   COUNT_LEASE_FROM_HEARTBEAT,
-  /** A follower asks the leader from which entry on it may serve a read. */
+  /** A follower obtains a read index from the leader before it serves a read. */
   ASK_LEADER_FOR_READS,
-  /** A new leader answers no read before it has committed an entry of its own. */
+  /** A new leader serves no reads until it has committed an entry of its own term. */
   COMMIT_BEFORE_READS,
-  /** An answer confirms reads of the round that it belongs to, however late it is. */
+  /** A heartbeat response confirms only the reads of its own round, however late it arrives. */
   CONFIRM_READS_OF_ONE_ROUND,
-  /** A read sees what was committed when it came. */
+  /** A read reflects every entry that was committed when the read arrived. */
   APPLY_BEFORE_READS,
-  /** A proposal that was sent to two leaders takes effect once. */
+  /** A proposal that was sent to two leaders is applied only once. */
   APPLY_ONCE,
-  /** Every node leaves out the same copies. */
+  /** Every node skips the same duplicate entries. */
   APPLY_ALIKE,
-  /** A snapshot says which proposals have taken effect. */
+  /** A snapshot records which proposals have been applied. */
   SNAPSHOT_PROPOSALS,
-  /** A leader that loses its place does not know what becomes of the entries in its log. */
+  /**
+   * A deposed leader does not fail the proposals in its log, because they may still be committed.
+   */
   AWAIT_LOGGED_PROPOSALS,
 
-  // ---- of every node
+  // ---- rules for every protocol
 
   ANSWER_ONLY_WHEN_APPLIED,
-  /** Each life numbers its proposals from 1: a client waits for one of this life. */
+  /**
+   * An applied entry completes a client request only if it was proposed by the current incarnation,
+   * because every incarnation numbers its proposals from 1.
+   */
   ANSWER_FOR_THIS_LIFE,
-  /** And for one of this node. */
+  /** An applied entry completes a client request only if it was proposed by this node. */
   ANSWER_FOR_THIS_NODE,
-  /** What was handed to storage is on the disk before anyone is told that it is durable. */
+  /** A write is synced to disk before it is reported as durable. */
   SYNC_BEFORE_ACKNOWLEDGING,
-  /** A new file's name is on the disk before the file is relied on. */
+  /** The directory entry of a new file is synced before the file is relied on. */
   SYNC_NAMES,
   STOP_WHEN_THE_DISK_FAILS,
-  /** A lease ends by an entry of the log, and not when a node's own clock says so. */
+  /** A lease expires through a log entry, not by a node's local clock. */
   EXPIRE_LEASES_THROUGH_THE_LOG,
-  /** A client that waited for a lock gets it only if its lease still lasts. */
+  /** A client that waited for a lock acquires it only if its lease is still valid. */
   CHECK_WHO_WAITED,
   KEEP_EVENTS_FOR_SLOW_WATCHERS,
-  /** A watch begins with the revision that it asked for, and not with one that it has seen. */
+  /** A watch starts at the requested revision, and does not repeat one that it has already seen. */
   RESUME_AFTER_THE_LAST_EVENT,
-  /** The log keeps its entries until a snapshot that stands for them is durable. */
+  /** Log entries are retained until a snapshot that covers them is durable. */
   KEEP_LOG_FOR_SNAPSHOT,
-  /** Deletions had revisions too, which a store from a snapshot does not give again. */
+  /** A store restored from a snapshot does not reuse revisions, including those of deletions. */
   RESTORE_REVISION,
   REFUSE_DAMAGE,
 
-  // ---- of a server's threads and connections, which no node has that is stepped
+  // ---- rules for a server's threads and connections, which a stepped node does not have
 
-  /** What comes while the disk thread syncs is written the next time, and not durable before. */
+  /**
+   * A write that arrives while the disk thread is syncing is not reported as durable until the next
+   * sync.
+   */
   REPORT_WHAT_WAS_SYNCED,
-  /** What one thread fills and another empties is handed over. */
+  /** A buffer that one thread fills and another drains is handed over safely. */
   HAND_OVER_WRITES,
-  /** A connection that has broken is made again. */
+  /** A broken connection is reestablished. */
   DIAL_AGAIN
 }

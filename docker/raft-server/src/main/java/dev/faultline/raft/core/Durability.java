@@ -11,15 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of what a node has on its disk: a queue of writes under way, and how far those that
- * are done reach.
+ * Tracks a node's in-flight disk writes, and how much of its log and hard state is durable.
  *
- * <p>Writes complete in order, so that one number says which are done. A write is remembered by the
- * last index that it makes durable. When entries are replaced before they were written, the writes
- * under way that covered them are <em>clipped</em> to what they still stand for. Without that, the
- * completion of a write of entry 7 of term 2 would vouch for the entry 7 of term 3 that took its
- * place and is still on its way (the ABA race that etcd/raft describes at {@code
- * newStorageAppendRespMsg}).
+ * <p>Writes complete in order, so one sequence number identifies all completed writes. Each write
+ * records the last log index that it makes durable. If entries are replaced while a write is in
+ * flight, that index is <em>clipped</em> to the last entry that was not replaced. Otherwise,
+ * completing the write of entry 7 of term 2 would mark as durable the entry 7 of term 3 that
+ * replaced it and is not yet written. This is the ABA race that etcd/raft describes at {@code
+ * newStorageAppendRespMsg}.
  */
 final class Durability {
 
@@ -58,7 +57,7 @@ final class Durability {
     return !hardStateDirty && hardStateSequence <= persistedSequence;
   }
 
-  /** Returns the write after which the term and vote, as they are now, are durable. */
+  /** Returns the sequence number of the write that makes the current term and vote durable. */
   long hardStateSequence() {
     return hardStateDirty ? issuedSequence + 1 : hardStateSequence;
   }

@@ -5,13 +5,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of one leader that came before their turn, because an earlier one was lost or overtaken.
- * Once that has come, they need not be sent again. Without this, a follower that lags behind gets
- * one or two of many requests at a time where messages overtake each other, and may never catch up.
+ * Buffers append requests from one leader that arrived out of order, because an earlier request was
+ * lost or delayed. Once the gap is filled, they are processed without being retransmitted. Without
+ * this buffer, on a network that reorders messages, a lagging follower accepts only one or two of
+ * many pipelined requests and may never catch up.
  */
 final class EarlyRequests {
 
-  /** By the entry that they follow. */
+  /** The buffered requests, keyed by {@code prevLogIndex}. */
   private final TreeMap<Long, RaftMessage.AppendRequest> requests = new TreeMap<>();
 
   private final int maxBytes;
@@ -21,7 +22,10 @@ final class EarlyRequests {
     this.maxBytes = maxBytes;
   }
 
-  /** Keeps {@code request}, unless there are too many. */
+  /**
+   * Buffers {@code request}, unless it has no entries, is a duplicate, or would exceed the size
+   * limit.
+   */
   void keep(RaftMessage.AppendRequest request) {
     int sizeBytes = request.sizeBytes();
     if (!request.entries().isEmpty()
@@ -31,7 +35,10 @@ final class EarlyRequests {
     }
   }
 
-  /** Removes the first one, if the log that ends with {@code lastIndex} reaches it. */
+  /**
+   * Removes and returns the earliest request if its previous index is at most {@code lastIndex}.
+   * Otherwise returns null.
+   */
   RaftMessage.@Nullable AppendRequest next(long lastIndex) {
     Map.@Nullable Entry<Long, RaftMessage.AppendRequest> first = requests.firstEntry();
     if (first == null || first.getKey() > lastIndex) {

@@ -7,7 +7,7 @@ import dev.faultline.raft.consensus.Rule;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Elects leaders (paper, sections 5.2 and 5.4.1; thesis, sections 4.2.3 and 9.6). */
+/** Leader election (paper, sections 5.2 and 5.4.1; thesis, sections 4.2.3 and 9.6). */
 final class Elections {
 
   private final Replica replica;
@@ -18,8 +18,8 @@ final class Elections {
   }
 
   /**
-   * Nothing was heard from a leader for long. Asks first whether an election could be won, so that
-   * a node that was cut off does not depose a working leader by a higher term.
+   * Handles an election timeout. A voter starts with a PreVote round, so that a node that was
+   * partitioned away does not depose a working leader with a higher term.
    */
   void patienceEnds() {
     if (!replica.counts(replica.self())) {
@@ -36,7 +36,10 @@ final class Elections {
     support(replica.self());
   }
 
-  /** Stands: term and own vote are durable before anyone is asked (paper, figure 2). */
+  /**
+   * Starts an election. Vote requests are sent only after the new term and the node's own vote are
+   * durable (paper, figure 2).
+   */
   private void stand() {
     replica.becomeCandidate();
     supporters.clear();
@@ -83,21 +86,24 @@ final class Elections {
   }
 
   /**
-   * Tells whether this node hears a leader, or is one: then it listens to no candidate, which may
-   * be a node that was removed and does not know it (thesis, section 4.2.3).
+   * Returns whether this node is the leader or has recently heard from one. If so, it ignores
+   * candidates, which may be servers that are unaware of their removal (thesis, section 4.2.3).
    */
   boolean leaderIsAlive() {
     return replica.keeps(Rule.HEED_THE_LEADER)
         && (replica.role() == Role.LEADER || (replica.leader() != null && replica.leaderIsFresh()));
   }
 
-  /** Tells whether this node may vote: one that knows no members may have voted in another life. */
+  /**
+   * Returns whether this node may vote. A node that knows no members yet must not, because it may
+   * already have voted in this term with a previous disk.
+   */
   private boolean mayVote() {
     return !replica.configuration().members().isEmpty();
   }
 
   void onVoteRequest(NodeId from, RaftMessage.VoteRequest request) {
-    if (request.preVote()) { // Promises nothing and changes nothing (thesis, section 9.6).
+    if (request.preVote()) { // PreVote is not binding and changes no state (thesis, section 9.6).
       boolean would =
           request.term() > replica.term() && !leaderIsAlive() && mayVote() && isUpToDate(request);
       long term = would ? request.term() : replica.term();
@@ -111,7 +117,7 @@ final class Elections {
             && mayVote()
             && isUpToDate(request);
     if (granted) {
-      // A node that supports another does not stand itself for a while.
+      // Granting a vote resets the election timer.
       replica.becomeFollower(replica.term(), null);
       replica.voteFor(from);
       replica.waitForLeader();

@@ -8,34 +8,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's part in log replication (paper, section 5.3 and figure 2).
+ * The follower side of log replication (paper, section 5.3 and figure 2).
  *
- * <p>Acknowledgements are not queued but worked out when the disk is done: the highest index that
- * the leader of the <em>current</em> term has verified and that is durable <em>by now</em>. One
- * answer serves many requests, and an answer can never vouch for entries or a term that have been
- * replaced since.
+ * <p>Acknowledgements are not queued. They are computed when a disk write completes, as the highest
+ * index that is known to match the leader of the <em>current</em> term and is <em>currently</em>
+ * durable. One response therefore covers many requests, and never acknowledges entries or a term
+ * that have since been replaced.
  */
 final class Following {
 
   private final Replica replica;
   private final EarlyRequests early;
 
-  /** The term that the fields below are about. */
+  /** The term to which the fields below apply. */
   private long term;
 
   private @Nullable NodeId leader;
 
-  /** The last index up to which this log matches the leader's, durable here or not. */
+  /**
+   * The highest index up to which this log is known to match the leader's, whether durable or not.
+   */
   private long verifiedIndex;
 
   private long acknowledgedIndex;
 
-  /** The last index up to which the leader's own copy is known to be durable. */
+  /** The highest index that is known to be durable on the leader. */
   private long leaderStoredIndex;
 
   private long latestRound;
 
-  /** The latest round that was answered. Only news of a commit comes twice in a round. */
+  /** The latest heartbeat round that was answered. Only a commit index update repeats a round. */
   private long answeredRound;
 
   private boolean answerWanted;
@@ -87,7 +89,7 @@ final class Following {
   private boolean follows(RaftMessage.AppendRequest request) {
     RaftLog log = replica.log;
     long previous = request.prevLogIndex();
-    // What is forgotten was committed, so that every later leader has it too.
+    // Compacted entries were committed, so every later leader has them too.
     return previous < log.previousIndex()
         || (log.reaches(previous)
             && (log.termAt(previous) == request.prevLogTerm()
@@ -100,7 +102,10 @@ final class Following {
     }
   }
 
-  /** Notes that a snapshot was taken: its entries are committed, and the leader has them too. */
+  /**
+   * Records that a snapshot up to {@code index} was installed. Its entries are committed, so they
+   * match the leader's log.
+   */
   void restarted(long index) {
     if (term == replica.term()) {
       verifiedIndex = Math.max(verifiedIndex, index);
@@ -125,7 +130,10 @@ final class Following {
     latestRound = Math.max(latestRound, round);
   }
 
-  /** Says where the logs may part: at the first entry of the term in conflict. */
+  /**
+   * Rejects a request, with a hint of where the logs may diverge: the first index of the
+   * conflicting term.
+   */
   private void refuse(NodeId from, RaftMessage.AppendRequest request) {
     RaftLog log = replica.log;
     long conflictTerm = 0;
@@ -141,8 +149,8 @@ final class Following {
   }
 
   /**
-   * Appends what the log lacks. Only an entry that differs removes what follows it: a late request
-   * must not cut off what a newer one appended.
+   * Appends the entries that the log lacks. The log is truncated only at a conflicting entry,
+   * because a stale request must not remove entries that a newer one appended.
    */
   private void appendNew(List<Entry> entries) {
     RaftLog log = replica.log;
@@ -197,8 +205,8 @@ final class Following {
   }
 
   /**
-   * Commits what the leader and this node have on disk if the two are a majority, which saves the
-   * clients of this node a message to the leader and back.
+   * Commits the entries that are durable on both the leader and this node, if the two form a
+   * majority. This saves the clients of this node a round trip to the leader.
    */
   private void commitWithLeader(NodeId with, long index) {
     if (index > replica.commitIndex()

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Leads one term: replicates, commits, confirms reads (paper, section 5; thesis, section 6.4). */
+/**
+ * The leader's state for one term. It replicates entries, advances the commit index and confirms
+ * reads (paper, section 5; thesis, section 6.4).
+ */
 final class Leader {
 
   private final Replica replica;
@@ -26,23 +29,28 @@ final class Leader {
   private final Replication replication;
   private final Reconfiguration members;
 
-  /** The member that was removed last, until it is told. */
+  /** The most recently removed member, until the leader starts notifying it of its removal. */
   private @Nullable Progress removed;
 
   private final ReadRounds reads = new ReadRounds();
   private long heartbeatNanos;
 
-  /** How far this node had committed two heartbeats ago, and one: who has that has caught up. */
+  /**
+   * The commit index as of the heartbeat before last; the next field holds it as of the last
+   * heartbeat. A follower that has reached the older index counts as caught up.
+   */
   private long oldCommitIndex;
 
   private long newCommitIndex;
 
-  /** When to look again whether a quorum is still heard; never later than the truth. */
+  /**
+   * The time of the next CheckQuorum test, which is never later than the actual loss of the quorum.
+   */
   private long quorumCheckNanos;
 
   /**
-   * Opens the term with an entry of its own: only by committing one does a leader learn what is
-   * committed (paper, sections 5.4.2 and 8).
+   * Starts the term by appending a no-op entry. A leader learns which entries are committed only by
+   * committing one of its own term (paper, sections 5.4.2 and 8).
    */
   Leader(Replica replica) {
     this.replica = replica;
@@ -57,7 +65,9 @@ final class Leader {
     append(new Payload.NoOp());
   }
 
-  /** Follows the members as they are now, new ones from {@code nextIndex} on. */
+  /**
+   * Updates the tracked followers to match {@code now}. New followers start at {@code nextIndex}.
+   */
   private void follow(Configuration now, long nextIndex) {
     for (Member member : now.members()) {
       Progress known = followers.get(member.node());
@@ -74,32 +84,34 @@ final class Leader {
         removed = followers.remove(progress.follower);
       }
     }
-    // Without those that are gone now, the others may have kept silent for longer.
+    // Without the removed members, the quorum may have been silent for longer.
     quorumCheckNanos = Math.min(quorumCheckNanos, quorumEndsNanos());
     members.membersChanged();
   }
 
-  /** Returns until when a quorum counts as heard. */
+  /** Returns the time at which the leader loses its quorum unless more responses arrive. */
   private long quorumEndsNanos() {
     return reachedByQuorum(progress -> progress.heardNanos, replica.nowNanos())
         + replica.quorumPatienceNanos();
   }
 
   /**
-   * Tells a member that it was removed, so that it asks for no votes. Not before that is committed:
-   * until then the others may need it to elect a leader who does not know.
+   * Resumes replication to a removed member, so that it learns of its removal and stops requesting
+   * votes. This waits until the removal is committed, because until then a candidate that lacks the
+   * entry may need that member's vote.
    */
   private void tellRemoved() {
     if (removed != null && replica.commitIndex() >= log.configuration().index()) {
-      removed.skipTo(log.previousIndex() + 1); // The log may have been cut meanwhile.
+      removed.skipTo(log.previousIndex() + 1); // The log may have been compacted meanwhile.
       followers.put(removed.follower, removed);
       removed = null;
     }
   }
 
   /**
-   * A node that asks for votes and is no member was away when it was removed, or this one did not
-   * lead then. It is told, too, as etcd's peers do: else its clients would wait for a leader.
+   * Handles a vote request from a non-member, which was unreachable when it was removed or was
+   * removed by another leader. The leader notifies it of its removal, as etcd's peers do. Otherwise
+   * its clients would keep waiting for a leader.
    */
   void heardCandidate(NodeId node) {
     Configuration now = log.configuration();
@@ -117,7 +129,9 @@ final class Leader {
     return now.member(progress.follower) == null && progress.knowsCommitted(now.index());
   }
 
-  /** Appends what a client proposes, unless it has to wait; then the index is 0. */
+  /**
+   * Appends a client's proposal and returns its index, or returns 0 if the proposal is deferred.
+   */
   long propose(Payload.Command command) {
     return members.holdsBack(command) ? 0 : append(command);
   }
@@ -130,7 +144,7 @@ final class Leader {
       replica.emit(new Effect.Appended(entry));
     }
     if (log.configuration().index() == entry.index()) {
-      beginRound(false); // What was asked before, a new member has not answered.
+      beginRound(false); // Responses to earlier rounds cannot come from a new member.
       follow(log.configuration(), entry.index());
     }
     return entry.index();
@@ -173,12 +187,15 @@ final class Leader {
     progress.accepted(response.matchIndex());
   }
 
-  /** A follower that lacks what is forgotten here gets a snapshot (paper, section 7). */
+  /**
+   * Handles a rejected append request. A follower that needs compacted entries is sent a snapshot
+   * (paper, section 7).
+   */
   private void refused(Progress progress, RaftMessage.AppendResponse refusal) {
     long firstIndex = log.previousIndex() + 1;
     long resumeIndex = resumeIndex(refusal);
     if (resumeIndex < firstIndex && progress.matchIndex + 1 < firstIndex) {
-      progress.probe(firstIndex, true); // The next heartbeat asks again.
+      progress.probe(firstIndex, true); // The next heartbeat probes again.
       progress.catchesUp = true;
       replica.emit(new Effect.SendSnapshot(progress.follower));
     } else {
@@ -188,11 +205,11 @@ final class Leader {
   }
 
   /**
-   * Forgets entries up to {@code index}, but keeps what a follower needs that has got a snapshot
-   * and is catching up: under load it would get one after another. Any other one that lacks an
-   * entry shows by its next refusal.
+   * Discards entries up to {@code index}, except those needed by a follower that is catching up
+   * after a snapshot. Under load, that follower would otherwise need one snapshot after another.
+   * Any other follower that needs a discarded entry is detected by its next rejection.
    *
-   * @param tooOld up to where entries are forgotten in any case
+   * @param tooOld the index up to which entries are discarded regardless
    */
   void compact(long index, long tooOld) {
     long forgettable = index;
@@ -207,8 +224,9 @@ final class Leader {
   }
 
   /**
-   * Skips a whole term at a time: goes on after the last entry of the term in conflict if this log
-   * has one, else at the first of the follower's (paper, end of section 5.3).
+   * Returns the index at which to resume replication after a rejection, skipping a whole term at a
+   * time. This is the index after the leader's last entry of the conflicting term if it has one,
+   * and otherwise the follower's first index of that term (paper, end of section 5.3).
    */
   private long resumeIndex(RaftMessage.AppendResponse refusal) {
     long afterTerm = log.firstIndexOfTermAtLeast(refusal.conflictTerm() + 1);
@@ -228,9 +246,9 @@ final class Leader {
   }
 
   /**
-   * Tells whether a read that {@code origin} asks for is confirmed by that alone. Its node was in
-   * this term when it asked, and the read had begun. If the two are a majority, no later leader can
-   * have committed anything before.
+   * Returns whether a read index request from {@code origin} itself confirms the leadership. The
+   * sender was in this term after the read began. If it forms a majority with the leader, no later
+   * leader can have committed anything before the read began.
    */
   private boolean isMajorityWith(NodeId origin) {
     return !origin.equals(replica.self())
@@ -248,7 +266,10 @@ final class Leader {
     }
   }
 
-  /** Speaks up, or makes way if no quorum answers (thesis, section 6.2). */
+  /**
+   * Sends heartbeats when they are due, or steps down if a quorum has stopped responding (thesis,
+   * section 6.2).
+   */
   void tick(long nowNanos) {
     if (quorumCheckNanos <= nowNanos) {
       quorumCheckNanos = quorumEndsNanos();
@@ -269,9 +290,9 @@ final class Leader {
   }
 
   /**
-   * Sends every follower a request with the number of a new round. It is empty, or repeats what the
-   * follower has not acknowledged, as far as one request holds that (paper, section 5.3: a leader
-   * tries until all followers have stored all entries).
+   * Starts a heartbeat round by sending every follower a request with a new round number. The
+   * request is either empty or retransmits up to one batch of unacknowledged entries (paper,
+   * section 5.3: a leader retries until all followers have stored all entries).
    */
   private void beginRound(boolean withEntries) {
     reads.begin(replication.readIndex(), mayRead());
@@ -286,7 +307,10 @@ final class Leader {
     }
   }
 
-  /** Tells whether this leader knows all that its predecessors committed. */
+  /**
+   * Returns whether this leader has committed an entry of its term, and therefore knows every entry
+   * that its predecessors committed.
+   */
   boolean hasCommittedInTerm() {
     return log.termAt(replica.commitIndex()) == replica.term();
   }
@@ -300,7 +324,7 @@ final class Leader {
     tellRemoved();
     members.conclude();
     if (replica.leading() == null) {
-      return; // It has handed over.
+      return; // Leadership was transferred.
     }
     confirmReads();
     replication.sendEntries();
@@ -311,10 +335,13 @@ final class Leader {
     replication.sendNews();
   }
 
-  /** Commits what a quorum has on disk; earlier terms along with this one (paper, figure 8). */
+  /**
+   * Commits the entries that are durable on a quorum. Entries of earlier terms are committed only
+   * together with one of the current term (paper, figure 8).
+   */
   private void advanceCommit() {
     if (replica.commitIndex() >= log.lastIndex()) {
-      return; // Most steps of a leader bring no entry.
+      return; // Fast path: most steps have no uncommitted entries.
     }
     long index =
         reachedByQuorum(progress -> progress.matchIndex, replica.durability.durableIndex());
@@ -344,7 +371,7 @@ final class Leader {
     return i < quorum ? Long.MIN_VALUE : values[i - quorum];
   }
 
-  // ---- what the members are worth
+  // ---- follower health and progress
 
   boolean hears(NodeId node) {
     Progress progress = followers.get(node);
@@ -360,8 +387,8 @@ final class Leader {
   }
 
   /**
-   * Tells whether a learner may vote: once it has caught up or, as with etcd, has nine tenths of
-   * the log. Under a load that leaves no room to catch up it would wait for the rest for ever.
+   * Returns whether a learner may be promoted to voter: it has caught up or, as in etcd, has 90% of
+   * the log. Under heavy load it might never catch up completely.
    */
   boolean mayVote(NodeId node) {
     return has(node, Math.min(oldCommitIndex, log.lastIndex() - log.lastIndex() / 10));
@@ -377,7 +404,9 @@ final class Leader {
     return progress != null && progress.matchIndex == log.lastIndex();
   }
 
-  /** Returns the voter that can lead soonest; null if none is heard. */
+  /**
+   * Returns the responsive voter with the highest match index, or null if no voter is responsive.
+   */
   @Nullable NodeId mostAdvanced() {
     return followers.values().stream()
         .filter(progress -> progress.counts && hears(progress.follower))
@@ -386,19 +415,22 @@ final class Leader {
         .orElse(null);
   }
 
-  /** Begins to make way for any other member that can lead. */
+  /** Starts a leadership transfer to the most up-to-date responsive voter, if there is one. */
   void handOver() {
     members.handOverTo(mostAdvanced());
   }
 
-  /** Leads no more; {@code successor} stands at once. */
+  /** Steps down and tells {@code successor} to start an election immediately. */
   void makeWay(NodeId successor) {
     var message = new RaftMessage.MadeWay(replica.term(), successor);
     followers.keySet().forEach(follower -> replica.send(follower, message));
     replica.becomeFollower(replica.term(), null);
   }
 
-  /** Sends a follower entries from its next one to {@code lastIndex}, or news if that is before. */
+  /**
+   * Sends a follower the entries from its next index to {@code lastIndex}. If that range is empty,
+   * the request serves as a heartbeat and carries the commit index.
+   */
   void send(Progress progress, long lastIndex) {
     replica.send(progress.follower, request(progress.nextIndex, lastIndex));
     progress.sent(lastIndex, replica.commitIndex());

@@ -6,30 +6,39 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A leader's knowledge of one follower's log (paper, figure 2; thesis, section 10.2.1).
+ * The leader's replication state for one follower (paper, figure 2; thesis, section 10.2.1).
  *
- * <p>While <em>probing</em> the leader looks for the place where the logs part, one request at a
- * time. While <em>replicating</em> it sends ahead of the answers, up to a number of requests. Every
- * request names the entry before {@code nextIndex} as its previous one, heartbeats included, so
- * that a request that got lost shows by the refusal of the next one.
+ * <p>While <em>probing</em>, the leader searches for the point where the logs diverge, one request
+ * at a time. While <em>replicating</em>, it pipelines a limited number of requests. Every request,
+ * including a heartbeat, names the entry before {@code nextIndex} as its previous entry, so a lost
+ * request is detected when the next one is rejected.
  */
 final class Progress {
 
-  /** So few requests at once do no damage, and a follower that is a little behind catches up. */
+  /**
+   * The minimum window. This many requests are harmless, and let a slightly lagging follower catch
+   * up.
+   */
   private static final int LEAST_WINDOW = 32;
 
   final NodeId follower;
 
-  /** Tells the follower from an earlier member of the same name, which may have had more. */
+  /**
+   * The index of the entry that added this member. It distinguishes the follower from an earlier
+   * member of the same name, whose log may have been longer.
+   */
   final long since;
 
-  /** The first round that it may answer: what is earlier was asked of another member. */
+  /**
+   * The first heartbeat round sent to this member. Responses to earlier rounds are from a former
+   * member.
+   */
   final long firstRound;
 
-  /** Whether its answers and copies count for a majority. */
+  /** Whether the follower counts toward quorums. */
   boolean counts;
 
-  /** Whether it was sent a snapshot and has not caught up since. */
+  /** Whether the follower was sent a snapshot and has not caught up since. */
   boolean catchesUp;
 
   long matchIndex;
@@ -40,26 +49,26 @@ final class Progress {
   private final Deque<Long> inflight = new ArrayDeque<>();
 
   /**
-   * The most requests with entries that the network bears ahead of the answers. What is overtaken
-   * on its way is refused, and every refusal begins anew: with many requests at once that never
-   * ends, and brings forth ever more of them.
+   * The congestion window: the maximum number of in-flight requests with entries. Reordered
+   * requests are rejected, and each rejection restarts replication. With too many requests in
+   * flight, this would never end and would generate ever more requests.
    */
   private int window = Integer.MAX_VALUE;
 
-  /** Until it has answered, the leader's first moment counts: patience begins there. */
+  /** The time of the last response, or of this object's creation if there has been none. */
   long heardNanos;
 
   boolean hasAnswered;
   long ackedRound;
   private long commitTold;
 
-  /** The last entry that it is to have at once; what follows may wait for more. */
+  /** The last index to send immediately. Later entries may be delayed for batching. */
   private long wantedIndex;
 
-  /** The last entry that its clients wait for. */
+  /** The highest index that the follower's clients are waiting for. */
   private long awaitedIndex;
 
-  /** How much of the leader's log it was told to be on disk. */
+  /** The highest index that the leader has reported to this follower as durable on its own disk. */
   private long storedTold;
 
   Progress(Member member, long firstRound, long nextIndex, long nowNanos) {
@@ -89,23 +98,29 @@ final class Progress {
     wantedIndex = Math.max(wantedIndex, index);
   }
 
-  /** Notes that its clients wait until it has applied {@code index}. */
+  /** Records that the follower's clients are waiting for it to apply {@code index}. */
   void await(long index) {
     want(index);
     awaitedIndex = Math.max(awaitedIndex, index);
   }
 
-  /** Tells whether the next entry is to be sent at once. */
+  /** Returns whether the next entry should be sent immediately. */
   boolean isWanting() {
     return nextIndex <= wantedIndex;
   }
 
-  /** Tells whether it was sent all up to {@code index}, or will be as soon as it can take that. */
+  /**
+   * Returns whether all entries up to {@code index} have been sent, or will be as soon as flow
+   * control allows.
+   */
   boolean gets(long index) {
     return Math.max(nextIndex - 1, wantedIndex) >= index;
   }
 
-  /** Tells whether its clients wait for a commit that it can neither know of nor find out. */
+  /**
+   * Returns whether the follower's clients are waiting for a commit that the follower has not been
+   * notified of and cannot infer.
+   */
   boolean awaitsCommit() {
     return awaitedIndex > Math.max(storedTold, commitTold);
   }
@@ -126,7 +141,10 @@ final class Progress {
     return !probing && Math.min(commitIndex, nextIndex - 1) > commitTold;
   }
 
-  /** Takes an acceptance. Answers may come late and twice: the match index never falls. */
+  /**
+   * Handles a successful response. Responses may be stale or duplicated, so the match index never
+   * decreases.
+   */
   void accepted(long durableMatchIndex) {
     if (durableMatchIndex > matchIndex && window < Integer.MAX_VALUE) {
       window++;
@@ -143,7 +161,10 @@ final class Progress {
     nextIndex = Math.max(nextIndex, firstIndex);
   }
 
-  /** Goes back and probes. A refusal that would not take the leader back is late. */
+  /**
+   * Handles a rejection by moving the next index back and probing. A rejection that would not move
+   * it back is stale and is ignored.
+   */
   void refused(long conflictIndex, long resumeIndex) {
     if (conflictIndex >= nextIndex || nextIndex == matchIndex + 1) {
       return;

@@ -17,11 +17,11 @@ import dev.faultline.raft.requests.Remembered;
 import java.util.List;
 
 /**
- * Raft for one node: a state machine from inputs to effects. Not thread-safe; owned by one thread.
+ * The Raft state machine of one node, which maps inputs to effects. Not thread-safe.
  *
- * <p>Deterministic: the same boot state and the same sequence of steps give the same effects. A
- * broken invariant, such as a second leader in a term, is an {@link IllegalStateException}; the
- * node must not go on after one.
+ * <p>It is deterministic: the same boot state and the same sequence of steps produce the same
+ * effects. An invariant violation, such as a second leader in one term, throws an {@link
+ * IllegalStateException}, after which the node must stop.
  *
  * <p>Sources: Ongaro and Ousterhout, <em>In Search of an Understandable Consensus Algorithm</em>
  * (the "paper"); Ongaro, <em>Consensus: Bridging Theory and Practice</em> (the "thesis").
@@ -102,10 +102,10 @@ final class RaftCore implements Consensus, LeaderRoute {
     if (message instanceof RaftMessage.VoteRequest request
         && !request.preVote()
         && elections.leaderIsAlive()) {
-      return; // A node that does not hear the leader must not disturb (thesis, section 4.2.3).
+      return; // Prevent disruption while the leader is alive (thesis, section 4.2.3).
     }
     if (message.term() > replica.term() && !isPreVote(message)) {
-      // Paper, section 5.1: a node that learns of a later term follows in it.
+      // A node that sees a higher term becomes a follower in it (paper, section 5.1).
       replica.becomeFollower(message.term(), null);
     } else if (message.term() < replica.term()) {
       answerLaggard(from, message);
@@ -128,14 +128,17 @@ final class RaftCore implements Consensus, LeaderRoute {
       }
       case RaftMessage.ToLeader toLeader -> {
         Leader leading = replica.leading();
-        if (leading != null) { // Else its origin sends it again.
+        if (leading != null) { // Otherwise the sender retries.
           leading.take(from, toLeader);
         }
       }
     }
   }
 
-  /** Tells whether the term is one that no node has entered yet (thesis, section 9.6). */
+  /**
+   * Returns whether the message is a PreVote request or grant. Its term is only prospective, so the
+   * receiver must not adopt it (thesis, section 9.6).
+   */
   private static boolean isPreVote(RaftMessage message) {
     return switch (message) {
       case RaftMessage.VoteRequest request -> request.preVote();
@@ -145,9 +148,9 @@ final class RaftCore implements Consensus, LeaderRoute {
   }
 
   /**
-   * Tells a node of an earlier term about this one where it would otherwise never learn of it: a
-   * leader that this node, ahead of it, would not follow, and a node that asks for votes. A vote of
-   * an earlier term is for an election that is over.
+   * Handles a message from an earlier term. A stale leader or candidate receives a rejection with
+   * the current term, which it might otherwise never learn. A vote from an earlier term belongs to
+   * an election that is over.
    */
   private void answerLaggard(NodeId from, RaftMessage message) {
     long term = replica.term();
@@ -181,8 +184,8 @@ final class RaftCore implements Consensus, LeaderRoute {
   }
 
   /**
-   * Goes on from a snapshot. All that it stands for is committed, whichever node sent it and when;
-   * a log that has the same last entry only needs to be told so.
+   * Installs a received snapshot. Its entries are committed, whichever node sent it and when. If
+   * the log already contains the snapshot's last entry, only the commit index advances.
    */
   private void restart(Snapshot snapshot) {
     long term = Remembered.of(snapshot, true).term();
@@ -200,13 +203,13 @@ final class RaftCore implements Consensus, LeaderRoute {
     Configuration before = replica.configuration();
     replica.restart(snapshot);
     if (replica.role() != Role.FOLLOWER && replica.configuration().index() != before.index()) {
-      replica.becomeFollower(replica.term(), null); // Its votes may be of nodes that count no more.
+      replica.becomeFollower(replica.term(), null); // Its votes may be from former voters.
     }
     following.restarted(snapshot.index());
     replica.applied(snapshot);
   }
 
-  // ---- the way to the leader
+  // ---- forwarding to the leader
 
   @Override
   public long propose(NodeId leader, Payload.Command command) {

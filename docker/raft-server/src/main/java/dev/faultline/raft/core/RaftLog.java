@@ -10,27 +10,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries of one node, those not yet durable included (paper, section 5.3). Terms never
- * decrease along a log, so that looking one up is a binary search.
+ * The Raft log of one node, including entries that are not yet durable (paper, section 5.3). Terms
+ * never decrease along the log, so a term can be found by binary search.
  */
 final class RaftLog extends EntryLog {
 
   /**
-   * The bytes of an entry on the wire besides its command and the name of its origin, rounded up.
-   * Without them, a batch of many tiny commands would be several times as large as its commands.
+   * The wire size of an entry, excluding its command and origin name, rounded up. If it were
+   * ignored, a batch of many tiny commands would be several times larger than the limit.
    */
   private static final int OVERHEAD_BYTES = 64;
 
-  /** The members that the log begins with, and those that entries have brought since. */
+  /** The configuration at the start of the log, followed by those that later entries introduced. */
   private final List<Configuration> configurations = new ArrayList<>();
 
-  /** The disk's entries go on after the snapshot's last, or begin with some that it stands for. */
+  /**
+   * Creates a log from recovered entries, which either follow the snapshot's last entry or overlap
+   * with the snapshot.
+   */
   RaftLog(long index, long term, Configuration configuration, List<Entry> durable) {
     super(index, term);
     configurations.add(configuration);
     int known = 0;
     if (!durable.isEmpty() && durable.getFirst().index() <= index) {
-      // Nothing is known of the one before it, so that this one takes that place.
+      // The term before the first entry is unknown, so the first entry serves as the log's
+      // predecessor.
       restart(durable.getFirst().index(), durable.getFirst().term());
       known = 1;
     }
@@ -50,7 +54,9 @@ final class RaftLog extends EntryLog {
     }
   }
 
-  /** Returns the latest members in the log, committed or not (thesis, section 4.1). */
+  /**
+   * Returns the latest configuration in the log, whether committed or not (thesis, section 4.1).
+   */
   Configuration configuration() {
     return configurations.getLast();
   }
@@ -85,7 +91,10 @@ final class RaftLog extends EntryLog {
     configurations.add(configuration);
   }
 
-  /** Returns the end of a batch: as many entries as fit into {@code maxBytes}, one at least. */
+  /**
+   * Returns the last index of a batch that starts at {@code from} and fits in {@code maxBytes}. A
+   * batch has at least one entry.
+   */
   long batchEnd(long from, int maxBytes) {
     long sizeBytes = sizeBytes(entryAt(from));
     long end = from;
@@ -99,7 +108,10 @@ final class RaftLog extends EntryLog {
     return end;
   }
 
-  /** Returns the first index whose term is at least {@code term}; one past the log if none is. */
+  /**
+   * Returns the first index whose term is at least {@code term}, or the last index plus one if
+   * there is none.
+   */
   long firstIndexOfTermAtLeast(long term) {
     int low = 0;
     int high = entries.size();

@@ -10,22 +10,22 @@ import java.util.List;
 
 public sealed interface RaftMessage extends Message {
 
-  /** Returns the sender's term; for a pre-vote, the term that the sender would stand in. */
+  /** Returns the sender's term or, for a PreVote, the term of the prospective election. */
   long term();
 
   sealed interface ToLeader extends RaftMessage {}
 
-  /** Asks for a vote (paper, section 5.2), or if one would be given (thesis, section 9.6). */
+  /** Requests a vote (RequestVote; paper, section 5.2) or a PreVote (thesis, section 9.6). */
   record VoteRequest(long term, long lastLogIndex, long lastLogTerm, boolean preVote)
       implements RaftMessage {}
 
-  /** A granted pre-vote has the term that was asked for. */
+  /** The response to a vote request. A granted PreVote carries the term of the request. */
   record VoteResponse(long term, boolean granted, boolean preVote) implements RaftMessage {}
 
   /**
-   * Replicates entries, and serves as heartbeat when there are none (paper, section 5.3). The echo
-   * of {@code round} proves that the follower took the sender for the leader after that began
-   * (thesis, section 6.4).
+   * Replicates entries, or serves as a heartbeat if there are none (AppendEntries; paper, section
+   * 5.3). The response echoes {@code round}, which proves that the follower recognized the sender
+   * as leader after that heartbeat round began (thesis, section 6.4).
    */
   record AppendRequest(
       long term,
@@ -42,12 +42,13 @@ public sealed interface RaftMessage extends Message {
   }
 
   /**
-   * Answers an {@link AppendRequest}.
+   * The response to an {@link AppendRequest}.
    *
-   * @param matchIndex if accepted, the last index at which the follower's durable log matches
-   * @param conflictTerm if refused, the term of its entry at the request's previous index, or 0
-   * @param conflictIndex if refused, the first index of that term, or one past its log; 0 if the
-   *     request was of an earlier term
+   * @param matchIndex if accepted, the highest index at which the follower's durable log matches
+   * @param conflictTerm if rejected, the term of the follower's entry at the request's previous
+   *     index, or 0 if it has none
+   * @param conflictIndex if rejected, the first index of that term, or the follower's last index
+   *     plus one; 0 if the request was from an earlier term
    */
   record AppendResponse(
       long term,
@@ -59,8 +60,9 @@ public sealed interface RaftMessage extends Message {
       implements ToLeader {
 
     /**
-     * Tells whether the request was of an earlier term than this answer. Then its round was too,
-     * and the answer says nothing to a leader of this term, also if it is the one that had asked.
+     * Returns whether this responds to a request from an earlier term. Its round number then
+     * belongs to that term, so the current leader must ignore it, even if the same node sent the
+     * request.
      */
     public boolean isToEarlierTerm() {
       return !accepted && conflictIndex == 0;
@@ -69,24 +71,27 @@ public sealed interface RaftMessage extends Message {
 
   record ForwardProposal(long term, Payload.Command command) implements ToLeader {}
 
-  /** Asks the leader for a read index; no later life of the sender uses {@code token} again. */
+  /**
+   * Requests a read index from the leader. Later incarnations of the sender never reuse {@code
+   * token}.
+   */
   record ReadIndexRequest(long term, long token) implements ToLeader {}
 
   record ReadIndexResponse(long term, long token, long index) implements RaftMessage {}
 
   /**
-   * The leader has its log on disk up to {@code index}. On the wire it is a read index that no read
-   * asked for, which nodes of the first releases leave alone.
+   * Reports that the leader's log is durable up to {@code index}. It is encoded as a read index
+   * response with an unused token, which nodes of early versions ignore.
    */
   record Stored(long term, long index) implements RaftMessage {}
 
   /**
-   * The leader of {@code term} leads no more, and wants {@code successor} to stand at once (thesis,
-   * section 3.10).
+   * Announces that the leader of {@code term} has stepped down, and asks {@code successor} to start
+   * an election immediately (compare TimeoutNow; thesis, section 3.10).
    */
   record MadeWay(long term, NodeId successor) implements RaftMessage {}
 
-  // ---- as bytes: a type, the term, the fields in their order
+  // ---- serialization: the type, the term, then the remaining fields
 
   byte VOTE_REQUEST = 16;
   byte VOTE_RESPONSE = 17;
@@ -97,7 +102,7 @@ public sealed interface RaftMessage extends Message {
   byte READ_INDEX_RESPONSE = 22;
   byte MADE_WAY = 23;
 
-  /** The token of no read. */
+  /** A token that no read uses. */
   long NO_READ = 0;
 
   @Override

@@ -13,7 +13,10 @@ import dev.faultline.raft.requests.ProtocolConfig;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Raft as a {@link Protocol}. A policy other than {@code NodePolicy.SOUND} misbehaves. */
+/**
+ * The Raft implementation of {@link Protocol}. Any policy but {@code NodePolicy.SOUND} injects a
+ * bug.
+ */
 public record RaftProtocol(ProtocolConfig config, NodePolicy policy) implements Protocol {
 
   @Override
@@ -37,7 +40,10 @@ public record RaftProtocol(ProtocolConfig config, NodePolicy policy) implements 
     return RaftMessage.read(in);
   }
 
-  /** The state that must be durable before a node speaks of it (paper, figure 2). */
+  /**
+   * The current term and vote, which must be durable before a node sends a message that depends on
+   * them (paper, figure 2).
+   */
   public record HardState(long term, @Nullable NodeId votedFor) implements DurableState {
 
     public static final HardState INITIAL = new HardState(0, null);

@@ -16,33 +16,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's decisions about who belongs to the cluster, and who leads it next (thesis, chapter 4
- * and section 3.10).
+ * Handles membership changes and leadership transfer on the leader (thesis, chapter 4 and section
+ * 3.10).
  *
- * <p>Members change one at a time, so that any majority before a change and any one after it have a
- * node in common. That holds from one change to the next only if the first one is committed. And it
- * holds for the first of a term only if the leader has committed an entry of that term: a change of
- * an earlier leader may be under way, of which this one does not know (Ongaro, raft-dev, July
- * 2015).
+ * <p>The membership changes by one server at a time, so that any majority of the old configuration
+ * overlaps any majority of the new one. This requires each change to be committed before the next
+ * starts. It also requires the leader to commit an entry of its own term before its first change,
+ * because an earlier leader may have started a change that this one does not know of (Ongaro,
+ * raft-dev, July 2015).
  *
- * <p>A new member votes once it has caught up. Until then no majority needs it, so that it may be
- * added before it is started. A leader that is to be removed hands over first.
+ * <p>A new member becomes a voter once it has caught up. Until then it counts toward no quorum, so
+ * it can be added before it is started. A leader that is to be removed first transfers its
+ * leadership.
  */
 final class Reconfiguration {
 
-  /** As in etcd: each takes as much of the leader's time as a voter. */
+  /** The same limit as etcd's. A learner costs the leader as much as a voter. */
   private static final int MAX_LEARNERS = 1;
 
   private final Replica replica;
   private final Leader leader;
   private final Deque<Payload.Command> waiting = new ArrayDeque<>();
 
-  /** Members that are to vote once they have caught up. */
+  /** The members that are promoted automatically once they have caught up. */
   private List<Member> joining = List.of();
 
   /**
-   * The last entry that may be a decision. Until it is applied, a copy of a client's wish cannot be
-   * told from a new one, and might be granted after the first was refused.
+   * The index of the last entry that may hold a decision on a change. Until that entry is applied,
+   * a retransmitted request is indistinguishable from a new one, and could be accepted after the
+   * original was rejected.
    */
   private long decidedIndex;
 
@@ -66,9 +68,9 @@ final class Reconfiguration {
   }
 
   /**
-   * Tells whether {@code command} must not go into the log now. A change waits here for its turn. A
-   * leader that hands over takes nothing more, so that its successor can have it all; to that one
-   * the command is sent again.
+   * Returns whether {@code command} must not be appended now. A membership change is queued here
+   * until its turn. During a leadership transfer, the leader drops other commands so that its
+   * successor can catch up; their senders retry with the new leader.
    */
   boolean holdsBack(Payload.Command command) {
     boolean change = MemberChange.isIn(command.command());
@@ -82,7 +84,7 @@ final class Reconfiguration {
     while (successor == null && !waiting.isEmpty() && mayChange()) {
       Payload.Command next = waiting.remove();
       if (replica.isOver(next.id())) {
-        continue; // It was sent twice.
+        continue; // Skip a duplicate request.
       }
       MemberChange wish = MemberChange.read(next.command());
       handOverTo(wantedSuccessor(wish));
@@ -117,7 +119,10 @@ final class Reconfiguration {
             || !replica.keeps(Rule.CHANGE_IN_OWN_TERM));
   }
 
-  /** Returns who has to lead before {@code wish} can come true; null if this node may go on. */
+  /**
+   * Returns the node to which leadership must be transferred before {@code wish} can be carried
+   * out, or null if no transfer is needed or possible.
+   */
   private @Nullable NodeId wantedSuccessor(MemberChange wish) {
     NodeId node = wish.member().node();
     Member member = replica.configuration().member(node);
@@ -183,7 +188,10 @@ final class Reconfiguration {
     return fulfilled ? null : refusal;
   }
 
-  /** The voters that stay must be able to go on by themselves. */
+  /**
+   * Returns why {@code voter} cannot be removed, or null if a majority of the remaining voters is
+   * responsive.
+   */
   private @Nullable Refusal refusalToRemove(NodeId voter, Configuration now) {
     List<NodeId> rest = now.voters().stream().filter(other -> !other.equals(voter)).toList();
     long heard = rest.stream().filter(leader::hears).count();

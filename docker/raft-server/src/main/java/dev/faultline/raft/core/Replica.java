@@ -17,7 +17,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** The state that every role shares (paper, figure 2), and how roles change (figure 4). */
+/**
+ * The state that all Raft roles share (paper, figure 2), and the transitions between roles (figure
+ * 4).
+ */
 final class Replica extends Participant {
 
   private static final long FOR_EVER_NANOS = Duration.ofDays(36_500).toNanos();
@@ -75,9 +78,12 @@ final class Replica extends Participant {
     return log.matches(index, entryTerm);
   }
 
-  // ---- members
+  // ---- membership
 
-  /** A node that comes into a cluster that exists must not decide by itself who belongs to it. */
+  /**
+   * Returns the initial configuration. A node that joins an existing cluster must not trust its
+   * configured member list, so it starts with none.
+   */
   private static Configuration firstMembers(Configuration told, NodePolicy policy, BootState boot) {
     return boot.isNewcomer() && policy.keeps(Rule.NEW_DISK_IS_NEW_MEMBER)
         ? Configuration.UNKNOWN
@@ -103,7 +109,7 @@ final class Replica extends Participant {
     return keeps(Rule.COUNT_PRESENT_MEMBERS) ? configuration() : super.configuration();
   }
 
-  /** Tells whether the vote of {@code node} counts, and its copy of an entry. */
+  /** Returns whether {@code node} counts toward quorums, in elections and for commitment. */
   boolean counts(NodeId node) {
     Configuration members = counting();
     return members.voters().contains(node)
@@ -131,7 +137,10 @@ final class Replica extends Participant {
     return hardState.votedFor();
   }
 
-  /** Goes on in {@code newTerm}, this one or a later one, in which no vote is cast yet. */
+  /**
+   * Moves to {@code newTerm}, which must not be lower than the current term. A higher term clears
+   * the vote.
+   */
   private void adoptTerm(long newTerm) {
     long term = term();
     if (newTerm < term) {
@@ -177,7 +186,7 @@ final class Replica extends Participant {
     }
   }
 
-  /** Asks around before standing; the term stays as it is (thesis, section 9.6). */
+  /** Enters the PreVote phase, without changing the term (thesis, section 9.6). */
   void becomePreCandidate() {
     become(Role.PRE_CANDIDATE, null);
     waitForLeader();
@@ -209,7 +218,10 @@ final class Replica extends Participant {
     commitIndex = Math.max(commitIndex, index);
   }
 
-  /** Tells whether counting copies of an entry says that it is committed (paper, figure 8). */
+  /**
+   * Returns whether the entry at {@code index} may be committed by counting replicas, which
+   * requires it to be from the current term (paper, figure 8).
+   */
   boolean mayCommit(long index) {
     return log.termAt(index) == term() || !keeps(Rule.COUNT_OWN_TERM_ONLY);
   }
@@ -235,7 +247,10 @@ final class Replica extends Participant {
     }
   }
 
-  /** Notes that a write is done, and sends what waited for it, unless its time is over. */
+  /**
+   * Records a completed write and sends the messages that were waiting for it, unless they are
+   * obsolete.
+   */
   void persisted(long sequence) {
     durability.persisted(sequence);
     while (!held.isEmpty() && durability.isPersisted(held.getFirst().sequence())) {

@@ -3,20 +3,21 @@ package dev.faultline.raft.core;
 import java.util.Collection;
 
 /**
- * Sends followers the entries of a leader's log (paper, section 5.3), first to those that a client
- * waits for.
+ * Sends the leader's entries to its followers (paper, section 5.3), giving priority to the
+ * followers that a client is waiting for.
  *
- * <p>A client waits for a majority, and for the node that it asked. New entries go at once to the
- * followers whose clients wait for them, and to as many others as a majority takes; the rest get
- * theirs a little later, several together. So do followers that wait for no news of a commit. On
- * the few cores and the one disk that nodes on one machine share, that leaves more for those that
- * count. A follower that does not answer costs this delay once: then another one is ahead of it.
+ * <p>A client waits for a majority and for the node that it is connected to. New entries are
+ * therefore sent immediately to the followers whose clients are waiting for them, and to as many
+ * others as a majority requires. The remaining followers receive them slightly later, in a batch.
+ * Commit index updates that no client is waiting for are delayed in the same way. When nodes share
+ * a few cores and one disk, this leaves more capacity for the critical path. An unresponsive
+ * follower causes the delay only once, because another follower then overtakes it.
  */
 final class Replication {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** What can wait does so for this part of the time between heartbeats. */
+  /** Non-urgent messages are delayed by the heartbeat interval divided by this number. */
   private static final int PARTS_OF_HEARTBEAT = 10;
 
   private final Replica replica;
@@ -24,16 +25,16 @@ final class Replication {
   private final RaftLog log;
   private final Collection<Progress> followers;
 
-  /** When followers get what could wait. */
+  /** The time at which delayed entries and commit index updates are sent. */
   private long lateNanos = NEVER;
 
-  /** The last entry of which it is settled who gets it at once. */
+  /** The last index for which the immediate recipients have been chosen. */
   private long spreadIndex;
 
-  /** The last entry that a follower may have committed by itself. */
+  /** The highest index that a follower may have committed on its own. */
   private long storedTold;
 
-  /** Creates the replication of {@code leader} to {@code followers}, which may change. */
+  /** Creates the replication state of {@code leader}. {@code followers} is a live view. */
   Replication(Replica replica, Leader leader, Collection<Progress> followers) {
     this.replica = replica;
     this.leader = leader;
@@ -50,8 +51,8 @@ final class Replication {
   }
 
   /**
-   * Returns what a read must see: a follower may have committed, and answered, what this node has
-   * yet to hear of.
+   * Returns the index that a read must wait for. It can exceed the commit index, because a follower
+   * may have committed an entry and responded to its client before the leader learns of it.
    */
   long readIndex() {
     return Math.max(replica.commitIndex(), storedTold);
@@ -75,7 +76,10 @@ final class Replication {
     }
   }
 
-  /** Has as many followers get {@code index} at once as a majority takes: the most advanced. */
+  /**
+   * Schedules {@code index} for immediate sending to enough followers to form a quorum, preferring
+   * those with the highest match index.
+   */
   private void spreadToQuorum(long index) {
     while (true) {
       int copies = 1;
@@ -94,7 +98,10 @@ final class Replication {
     }
   }
 
-  /** Tells followers what is committed, at once if their clients wait for that. */
+  /**
+   * Notifies followers of the commit index: immediately if their clients are waiting, otherwise
+   * after a delay.
+   */
   void sendNews() {
     boolean isLate = isLate();
     boolean waits = false;

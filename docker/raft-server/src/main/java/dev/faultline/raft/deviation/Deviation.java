@@ -8,12 +8,18 @@ public interface Deviation {
 
   String name();
 
-  /** Returns where it is publicly documented, as {@code project#issue} or a report's name. */
+  /**
+   * Returns the public source that documents the bug, as {@code project#issue} or the title of a
+   * report.
+   */
   String evidence();
 
   String summary();
 
-  /** Tells whether only servers with threads and connections of their own can have it. */
+  /**
+   * Returns whether the bug can occur only in a server that runs its own threads and network
+   * connections.
+   */
   default boolean needsThreads() {
     return false;
   }

@@ -3,7 +3,10 @@ package dev.faultline.raft.deviation;
 import dev.faultline.raft.consensus.NodePolicy;
 import dev.faultline.raft.consensus.Rule;
 
-/** Has known bugs of Raft servers, each with the rule that it breaks and a public report. */
+/**
+ * Known bugs of Raft servers that can be injected, each with the rule that it breaks and a public
+ * report.
+ */
 public enum RaftDeviation implements NodePolicy, Deviation {
   FORGET_VOTE(
       Rule.REMEMBER_VOTE,
@@ -217,7 +220,7 @@ public enum RaftDeviation implements NodePolicy, Deviation {
     return rule != broken;
   }
 
-  /** The rules of threads and connections are the last ones. */
+  /** Relies on the rules about threads and connections being declared last. */
   @Override
   public boolean needsThreads() {
     return broken.compareTo(Rule.REPORT_WHAT_WAS_SYNCED) >= 0;

@@ -1,26 +1,27 @@
 /**
- * Known bugs of real systems, each as one decision that a server can be started with.
+ * Deviations: known bugs of real systems that can be injected into the server at start-up.
  *
- * <p><b>Problem.</b> A harness that reports no violation has shown something only if it would have
- * reported one. The way to know is to hand it a server that is wrong in a known way.
+ * <p><b>Problem.</b> A test that finds no violation is meaningful only if it could have found one.
+ * Running it against a server with a known bug shows whether it can.
  *
- * <p><b>Design.</b> A deviation breaks one {@link dev.faultline.raft.consensus.Rule}, or overrides
- * one method of {@link dev.faultline.raft.multipaxos.PaxosPolicy} if only Paxos can have the bug.
- * So the server says at each decision by which rule it goes, and names no bug. {@link
+ * <p><b>Design.</b> A deviation disables one {@link dev.faultline.raft.consensus.Rule} or, for bugs
+ * specific to Paxos, overrides one method of {@link dev.faultline.raft.multipaxos.PaxosPolicy}. The
+ * server's code therefore names the rule behind each decision, and never mentions a bug. {@link
  * dev.faultline.raft.deviation.RaftDeviation} and {@link
- * dev.faultline.raft.deviation.PaxosDeviation} list them with the public reports that they are
- * modelled on. Each one has a scripted witness among the tests: a scenario that is safe with all
- * rules and shows the violation without this one. Those that {@linkplain
+ * dev.faultline.raft.deviation.PaxosDeviation} list the deviations with the public reports on which
+ * they are modelled. Each has a witness test: a scripted scenario that is safe with all rules, and
+ * shows a violation without this one. Deviations that {@linkplain
  * dev.faultline.raft.deviation.Deviation#needsThreads need threads} break a rule of {@code
- * DiskWriter} or of the transport, which simulated cores do without.
+ * DiskWriter} or of the transport, which are not used when only the consensus core is simulated.
  *
- * <p>A mutation that does no harm here is none: a leader that lets a follower's match index fall
- * when answers overtake each other, say, only sends some entries again.
+ * <p>Harmless mutations are not included. For example, a leader that lowers a follower's match
+ * index when responses are reordered merely resends some entries.
  *
- * <p><b>Example.</b> {@code forget-vote}: n2 votes for n1 in term 5, restarts, and votes for n3 in
- * term 5; both lead term 5, and what one of them acknowledged is lost.
+ * <p><b>Example.</b> With {@code forget-vote}, n2 votes for n1 in term 5, restarts, and votes for
+ * n3 in term 5. Both become leader of term 5, and the writes that one of them acknowledged are
+ * lost.
  *
- * <p>Held by {@code WitnessTest} and {@code PaxosWitnessTest}.
+ * <p>Tested by {@code WitnessTest} and {@code PaxosWitnessTest}.
  */
 @NullMarked
 package dev.faultline.raft.deviation;

@@ -3,12 +3,13 @@ package dev.faultline.raft.etcd;
 import java.time.Duration;
 
 /**
- * When a store forgets its past by itself, as etcd does: time and again, the leader has the log say
- * up to which revision. Clients may ask for the same through {@link EtcdService#compact}.
+ * The policy for automatic compaction of the store's history. As in etcd, the leader periodically
+ * proposes a compaction through the log. Clients can also request one with {@link
+ * EtcdService#compact}.
  *
- * @param interval how often; zero for never
- * @param age how long a revision is kept at least
- * @param revisions how many revisions before that are kept too
+ * @param interval the time between compactions, or zero to disable them
+ * @param age the minimum time for which a revision is retained
+ * @param revisions the number of older revisions that are retained in addition
  */
 public record AutoCompaction(Duration interval, Duration age, long revisions) {
 

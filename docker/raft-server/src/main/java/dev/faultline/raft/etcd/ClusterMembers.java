@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that are or may be members of a cluster, as {@code self} tells them to clients.
+ * The current and potential members of a cluster, as node {@code self} reports them to clients.
  * Immutable.
  */
 public record ClusterMembers(
     NodeId self, ClusterIdentity identity, SortedMap<NodeId, Addresses> nodes) {
 
-  /** The addresses of a node; those for clients are empty where they are not known. */
+  /** The URLs of a node. The client URLs are empty if they are unknown. */
   public record Addresses(List<String> peerUrls, List<String> clientUrls) {
 
     public Addresses {
@@ -41,7 +41,10 @@ public record ClusterMembers(
     }
   }
 
-  /** Returns the node that has one of {@code peerUrls}, or is named there; null if none has. */
+  /**
+   * Returns the node whose peer address or name matches one of {@code peerUrls}, or null if there
+   * is none.
+   */
   @Nullable NodeId nodeAt(List<String> peerUrls) {
     for (Map.Entry<NodeId, Addresses> node : nodes.entrySet()) {
       for (String url : peerUrls) {
@@ -57,8 +60,8 @@ public record ClusterMembers(
   }
 
   /**
-   * Returns {@code node} as one of {@code members}; if it is none, as if the cluster had begun with
-   * it.
+   * Returns the member for {@code node} in {@code members}. If there is none, the node is treated
+   * as an initial voter.
    */
   Configuration.Member member(NodeId node, Configuration members) {
     Configuration.Member member = members.member(node);
@@ -69,7 +72,10 @@ public record ClusterMembers(
     return identity.memberId(node, member(node, members).since());
   }
 
-  /** Describes a member as etcd does: it has no name until it has caught up for the first time. */
+  /**
+   * Converts a member to etcd's representation. As in etcd, it has no name until it has first
+   * caught up.
+   */
   Member describe(Configuration.Member member) {
     Addresses addresses = nodes.getOrDefault(member.node(), new Addresses(List.of(), List.of()));
     boolean begins = member.standing() == Standing.JOINING;
@@ -83,11 +89,11 @@ public record ClusterMembers(
   }
 
   /**
-   * The numbers by which a cluster and its members are known to clients and to each other.
+   * Derives the IDs that identify a cluster and its members to clients and peers.
    *
-   * <p>They are drawn from the cluster's token, and a member's from its name too: not from
-   * addresses as in etcd, since these differ from node to node behind proxies, and not from who
-   * else is a member, since that may change. A node that comes back has another number than before.
+   * <p>The IDs are hashes of the cluster token and, for a member, its name. Unlike etcd's, they do
+   * not depend on addresses, which differ between nodes when proxies are used. Nor do they depend
+   * on the other members, which may change. A node that is removed and added again gets a new ID.
    */
   public record ClusterIdentity(String token) {
 
@@ -101,7 +107,7 @@ public record ClusterMembers(
           : number("member", token, member.name(), Long.toString(since));
     }
 
-    /** Returns a number that only nodes that were told the same members agree on. */
+    /** Returns a hash that is equal only on nodes configured with the same token and members. */
     public long membershipId(Collection<NodeId> members) {
       String names =
           new TreeSet<>(members).stream().map(NodeId::name).collect(Collectors.joining(","));

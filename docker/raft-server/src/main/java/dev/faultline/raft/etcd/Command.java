@@ -24,12 +24,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that may write, as the log carries it: in etcd's own encoding inside an envelope.
+ * A request that may modify the state, as stored in the log: etcd's own encoding inside an
+ * envelope.
  *
- * <p>The envelope is two bytes: the version of the format (1), and the kind of the request. The
- * rest is the request in Protocol Buffers, whose encoding is made to last; of an expiry, which no
- * client asks for, it is two numbers of eight bytes. A log outlives the server that wrote it, so a
- * kind is never given another meaning.
+ * <p>The envelope consists of two bytes, the format version (1) and the request kind. The rest is
+ * the request in Protocol Buffers, whose encoding is stable. A lease expiry, which is not a client
+ * request, is instead encoded as two 8-byte integers. A log outlives the server that wrote it, so a
+ * kind number must never be reused.
  */
 public sealed interface Command<R extends Message> {
 
@@ -58,10 +59,10 @@ public sealed interface Command<R extends Message> {
 
   record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Command<LeaseKeepAliveResponse> {}
 
-  /** Ends a lease that has run out, unless it was renewed after log entry {@code renewalIndex}. */
+  /** Revokes an expired lease, unless it was renewed after the log entry {@code renewalIndex}. */
   record LeaseExpiry(long id, long renewalIndex) implements Command<LeaseRevokeResponse> {}
 
-  /** Has no envelope: the protocol reads it too. */
+  /** A membership change. It has no envelope, because the consensus protocol also reads it. */
   record ChangeMembers(MemberChange change) implements Command<MemberListResponse> {}
 
   default byte[] encode() {
@@ -111,10 +112,13 @@ public sealed interface Command<R extends Message> {
     }
   }
 
-  /** A response, of whose header only the revision is set, or a refusal that changed nothing. */
+  /**
+   * The result of a command: either a response whose header holds only the revision, or an error,
+   * in which case nothing was changed.
+   */
   record CommandResult(@Nullable Message response, @Nullable EtcdError refusal) {
 
-    @SuppressWarnings("unchecked") // A command's type says what it is answered with.
+    @SuppressWarnings("unchecked") // The command's type determines the response type.
     <R extends Message> R to(Command<R> command) {
       if (response == null) {
         throw Objects.requireNonNull(refusal).exception();

@@ -4,7 +4,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
-/** Remembers which revision the store had when: at every node, so that any may lead next. */
+/**
+ * Samples the store's revision over time for automatic compaction. Runs on every node, since any
+ * may become leader.
+ */
 final class Compactor {
 
   static final long NOTHING = 0;
@@ -28,7 +31,7 @@ final class Compactor {
     return deadlineNanos;
   }
 
-  /** Returns the first revision to be kept from now on, or {@link #NOTHING} until it is time. */
+  /** Returns the oldest revision to retain, or {@link #NOTHING} if no compaction is due. */
   long forgettable(long nowNanos, long revision) {
     if (intervalNanos == 0 || (begun && nowNanos < deadlineNanos)) {
       return NOTHING;

@@ -39,20 +39,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's lock and election API, which its clients call concurrency. To be called by the node's
- * thread.
+ * etcd's lock and election APIs, which its client libraries call "concurrency". Must be called on
+ * the node's thread.
  *
- * <p>Clients that want the same thing stand in a line. Each has a key below a common name, which
- * ends with a lease; it is the turn of the key that was made first. The keys are those that etcd's
- * services and client libraries make, so that all of them can stand in one line. A {@link
- * LeaderKey} names a place there, also one of a lock.
+ * <p>Contenders form a queue. Each creates a key under a common prefix and attaches it to a lease,
+ * and the key with the lowest create revision holds the lock or leadership. The keys are the same
+ * as those of etcd's services and client libraries, so all of them can share a queue. A {@link
+ * LeaderKey} identifies a position in the queue, for locks too.
  *
- * <p>A lock is held by a lease, and lost with it: a client that works on something that a lock
- * guards has to show the revision of the lock's key there, or may be late.
+ * <p>A lock is lost when its lease expires. A client must therefore present the revision of its
+ * lock key to the guarded resource as a fencing token, or it may act after losing the lock.
  */
 public final class ConcurrencyService {
 
-  /** How long a lease lasts that the server grants to a client without one; as in etcd. */
+  /** The TTL of the lease that the server grants to a client that supplies none, as in etcd. */
   private static final long OWN_LEASE_SECONDS = 60;
 
   private final EtcdService etcd;
@@ -67,7 +67,10 @@ public final class ConcurrencyService {
     this.policy = policy;
   }
 
-  /** Completes once the lock is held; to be cancelled if its client waits no more. */
+  /**
+   * Acquires a lock. The future completes once the lock is held, and should be cancelled if the
+   * client stops waiting.
+   */
   public CompletableFuture<LockResponse> lock(LockRequest request) {
     return queue(
         request.getName(),
@@ -83,7 +86,10 @@ public final class ConcurrencyService {
         .thenApply(done -> UnlockResponse.newBuilder().setHeader(done.getHeader()).build());
   }
 
-  /** Completes once the candidate leads; to be cancelled if it gives up. */
+  /**
+   * Campaigns in an election. The future completes once the candidate is elected, and should be
+   * cancelled if it withdraws.
+   */
   public CompletableFuture<CampaignResponse> campaign(CampaignRequest request) {
     return queue(
         request.getName(),
@@ -122,7 +128,10 @@ public final class ConcurrencyService {
         });
   }
 
-  /** Tells who leads, now and whenever that or the leader's word has changed, until it is ended. */
+  /**
+   * Reports the current leader of an election to {@code observer}, and every later change of the
+   * leader or its value. Returns an action that ends the observation.
+   */
   public Runnable observe(LeaderRequest request, Consumer<LeaderResponse> observer) {
     KvStateMachine.Listener look =
         new KvStateMachine.Listener() {
@@ -147,7 +156,7 @@ public final class ConcurrencyService {
     return LeaderResponse.newBuilder().setHeader(calls.header(revision)).setKv(leader).build();
   }
 
-  // ---- lines
+  // ---- queues
 
   static KeyRange keys(ByteString name) {
     return KeyRange.of(
@@ -165,8 +174,9 @@ public final class ConcurrencyService {
   }
 
   /**
-   * Takes a place, and completes when its turn has come; to be cancelled by a client that leaves.
-   * If the place is gone by then, this fails with {@code ifGone}.
+   * Joins the queue {@code name}. The future completes when the client reaches the front, and
+   * should be cancelled if the client leaves. It fails with {@code ifGone} if the client's key has
+   * been deleted by then.
    */
   private <T> CompletableFuture<T> queue(
       ByteString name,
@@ -188,7 +198,10 @@ public final class ConcurrencyService {
     return turn;
   }
 
-  /** In these services etcd tells of a missing lease with another code than everywhere else. */
+  /**
+   * Translates "lease not found", for which etcd's lock and election services use a different
+   * status code.
+   */
   private static Throwable asEtcdTells(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND
@@ -198,7 +211,7 @@ public final class ConcurrencyService {
 
   private record Joined(LeaderKey place, ResponseHeader header) {}
 
-  /** Makes the client's key; one that it has already gets {@code value}. */
+  /** Creates the client's key, or sets it to {@code value} if it already exists. */
   private CompletionStage<Joined> join(
       ByteString name, long lease, ByteString value, EtcdError ifGone) {
     if (lease == 0) {
@@ -224,7 +237,9 @@ public final class ConcurrencyService {
         });
   }
 
-  /** Calls {@code begin} when it is the turn of {@code joined}, or fails {@code turn}. */
+  /**
+   * Calls {@code begin} when {@code joined} reaches the front of the queue, or fails {@code turn}.
+   */
   private void await(
       Joined joined, CompletableFuture<?> turn, EtcdError ifGone, Consumer<ResponseHeader> begin) {
     LeaderKey place = joined.place();
@@ -253,13 +268,16 @@ public final class ConcurrencyService {
     }
   }
 
-  /** Tells whether no other is before {@code place}, as far as this node knows. */
+  /** Returns whether no key precedes {@code place} in this node's local state. */
   private boolean isFirst(LeaderKey place) {
     KeyValue first = first(store.snapshot(), place.getName());
     return first == null || first.getCreateRevision() >= place.getRev();
   }
 
-  /** Who waited long may have lost the place with the lease: that is asked of all nodes. */
+  /**
+   * Confirms with a linearizable read that the client's key still exists, since its lease may have
+   * expired during the wait.
+   */
   private void conclude(
       LeaderKey place,
       CompletableFuture<?> turn,
@@ -308,7 +326,10 @@ public final class ConcurrencyService {
     return ifMadeAt(place.getRev(), place.getKey(), then).build();
   }
 
-  /** Begins a transaction for a key of revision {@code made}; 0 if it is not to be there. */
+  /**
+   * Builds a transaction conditional on the key's create revision being {@code made}, where 0 means
+   * absent.
+   */
   private static TxnRequest.Builder ifMadeAt(long made, ByteString key, RequestOp.Builder then) {
     return TxnRequest.newBuilder()
         .addCompare(

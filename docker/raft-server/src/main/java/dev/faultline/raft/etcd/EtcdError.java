@@ -3,9 +3,8 @@ package dev.faultline.raft.etcd;
 import io.grpc.Status.Code;
 
 /**
- * The refusals that etcd's clients know, with the code and the text that they know them by (etcd's
- * {@code api/v3rpc/rpctypes/error.go}). Clients compare the text, so it must be the same to the
- * letter.
+ * The errors that etcd's clients recognize, with their status codes and messages (etcd's {@code
+ * api/v3rpc/rpctypes/error.go}). Clients compare the messages, so they must match exactly.
  */
 public enum EtcdError {
   SESSION_NOT_FOUND(Code.UNKNOWN, "etcdserver: requested lease not found"),
@@ -71,7 +70,10 @@ public enum EtcdError {
     return new EtcdException(this);
   }
 
-  /** A request was refused with one of etcd's errors. Has no stack trace: it is an answer. */
+  /**
+   * Indicates that a request failed with an etcd error. It is an expected outcome, so it has no
+   * stack trace.
+   */
   public static final class EtcdException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

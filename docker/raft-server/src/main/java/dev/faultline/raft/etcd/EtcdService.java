@@ -31,16 +31,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * etcd's v3 API on top of a replicated node. Safe for use by several threads; nothing blocks.
- * Stages complete on the caller's thread or on the node's own, and fail with an {@link
- * EtcdException} unless the server itself is broken.
+ * Implements etcd's v3 API on a replicated node. Thread-safe and non-blocking. Stages complete on
+ * the caller's thread or the node's thread. They fail with an {@link EtcdException}, except on an
+ * internal server error.
  */
 public final class EtcdService {
 
-  /** The version of etcd whose API this is; clients switch features by it. */
+  /** The etcd version whose API is implemented. Clients enable features based on it. */
   public static final String VERSION = "3.5.0";
 
-  /** The text between {@link #VERSION} and the server's own, as semantic versioning has it. */
+  /**
+   * The separator between {@link #VERSION} and the server's own version, which is SemVer build
+   * metadata.
+   */
   public static final String OWN_VERSION_MARK = "+faultline.";
 
   private static final String BOTH_VERSIONS =
@@ -121,7 +124,7 @@ public final class EtcdService {
     return concurrency;
   }
 
-  /** To be called by the node's thread, which owns the stream. */
+  /** Opens a watch stream. Must be called on the node's thread, to which the stream is confined. */
   public WatchStream watch(WatchClient client) {
     return new WatchStream(machine, calls::header, policy, client);
   }
@@ -131,8 +134,8 @@ public final class EtcdService {
   }
 
   /**
-   * Runs {@code task} each time that no leader was known for a while; returns what ends that. Both
-   * are to be called by the node's thread.
+   * Runs {@code task} whenever no leader has been known for a while, and returns an action that
+   * unregisters it. Both this method and the action must be called on the node's thread.
    */
   public Runnable onceLeaderless(Runnable task) {
     var listener =
@@ -168,7 +171,10 @@ public final class EtcdService {
     return CompletableFuture.completedStage(response.build());
   }
 
-  /** Lists alarms, of which there are none; raising and clearing them is not supported. */
+  /**
+   * Lists the alarms, of which there are never any. Activating and deactivating alarms is not
+   * supported.
+   */
   public CompletionStage<AlarmResponse> alarm(AlarmRequest request) {
     if (request.getAction() != AlarmRequest.AlarmAction.GET) {
       return CompletableFuture.failedStage(EtcdError.NOT_SUPPORTED.exception());
@@ -181,7 +187,10 @@ public final class EtcdService {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
   }
 
-  /** A transaction that only compares is none: comparisons are reads too, though not to etcd. */
+  /**
+   * Returns whether all operations are serializable reads. Unlike in etcd, a transaction with only
+   * comparisons does not qualify, because comparisons are reads too.
+   */
   private static boolean isSerializable(TxnRequest request) {
     List<RequestOp> operations = operations(request).toList();
     return !operations.isEmpty()

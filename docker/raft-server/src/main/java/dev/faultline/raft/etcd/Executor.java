@@ -28,13 +28,11 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out requests within one transaction of the store. A request that is refused has written
- * nothing.
+ * Executes requests within one store transaction. A rejected request writes nothing.
  *
- * <p>A transaction of requests goes in three steps, as in etcd: which branches are taken, those of
- * nested transactions included, is decided on the state before anything is written; then every
- * operation on those branches is checked, all puts before all ranges; only then are they carried
- * out, and nothing can go wrong any more.
+ * <p>As in etcd, a Txn request has three phases. First, the branches to take, including those of
+ * nested transactions, are chosen from the state before any write. Second, every operation on those
+ * branches is validated, puts before ranges. Third, the operations are executed, which cannot fail.
  */
 final class Executor {
 
@@ -119,7 +117,10 @@ final class Executor {
     return new Branch(succeeded, steps);
   }
 
-  /** No stream: this is the first thing that every node does with every transaction. */
+  /**
+   * Returns whether all comparisons hold. Uses a loop rather than a stream, because every node runs
+   * it for every transaction.
+   */
   private boolean holds(List<Compare> comparisons) {
     for (Compare comparison : comparisons) {
       if (!new TxnComparison(comparison).holds(start)) {
@@ -139,7 +140,10 @@ final class Executor {
     }
   }
 
-  /** Only the outermost answer tells the revision in its header; those inside have an empty one. */
+  /**
+   * Executes a branch and builds its response. The header is empty, because only the outermost
+   * response reports the revision.
+   */
   private TxnResponse.Builder answer(Branch branch) {
     TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(branch.succeeded());
     for (Step step : branch.steps()) {
@@ -163,7 +167,10 @@ final class Executor {
     };
   }
 
-  /** A negative revision is the newest one, but in a transaction it is refused: so does etcd. */
+  /**
+   * Checks that {@code revision} is readable. As in etcd, a negative revision means the latest in a
+   * plain range request, but is rejected in a transaction.
+   */
   private void checkRevision(long revision) {
     if (revision > start.revision()) {
       throw EtcdError.FUTURE_REVISION.exception();
@@ -212,17 +219,17 @@ final class Executor {
   }
 
   /**
-   * Decides one comparison of a transaction.
+   * Evaluates one comparison of a transaction.
    *
-   * <p>Over a range it holds if it holds for every key there. A key that does not exist has
-   * version, revisions and lease 0, so that "version = 0" means "does not exist"; but it has no
-   * value, so that a comparison of its value never holds, not even with the empty value.
+   * <p>A comparison over a range holds if it holds for every key in the range. The version,
+   * revisions and lease of a missing key are 0, so "version = 0" tests for absence. A missing key
+   * has no value, so a value comparison never holds for it, even with the empty value.
    */
   private record TxnComparison(Compare compare) {
 
     private static final KeyValue ABSENT = KeyValue.getDefaultInstance();
 
-    /** The number of the target "lease" in etcd's protocol, which jetcd's stubs lack. */
+    /** The number of the comparison target LEASE in etcd's protocol, which jetcd's stubs lack. */
     private static final int LEASE_TARGET = 4;
 
     boolean holds(KvView view) {
@@ -254,7 +261,7 @@ final class Executor {
         case NOT_EQUAL -> order != 0;
         case GREATER -> order > 0;
         case LESS -> order < 0;
-        // What etcd does with a result that it does not know.
+        // etcd treats an unknown operator as true.
         case UNRECOGNIZED -> true;
       };
     }

@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The store and its leases as a replicated state machine. Any thread may read the snapshot. */
+/**
+ * The replicated state machine of the key-value store and its leases. Any thread may read the
+ * snapshot.
+ */
 public final class KvStateMachine implements StateMachine<CommandResult> {
 
   private final NodePolicy policy;
@@ -37,20 +40,23 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
   private final Compactor compactor;
   final int maxPartBytes;
 
-  /** How often watchers hear that there is nothing new; as in etcd. */
+  /** The interval between progress notifications to idle watchers, as in etcd. */
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** How long no leader may be known; three of etcd's election timeouts. */
+  /**
+   * The time without a known leader after which listeners are notified: three of etcd's election
+   * timeouts.
+   */
   private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** Follows what becomes of the store. Called by the thread that applies. */
+  /** Observes the store. Called on the thread that applies entries. */
   interface Listener {
 
     default void changed() {}
 
     default void intervalPassed() {}
 
-    /** Takes note that no leader was known for a while: the store may have fallen behind. */
+    /** Called when no leader has been known for a while, so the store may be stale. */
     default void leaderLost() {}
   }
 
@@ -70,7 +76,10 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     this.compactor = new Compactor(compaction);
   }
 
-  /** An unknown kind of command is fatal: going on would let the nodes' states part. */
+  /**
+   * Applies a command. An unknown kind of command is fatal, because continuing would let the
+   * replicas diverge.
+   */
   @Override
   public CommandResult apply(long index, long term, byte[] command) {
     appliedIndex = index;
@@ -101,7 +110,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     return new StoredContents(snapshot, leases, maxPartBytes);
   }
 
-  /** Watches go on after a gap: the contents have the changes that led to them. */
+  /** Restores a snapshot. Watches continue across it, because it includes the change history. */
   @Override
   public void restore(long index, Iterable<byte[]> contents) {
     appliedIndex = index;
@@ -137,7 +146,10 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     }
   }
 
-  /** The protocol has changed the members; this only tells the client what came of its wish. */
+  /**
+   * Builds the client's response to a membership change, which the protocol has already decided and
+   * carried out.
+   */
   private static Message changeMembers(MemberChange change, KvTransaction transaction) {
     if (change.refusal() != null) {
       throw switch (change.refusal()) {
@@ -228,13 +240,14 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     return snapshot;
   }
 
-  /** Returns the numbers of the leases that last. Owned by the applying thread. */
+  /** Returns the IDs of the existing leases. Must be called on the thread that applies entries. */
   public SortedSet<Long> leaseIds() {
     return leases.all().stream().map(Lease::id).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /**
-   * Returns the lease that ends first, and how long it still lasts: negative if its time is over.
+   * Returns the ID and remaining seconds of the lease that expires first. The time is negative if
+   * the lease is overdue.
    */
   public Optional<Map.Entry<Long, Long>> leastLeaseSeconds() {
     return leases.all().stream()

@@ -19,10 +19,13 @@ record LeaseExecutor(KvTransaction transaction, Leases leases) {
   /** etcd's limit, about 285 years. */
   private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-  /** Numbers that the server chooses begin here, out of the way of those that people choose. */
+  /** The base of server-assigned lease IDs, far from the IDs that users tend to choose. */
   private static final long FIRST_CHOSEN_ID = 1L << 62;
 
-  /** A client that does not care gets a lease that is named by the log entry. */
+  /**
+   * Validates a grant and builds its response. If the request has no ID, one is derived from the
+   * log index.
+   */
   LeaseGrantResponse grant(LeaseGrantRequest request, long index) {
     if (request.getTTL() > MAX_TTL_SECONDS) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
@@ -44,7 +47,9 @@ record LeaseExecutor(KvTransaction transaction, Leases leases) {
         .build();
   }
 
-  /** A lease that is not there is answered with no time to live, as etcd does. */
+  /**
+   * Builds the response to a keep-alive. As in etcd, an unknown lease is reported with a TTL of 0.
+   */
   LeaseKeepAliveResponse keepAlive(LeaseKeepAliveRequest request) {
     Lease lease = leases.get(request.getID());
     return LeaseKeepAliveResponse.newBuilder()

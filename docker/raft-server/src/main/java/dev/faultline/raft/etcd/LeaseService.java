@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 
 public record LeaseService(NodeCalls calls, KvStateMachine machine) {
 
-  /** etcd's least time to live with its default election timeout of a second. */
+  /** etcd's minimum TTL with its default election timeout of one second. */
   private static final long MIN_TTL_SECONDS = 2;
 
   private static final int LISTED_LEASES = 2;
@@ -34,7 +34,10 @@ public record LeaseService(NodeCalls calls, KvStateMachine machine) {
     return calls.propose(new Command.LeaseKeepAlive(request));
   }
 
-  /** Tells how long a lease still lasts by this node's clock; -1 of one that is not there. */
+  /**
+   * Returns the remaining TTL of a lease by this node's clock, or a TTL of -1 if the lease does not
+   * exist.
+   */
   public CompletionStage<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
     return calls.read(
         false,
@@ -58,8 +61,8 @@ public record LeaseService(NodeCalls calls, KvStateMachine machine) {
   }
 
   /**
-   * Lists all leases. jetcd's stubs lack the response: it begins as a revocation's does, with a
-   * header, and goes on with leases of one field each.
+   * Lists all leases. jetcd's stubs lack the response type, so this uses a revoke response, which
+   * has the same header, and adds the lease IDs as unknown fields.
    */
   public CompletionStage<LeaseRevokeResponse> list() {
     return calls.read(

@@ -25,11 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * etcd's Cluster API, and MoveLeader of its Maintenance API.
+ * etcd's Cluster API, and MoveLeader from its Maintenance API.
  *
- * <p>A client that adds a member names no node, but peer URLs: of the node that this one reaches
- * there, or whose name is the URL's host. Clients are told these URLs. Where nodes dial each other
- * their arguments say, since proxies may stand between them.
+ * <p>A client adds a member by its peer URLs rather than by name. They identify the node that this
+ * one reaches at that address, or the node whose name is the URL's host. These URLs are only
+ * reported to clients. Nodes connect to each other at the addresses in their command-line
+ * arguments, because there may be proxies between them.
  */
 public record MembershipService(
     ConsensusNode<CommandResult> node, NodeCalls calls, ClusterMembers cluster) {
@@ -93,7 +94,7 @@ public record MembershipService(
                 .build());
   }
 
-  /** Only the leader can be asked for this, as in etcd. */
+  /** Transfers leadership. As in etcd, the request must be sent to the leader. */
   public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
     if (node.status().role() != Role.LEADER) {
       return CompletableFuture.failedStage(EtcdError.NOT_LEADER.exception());
@@ -102,7 +103,10 @@ public record MembershipService(
         .thenApply(list -> MoveLeaderResponse.newBuilder().setHeader(list.getHeader()).build());
   }
 
-  /** Waits for a linearizable read before it looks the member up. */
+  /**
+   * Proposes a change to the member with the given ID, which is looked up after a linearizable
+   * read.
+   */
   private CompletionStage<MemberListResponse> change(
       Action action, long id, List<String> urls, EtcdError ifMissing) {
     return calls

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Proposes requests or reads from the store, and tells failures in etcd's words. Thread-safe. */
+/** Proposes commands and performs reads, and translates failures into etcd errors. Thread-safe. */
 final class NodeCalls {
 
   private final ConsensusNode<CommandResult> node;
@@ -28,9 +28,10 @@ final class NodeCalls {
   private volatile Self lastSelf = new Self(-1, ResponseHeader.getDefaultInstance(), true);
 
   /**
-   * This node as a member, until the members change.
+   * Cached information about this node, valid until the membership changes.
    *
-   * @param serves whether clients get more than what is here: others than voters may lag behind
+   * @param serves whether the node accepts writes and linearizable reads; non-voters do not,
+   *     because they may lag behind
    */
   private record Self(long membersIndex, ResponseHeader header, boolean serves) {}
 
@@ -78,7 +79,7 @@ final class NodeCalls {
             : checked(this::checkServes, node::readIndex);
     return ready.handle((unused, failure) -> {
       if (failure != null) {
-        // Any answer would be true; this one helps most.
+        // Either error would be correct for a read; choose the more informative one.
         boolean leaderless = node.status().leader() == null;
         throw failure(failure, leaderless ? EtcdError.NO_LEADER : EtcdError.TIMEOUT);
       }
@@ -102,10 +103,11 @@ final class NodeCalls {
                 }));
   }
 
-  /** Returns a response with this node's header in place of one that has only the revision. */
-  @SuppressWarnings("unchecked") // A builder makes messages of the kind that it came from.
+  /** Returns {@code response} with its revision-only header replaced by this node's full header. */
+  @SuppressWarnings("unchecked") // A builder produces the message type that it came from.
   <R extends Message> R complete(R response) {
-    // By name, since reflection has to read the whole schema before a node's first answer.
+    // Avoid reflection for common types, because it would load the whole schema before a node's
+    // first response.
     if (response instanceof PutResponse put) {
       return (R) put.toBuilder().setHeader(header(put.getHeader().getRevision())).build();
     } else if (response instanceof RangeResponse range) {
@@ -126,7 +128,10 @@ final class NodeCalls {
         .build();
   }
 
-  /** Only what never takes effect may be answered with another code than UNAVAILABLE. */
+  /**
+   * Translates a failure into an etcd error. A code other than UNAVAILABLE is used only if the
+   * request can never take effect.
+   */
   private static RuntimeException failure(Throwable failure, EtcdError ifGivenUp) {
     if (failure instanceof EtcdException refused) {
       return refused;

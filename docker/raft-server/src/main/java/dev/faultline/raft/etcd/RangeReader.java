@@ -16,13 +16,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Answers one range request from one view of the store.
+ * Executes one range request against a view of the store.
  *
- * <p>The order of the steps is etcd's and shows: the count is that of the range, before filters and
- * limit; the filters come before the order, the order before the limit; and values are left out
- * last, so that they can be ordered by. One exception is etcd's too: where neither an order nor a
- * filter is asked for, the limit counts by key, and only what it leaves is sorted by another
- * target.
+ * <p>The order of the steps is observable, and matches etcd's. The count covers the whole range,
+ * before filters and limit. Filtering precedes sorting, and sorting precedes the limit. Values are
+ * dropped last, so that they can be sorted on. There is one exception, also as in etcd: if neither
+ * a sort order nor a filter is requested, the limit applies in key order, and only the remaining
+ * keys are sorted by another target.
  */
 record RangeReader(RangeRequest request) {
 
@@ -60,7 +60,7 @@ record RangeReader(RangeRequest request) {
         found.add(keyValue);
       }
       if (found.size() > most) {
-        break; // One more than asked for, which shows that there is more.
+        break; // One extra key shows that there are more.
       }
     }
     if (request.getSortOrder() == SortOrder.DESCEND || request.getSortTarget() != SortTarget.KEY) {
@@ -78,7 +78,10 @@ record RangeReader(RangeRequest request) {
             request.getMaxCreateRevision());
   }
 
-  /** Zero stands for no bound. */
+  /**
+   * Returns whether {@code revision} is within the inclusive bounds. A bound of zero means
+   * unbounded.
+   */
   private static boolean isWithin(long revision, long min, long max) {
     return (min == 0 || revision >= min) && (max == 0 || revision <= max);
   }
@@ -90,7 +93,10 @@ record RangeReader(RangeRequest request) {
         || request.getMaxCreateRevision() != 0;
   }
 
-  /** A target other than the key is sorted by even if no order is asked for, as etcd does. */
+  /**
+   * Returns the sort order. As in etcd, a target other than the key is sorted ascending if no order
+   * is requested.
+   */
   private Comparator<KeyValue> order() {
     Comparator<KeyValue> ascending =
         switch (request.getSortTarget()) {

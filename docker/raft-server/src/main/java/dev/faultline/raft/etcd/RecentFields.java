@@ -3,7 +3,10 @@ package dev.faultline.raft.etcd;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 
-/** Fields of etcd's protocol that jetcd's stubs lack; messages carry them as unknown ones. */
+/**
+ * Accesses fields of etcd's protocol that jetcd's stubs lack, and that messages therefore carry as
+ * unknown fields.
+ */
 final class RecentFields {
 
   static final int COMPARE_LEASE = 8;
@@ -13,7 +16,10 @@ final class RecentFields {
 
   private RecentFields() {}
 
-  /** Returns a number that a message carries, or 0; of several the last counts. */
+  /**
+   * Returns the value of an unknown varint field, or 0 if it is absent. If it is repeated, the last
+   * value wins.
+   */
   static long number(Message message, int field) {
     return message.getUnknownFields().getField(field).getVarintList().stream()
         .reduce(0L, (unused, last) -> last);

@@ -67,9 +67,9 @@ final class RequestChecks {
   }
 
   /**
-   * Checks a transaction and those inside it. As in etcd, the longest of its three lists counts,
-   * and what it leaves of the allowance is what each nested transaction may use: so nesting is
-   * bounded.
+   * Validates a transaction and its nested transactions. As in etcd, the longest of its three lists
+   * counts against the operation limit, and each nested transaction may use the remainder. This
+   * also bounds the nesting depth.
    */
   private static void check(TxnRequest request, int allowedOps) {
     int ops =
@@ -91,7 +91,7 @@ final class RequestChecks {
         case REQUEST_PUT -> check(op.getRequestPut());
         case REQUEST_DELETE_RANGE -> checkKey(op.getRequestDeleteRange().getKey());
         case REQUEST_TXN -> check(op.getRequestTxn(), allowedOps);
-        // An empty operation; the odd text is etcd's.
+        // An empty operation. The misleading error is etcd's.
         case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
       }
     }
@@ -104,13 +104,14 @@ final class RequestChecks {
   }
 
   /**
-   * The keys that a list of operations writes, gathered in order to refuse a transaction that
-   * writes one key twice: all its writes share one revision, so it could not say which came last.
+   * Collects the keys that a list of operations writes, in order to reject a transaction that
+   * writes a key twice. All writes of a transaction share one revision, so their order could not be
+   * represented.
    *
-   * <p>The rule is etcd's. No two puts of one key; no put of a key that is deleted on the same
-   * level or further in. The branches of a nested transaction exclude each other, so both may put
-   * the same key. Two deletions may overlap. A deletion without an end (to {@code \0}) is passed
-   * over, as etcd does: the operations then take effect in their order.
+   * <p>The rules are etcd's. A key must not be put twice, nor put if it is deleted at the same or a
+   * deeper nesting level. The branches of a nested transaction are mutually exclusive, so both may
+   * put the same key. Deletions may overlap. As in etcd, an open-ended deletion (to {@code \0}) is
+   * not checked, and the operations then take effect in order.
    */
   static final class TxnKeys {
 
@@ -144,7 +145,10 @@ final class RequestChecks {
       return keys;
     }
 
-    /** The end is taken as the key that it is, so that a range to {@code \0} holds nothing. */
+    /**
+     * Returns the range with its end interpreted literally, so that a range ending at {@code \0} is
+     * empty.
+     */
     private static KeyRange literalRange(DeleteRangeRequest delete) {
       ByteString from = delete.getKey();
       return delete.getRangeEnd().isEmpty()

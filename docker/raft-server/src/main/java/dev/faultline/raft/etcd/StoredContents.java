@@ -12,12 +12,12 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A store with its leases as bytes: what a snapshot holds of them. Equal contents are equal bytes.
- * How long leases still last is each node's own matter, and is left out.
+ * The serialized form of the store and its leases in a snapshot. Equal contents produce identical
+ * bytes. The remaining time of a lease is local to each node and is not included.
  *
- * <p>Blocks hold records: a byte that says of which kind one is, and its fields. The first block
- * has a byte before them, the version of the format. Kinds below 16 are the store's ({@link
- * KvLoader}), 16 is a lease: its number, time to live in seconds, and last renewal.
+ * <p>Blocks contain records, each a kind byte followed by its fields. The first block starts with a
+ * format version byte. Kinds below 16 belong to the store ({@link KvLoader}). Kind 16 is a lease:
+ * its ID, its TTL in seconds, and the log index of its last renewal.
  */
 final class StoredContents implements Iterable<byte[]> {
 
@@ -27,7 +27,10 @@ final class StoredContents implements Iterable<byte[]> {
   private final KvSnapshot store;
   private final int maxBytes;
 
-  /** The leases, which change, as they were when this was made. */
+  /**
+   * The first block, which holds the leases. They are mutable, so they are serialized at
+   * construction.
+   */
   private final byte[] head;
 
   StoredContents(KvSnapshot store, Leases leases, int maxBytes) {
@@ -45,7 +48,10 @@ final class StoredContents implements Iterable<byte[]> {
     return Iterators.concat(Iterators.singletonIterator(head), store.blocks(maxBytes));
   }
 
-  /** Reads what {@link #iterator} gave; leases last as if they were renewed now. */
+  /**
+   * Reads the blocks produced by {@link #iterator}. Leases are restored as if they had just been
+   * renewed.
+   */
   static KvSnapshot read(Iterable<byte[]> blocks, Leases leases) {
     var loader = new KvLoader();
     boolean begun = false;

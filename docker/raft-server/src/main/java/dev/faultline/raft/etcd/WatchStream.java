@@ -20,21 +20,21 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /**
- * A client's watches, which share one connection. Owned by the node's thread.
+ * The watches of one client that share a stream. Confined to the node's thread.
  *
- * <p>Events are not queued: each watch remembers the revision that it has come to, and reads on in
- * the history of the store whenever there is more and the client keeps up. So a slow client loses
- * nothing and takes no memory. If its place is compacted meanwhile, the watch is cancelled, as in
- * etcd.
+ * <p>Events are not queued. Each watch stores the next revision that it needs, and reads from the
+ * store's history whenever there are new revisions and the client is ready. A slow client therefore
+ * loses no events and uses no extra memory. If that revision is compacted in the meantime, the
+ * watch is cancelled, as in etcd.
  */
 public final class WatchStream implements KvStateMachine.Listener {
 
-  /** Names the whole stream where a response names a watch. */
+  /** The watch ID of a response that applies to the whole stream. */
   private static final long ALL_WATCHES = -1;
 
   private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
 
-  /** Longer responses are cut where the client allows it. */
+  /** The size at which responses are fragmented, if the client allows it. */
   private static final int FRAGMENT_BYTES = RequestChecks.MAX_REQUEST_BYTES + 512 * 1024;
 
   private final KvStateMachine store;
@@ -130,7 +130,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   public void advance() {
     advanceAgain = true;
     if (advancing) {
-      return; // Sending may find the client ready again, and lead here.
+      return; // Reentrant call: a send can make the client ready again.
     }
     advancing = true;
     try {
@@ -149,7 +149,7 @@ public final class WatchStream implements KvStateMachine.Listener {
     Watcher watcher = watchers.get(id);
     while (watcher != null && watcher.nextRevision <= now.revision()) {
       if (watcher.nextRevision < now.compactedRevision()) {
-        watcher.nextRevision = Watcher.ENDED; // It keeps its number until the client cancels it.
+        watcher.nextRevision = Watcher.ENDED; // The watch keeps its ID until the client cancels it.
         client.send(
             response(id, 0).setCanceled(true).setCompactRevision(now.compactedRevision()).build());
       } else if (client.isReady()) {
@@ -168,7 +168,10 @@ public final class WatchStream implements KvStateMachine.Listener {
     }
   }
 
-  /** Says that all events up to a revision were sent, once it is true of all watches. */
+  /**
+   * Answers a pending progress request once every watch has been sent all events up to the current
+   * revision.
+   */
   private void tellProgressIfAsked() {
     long revision = store.snapshot().revision();
     if (progressAsked && watchers.values().stream().allMatch(watch -> watch.isAt(revision))) {
@@ -245,10 +248,10 @@ public final class WatchStream implements KvStateMachine.Listener {
       return was;
     }
 
-    /** Moves on by some whole revisions; returns the events in them that were asked for. */
+    /** Advances by one or more whole revisions, and returns their events that match this watch. */
     List<Event> advance(KvSnapshot store) {
       List<Change> changes = store.changesFrom(nextRevision);
-      // The empty store is a revision without changes.
+      // The initial revision of the empty store has no changes.
       nextRevision = 1 + (changes.isEmpty() ? nextRevision : changes.getLast().revision());
       List<Event> events =
           changes.stream().filter(this::isAskedFor).map(change -> event(change, store)).toList();
@@ -263,7 +266,10 @@ public final class WatchStream implements KvStateMachine.Listener {
               .contains(change.isDeletion() ? FilterType.NODELETE : FilterType.NOPUT);
     }
 
-    /** A key that was made has no previous value, and neither has one whose past is compacted. */
+    /**
+     * Converts a change to an event. It has no previous value if the key was just created or the
+     * previous revision is compacted.
+     */
     private Event event(Change change, KvSnapshot store) {
       Event.Builder event =
           Event.newBuilder()
@@ -283,11 +289,12 @@ public final class WatchStream implements KvStateMachine.Listener {
   public interface WatchClient {
 
     /**
-     * While this is false events wait; {@link WatchStream#advance} is due once it is true again.
+     * Returns whether the client can accept events. Events are held back while it cannot, and
+     * {@link WatchStream#advance} must be called once it can again.
      */
     boolean isReady();
 
-    /** Sends a response, also if the client is not ready. */
+    /** Sends a response, even if the client is not ready. */
     void send(WatchResponse response);
   }
 }

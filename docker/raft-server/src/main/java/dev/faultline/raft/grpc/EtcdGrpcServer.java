@@ -28,15 +28,18 @@ import org.jspecify.annotations.Nullable;
 
 public record EtcdGrpcServer(Server server, InetSocketAddress address) implements AutoCloseable {
 
-  /** What a message may have beyond etcd's limit, so that the limit's own error is seen. */
+  /**
+   * The margin of gRPC's message limit over etcd's request limit, so that clients see etcd's own
+   * error.
+   */
   private static final int OVERHEAD_BYTES = 512 * 1024;
 
-  /** Clients may probe their connections as often as this without being turned out. */
+  /** The shortest interval between client keepalive pings that does not cause a disconnect. */
   private static final long MIN_KEEPALIVE_MILLIS = 10;
 
   private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
-  /** Starts to serve; {@code thread} does all the work, and must outlive the server. */
+  /** Starts the server. {@code thread} runs all its work, and must outlive it. */
   public static EtcdGrpcServer start(
       InetSocketAddress listen, EventLoop thread, EtcdService service, @Nullable Tls tls)
       throws IOException {
@@ -60,12 +63,12 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
     return new EtcdGrpcServer(server, new InetSocketAddress(listen.getAddress(), server.getPort()));
   }
 
-  /** Returns what gRPC wants of TLS: that both ends agree on HTTP/2 while they shake hands. */
+  /** Returns an SSL context that negotiates HTTP/2 with ALPN, as gRPC requires. */
   private static SslContext http2(Tls tls) {
     return new JdkSslContext(
         tls.context(),
         false,
-        null, // The JDK's own choice of ciphers, as of protocols.
+        null, // The JDK's default cipher suites, like the protocols below.
         IdentityCipherSuiteFilter.INSTANCE,
         new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,
@@ -91,8 +94,9 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
   }
 
   /**
-   * Turns calls away whose clients would rather go elsewhere than wait at a node that knows no
-   * leader: new ones at once, streams once no leader was known for a while. So does etcd.
+   * Implements etcd's "require leader" option, for clients that prefer another node to waiting at
+   * one without a leader. New calls are rejected immediately if no leader is known, and streams are
+   * closed once none has been known for a while.
    */
   record LeaderDemand(EtcdService service) implements ServerInterceptor {
 
@@ -122,7 +126,10 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
       return EtcdServices.status(EtcdError.NO_LEADER.exception());
     }
 
-    /** A call that may end before its service knows; what that says afterwards is not sent. */
+    /**
+     * A call that can be closed without its service's knowledge. Anything that the service sends
+     * afterward is discarded.
+     */
     private static final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
       private boolean ended;

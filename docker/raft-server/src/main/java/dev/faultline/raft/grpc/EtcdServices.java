@@ -41,7 +41,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lists etcd's services: each method with what answers it. What is not here is UNIMPLEMENTED. */
+/**
+ * Maps the methods of etcd's gRPC services to their handlers. All other methods return
+ * UNIMPLEMENTED.
+ */
 final class EtcdServices {
 
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServices.class);
@@ -98,7 +101,7 @@ final class EtcdServices {
         unary(ClusterGrpc.getMemberPromoteMethod(), members::promote));
   }
 
-  /** Puts each method into the service that its name begins with. */
+  /** Groups methods into service definitions by their service name. */
   private static List<ServerServiceDefinition> services(ServerMethodDefinition<?, ?>... methods) {
     Map<String, ServerServiceDefinition.Builder> services = new LinkedHashMap<>();
     for (ServerMethodDefinition<?, ?> method : methods) {
@@ -116,7 +119,7 @@ final class EtcdServices {
 
   private static <Q, A> void answer(
       Q request, StreamObserver<A> client, Function<Q, CompletionStage<A>> service) {
-    // With a handler set, answering a call that its client has given up is silent.
+    // With a cancel handler set, responding to a cancelled call does not throw.
     ((ServerCallStreamObserver<A>) client).setOnCancelHandler(() -> {});
     Deadline deadline = Context.current().getDeadline();
     if (deadline != null && deadline.isExpired()) {
@@ -160,7 +163,7 @@ final class EtcdServices {
             client -> service.apply((ServerCallStreamObserver<A>) client)));
   }
 
-  /** Has {@code answer} cancelled when its client gives the present call up. */
+  /** Cancels {@code answer} when the client cancels the current call. */
   private static <A> CompletableFuture<A> cancelledWithCall(CompletableFuture<A> answer) {
     Context.current().addListener(unused -> answer.cancel(false), Runnable::run);
     return answer;
@@ -204,12 +207,14 @@ final class EtcdServices {
 
       @Override
       public void onCompleted() {
-        // The client has no more to ask; it is told on until it gives the call up, as by etcd.
+        // As in etcd, a half-closed stream keeps receiving events until the client cancels it.
       }
     };
   }
 
-  /** Answers each request of a stream once. The first failure ends it. */
+  /**
+   * A bidirectional stream that sends one response per request. The first failure ends the stream.
+   */
   private static final class AnsweredStream<Q, A> implements StreamObserver<Q> {
 
     private final StreamObserver<A> client;

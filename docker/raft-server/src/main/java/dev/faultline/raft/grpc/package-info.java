@@ -1,16 +1,15 @@
 /**
- * The etcd API on the wire: gRPC services that hand each call to {@link
- * dev.faultline.raft.etcd.EtcdService} and its answer back, and nothing else.
+ * The gRPC binding of the etcd API. Its services only pass each call to {@link
+ * dev.faultline.raft.etcd.EtcdService} and return the response.
  *
- * <p>Handlers never block, so calls run on the node's own thread: with few cores a hand-over to
- * another costs more than the handler. A call whose deadline has passed before it was looked at is
- * refused and never proposed; one that is cancelled later may still take effect, and its answer
- * goes nowhere.
+ * <p>Handlers never block, so calls run on the node's own thread. With few cores, a thread handoff
+ * costs more than the handler. A call whose deadline has already passed is rejected and never
+ * proposed. A call that is cancelled later may still take effect, and its response is discarded.
  *
- * <p>What is not implemented (authentication, snapshots) answers UNIMPLEMENTED, as generated
- * services do by themselves.
+ * <p>Unimplemented methods (authentication and snapshots) return UNIMPLEMENTED, as generated
+ * services do by default.
  *
- * <p>Held by {@code EtcdGrpcServerTest} and {@code JetcdSideBySideIT}.
+ * <p>Tested by {@code EtcdGrpcServerTest} and {@code JetcdSideBySideIT}.
  */
 @NullMarked
 package dev.faultline.raft.grpc;

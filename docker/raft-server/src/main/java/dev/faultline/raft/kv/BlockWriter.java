@@ -22,7 +22,7 @@ public final class BlockWriter {
       }
       return this;
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // Memory takes all.
+      throw new UncheckedIOException(e); // In-memory writes cannot fail.
     }
   }
 

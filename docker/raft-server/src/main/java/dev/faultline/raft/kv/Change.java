@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one revision did to one key. Each knows the change before it, so that a store's past takes
- * little more than what was written.
+ * The change that one revision made to one key. Each change links to the previous one, so that the
+ * history takes little more memory than the written data.
  *
- * @param now of a deleted key only its name and the revision
- * @param before null if the key was not there
+ * @param now the new key-value pair; for a deletion, only the key and the revision
+ * @param before the old key-value pair, or null if the key did not exist
  */
 public record Change(KeyValue now, @Nullable KeyValue before, @Nullable Change previous) {
 

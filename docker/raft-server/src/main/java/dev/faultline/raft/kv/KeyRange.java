@@ -4,18 +4,24 @@ import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** The keys from {@code from} on that come before {@code to}, if that is not null; maybe none. */
+/**
+ * The keys from {@code from} (inclusive) to {@code to} (exclusive, or unbounded if null). May be
+ * empty.
+ */
 public record KeyRange(ByteString from, @Nullable ByteString to) {
 
   /**
-   * etcd's order of keys: as unsigned bytes from the left. Every look-up goes by it, and protobuf's
-   * own comparator, which has an iterator for each key, takes three times as long.
+   * etcd's key order, which is lexicographic by unsigned bytes. Every lookup uses it, and
+   * protobuf's own comparator is three times slower because it creates an iterator for each key.
    */
   public static final Comparator<ByteString> ORDER = KeyRange::compare;
 
   public static final KeyRange ALL = new KeyRange(ByteString.EMPTY, null);
 
-  /** Comes next after a key if it is added to it; etcd also writes it for an end that is none. */
+  /**
+   * A single zero byte. Appending it to a key gives the key's successor. etcd also uses it for an
+   * unbounded range end.
+   */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private static int compare(ByteString left, ByteString right) {
@@ -34,9 +40,9 @@ public record KeyRange(ByteString from, @Nullable ByteString to) {
   }
 
   /**
-   * Returns the range that etcd's requests mean by a key and an end: without an end the key alone,
-   * with a single zero byte for an end all keys from {@code key} on, otherwise the keys from {@code
-   * key} to before {@code rangeEnd}.
+   * Returns the range that a key and range end denote in an etcd request. An empty end means the
+   * key alone, and a single zero byte means all keys from {@code key} onward. Any other {@code
+   * rangeEnd} is an exclusive upper bound.
    */
   public static KeyRange of(ByteString key, ByteString rangeEnd) {
     if (rangeEnd.isEmpty()) {

@@ -11,22 +11,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable search tree of keys: a change returns another tree, which shares all but the path to
- * the changed key.
+ * A persistent binary search tree of key-value pairs. An update returns a new tree that shares
+ * everything but the path to the changed key.
  *
- * <p>It is balanced by weight (Adams, "Efficient sets: a balancing act", 1993, with the parameters
- * that Hirai and Yamamoto proved right in "Balancing weight-balanced trees", 2011): no side holds
- * more than three times the keys of the other. A node knows how many keys lie below it, so that
- * counting a range takes no walk through it. Look-up, change and count take O(log n).
+ * <p>The tree is weight-balanced (Adams, "Efficient sets: a balancing act", 1993, with the
+ * parameters that Hirai and Yamamoto proved correct in "Balancing weight-balanced trees", 2011):
+ * neither subtree holds more than three times as many keys as the other. Each node stores the size
+ * of its subtree, so a range can be counted without traversing it. Lookup, update and count take
+ * O(log n) time.
  */
 record KeyTree(@Nullable Node root) {
 
   static final KeyTree EMPTY = new KeyTree(null);
 
-  /** The most that one side may weigh, in weights of the other. */
+  /** The maximum ratio between the sizes of sibling subtrees. */
   private static final int MAX_WEIGHT_RATIO = 3;
 
-  /** Up to what weight of the inner grandchild against the outer a single rotation is enough. */
+  /**
+   * A single rotation suffices if the size ratio of the inner to the outer grandchild is below
+   * this.
+   */
   private static final int SINGLE_ROTATION_RATIO = 2;
 
   int size() {
@@ -67,7 +71,8 @@ record KeyTree(@Nullable Node root) {
     if (!range.isOneKey()) {
       return () -> new Walk(root, range);
     }
-    KeyValue only = get(range.from()); // Most ranges: a third of the comparisons will do.
+    // Fast path for the common single-key range, with a third of the comparisons.
+    KeyValue only = get(range.from());
     return only == null ? List.of() : List.of(only);
   }
 
@@ -127,7 +132,10 @@ record KeyTree(@Nullable Node root) {
     return node.left == null ? node.entry : least(node.left);
   }
 
-  /** Returns a balanced node of parts of which one side has gained or lost at most one key. */
+  /**
+   * Builds a balanced node from subtrees that were balanced before one gained or lost at most one
+   * key.
+   */
   private static Node balanced(@Nullable Node left, KeyValue entry, @Nullable Node right) {
     int leftSize = size(left);
     int rightSize = size(right);
@@ -173,7 +181,7 @@ record KeyTree(@Nullable Node root) {
 
     private final @Nullable ByteString end;
 
-    /** The next node, and those above it that come later. */
+    /** The traversal stack: the next node, and its ancestors that are yet to be visited. */
     private final Deque<Node> path = new ArrayDeque<>();
 
     Walk(@Nullable Node root, KeyRange range) {

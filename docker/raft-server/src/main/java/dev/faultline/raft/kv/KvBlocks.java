@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as bytes: its oldest revision that can be read, key by key, then every change since. The
- * store is immutable, so that this may take its time while others write on.
+ * Serializes a store in blocks: all keys at the oldest readable revision, followed by every change
+ * from that revision on. The store is immutable, so serialization can run concurrently with writes.
  */
 final class KvBlocks extends AbstractIterator<byte[]> {
 
-  /** A block ends with the entry that takes it beyond this. */
+  /** The target block size. A block ends with the record that reaches this size. */
   private static final int BLOCK_BYTES = 512 << 10;
 
   private final int blockBytes;

@@ -6,16 +6,21 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a store from what {@link KvSnapshot#blocks} wrote. */
+/** Reconstructs a store from the output of {@link KvSnapshot#blocks}. */
 public final class KvLoader {
 
-  /** The first record: the oldest revision that can be read, and the compacted one. */
+  /**
+   * The kind of the first record, which holds the oldest readable revision and the compaction
+   * revision.
+   */
   static final byte STORE = 1;
 
-  /** A key as it was at the oldest revision. */
+  /** The kind of a record that holds a key as of the oldest revision. */
   static final byte KEY = 2;
 
-  /** A key as a revision left it, from the oldest one on. */
+  /**
+   * The kind of a record that holds a key's state after a change at the oldest revision or later.
+   */
   static final byte CHANGE = 3;
 
   private long oldest = 1;
@@ -24,10 +29,16 @@ public final class KvLoader {
   private @Nullable Change newest;
   private Past past = Past.NONE;
 
-  /** The revision whose changes are read, if it is later than the oldest one. */
+  /**
+   * The transaction that collects the changes of the current revision, once that is past the
+   * oldest.
+   */
   private @Nullable KvTransaction later;
 
-  /** Takes a record whose kind was read already; returns false if it is none of a store's. */
+  /**
+   * Reads a record whose kind byte has already been consumed. Returns false if the kind is not one
+   * of the store's.
+   */
   public boolean take(byte kind, CodedInputStream in) throws IOException {
     switch (kind) {
       case STORE -> {
@@ -60,7 +71,7 @@ public final class KvLoader {
 
   private void change(KeyValue now) {
     if (now.getModRevision() == oldest) {
-      // The tree has it, and what was before is never asked.
+      // The tree already includes this change, and its previous value is never needed.
       newest = new Change(now, null, newest);
       return;
     }

@@ -7,18 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole store at one revision, and what is kept of the revisions before. Immutable.
+ * The whole store at one revision, together with its retained history. Immutable.
  *
- * @param newest the newest change since the last milestone of the past
+ * @param newest the latest change since the last checkpoint (milestone), or null if there is none
  */
 public record KvSnapshot(
     long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, Past past)
     implements KvView {
 
-  /** The store before anything was written; its revision is 1, as etcd's. */
+  /** The empty store. As in etcd, its revision is 1. */
   public static final KvSnapshot EMPTY = new KvSnapshot(1, KeyTree.EMPTY, 0, null, Past.NONE);
 
-  /** Returns the store at the end of a revision, which becomes a milestone if one is due. */
+  /** Returns the store after a revision, and records it as a checkpoint if one is due. */
   static KvSnapshot of(
       long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, Past past) {
     if (newest == null || !past.isDue(revision)) {
@@ -32,7 +32,10 @@ public record KvSnapshot(
     return new KvTransaction(this);
   }
 
-  /** Returns the oldest revision that can be read; -1 as long as nothing was compacted. */
+  /**
+   * Returns the revision of the last compaction, which is the oldest readable one, or -1 if there
+   * has been none.
+   */
   public long compactedRevision() {
     return past.compacted();
   }
@@ -62,7 +65,9 @@ public record KvSnapshot(
     return new KvSnapshot(revision, tree, sizeBytes, Change.since(newest, oldest), kept);
   }
 
-  /** Returns the store as it was at a revision that is neither in the future nor compacted. */
+  /**
+   * Returns the store as of an earlier revision, which must be neither compacted nor in the future.
+   */
   public KvSnapshot at(long earlier) {
     if (earlier == revision) {
       return this;
@@ -85,7 +90,10 @@ public record KvSnapshot(
     return new KvSnapshot(earlier, then, sizeThen, null, Past.NONE);
   }
 
-  /** Returns these keys without a past, and with the revision that wrote the newest of them. */
+  /**
+   * Returns the same keys without history, and with the revision reset to their highest
+   * modification revision.
+   */
   public KvSnapshot atNewestKey() {
     long newestRevision = EMPTY.revision;
     for (KeyValue key : in(KeyRange.ALL)) {
@@ -96,14 +104,17 @@ public record KvSnapshot(
   }
 
   /**
-   * Returns changes from revision {@code first} on, which is not compacted: not always all, but
-   * whole revisions, and none only if {@code first} is in the future.
+   * Returns changes starting at revision {@code first}, which must not be compacted. The result
+   * consists of whole revisions but may end before the latest one. It is empty only if no change is
+   * that recent.
    */
   public List<Change> changesFrom(long first) {
     return Change.ascending(milestone(first).newest, first);
   }
 
-  /** Returns the first milestone that is not before {@code revision}, or this if there is none. */
+  /**
+   * Returns the first checkpoint at or after {@code revision}, or this snapshot if there is none.
+   */
   private KvSnapshot milestone(long revision) {
     List<KvSnapshot> milestones = past.from(revision);
     return milestones.isEmpty() ? this : milestones.getFirst();

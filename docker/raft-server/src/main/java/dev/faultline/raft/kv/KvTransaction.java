@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes that become one revision. Sees its own; no reader does until its end is published. */
+/**
+ * A set of writes that form one revision. The transaction sees its own writes. Other readers see
+ * them only when the resulting snapshot is published.
+ */
 public final class KvTransaction implements KvView {
 
   private final KvSnapshot start;
@@ -14,7 +17,7 @@ public final class KvTransaction implements KvView {
   private long sizeBytes;
 
   /**
-   * The latest change: of this transaction, or of the store if this one has changed nothing yet.
+   * The latest change of this transaction, or of the store if this transaction has written nothing.
    */
   private @Nullable Change newest;
 
@@ -64,12 +67,13 @@ public final class KvTransaction implements KvView {
   }
 
   /**
-   * Takes a key as this revision leaves it, which may be deleted.
+   * Records the new state of a key, which may be a deletion.
    *
-   * @param before what this transaction had of it
+   * @param before the key's current state in this transaction, or null if it is absent
    */
   void write(KeyValue after, @Nullable KeyValue before) {
-    // What a key was before is what the start has of it: it may be written here more than once.
+    // Take the previous value from the start snapshot, because a key may be written more than once
+    // in a transaction.
     var change = new Change(after, written ? start.get(after.getKey()) : before, newest);
     tree = change.isDeletion() ? tree.without(after.getKey()) : tree.with(after);
     sizeBytes += (change.isDeletion() ? 0 : KvView.sizeBytes(after)) - KvView.sizeBytes(before);

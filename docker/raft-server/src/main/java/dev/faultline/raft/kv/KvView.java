@@ -23,7 +23,10 @@ public sealed interface KvView permits KvSnapshot, KvTransaction {
     return tree().in(range);
   }
 
-  /** Returns what key, value and past take up, in bytes, without the tree around them. */
+  /**
+   * Returns the size in bytes of an entry's key, value, revisions and version, excluding tree
+   * overhead.
+   */
   static long sizeBytes(@Nullable KeyValue entry) {
     return entry == null
         ? 0

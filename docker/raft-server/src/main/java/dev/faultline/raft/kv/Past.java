@@ -6,12 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a store keeps of its earlier revisions. Immutable.
+ * The retained history of a store. Immutable.
  *
- * <p>Every so many revisions a milestone keeps the store as it was then, with the changes since the
- * milestone before. A revision in between is had by undoing changes from the next milestone back:
- * keeping every tree would take several times the memory, and undoing everything from the newest
- * ever more time.
+ * <p>At a fixed interval of revisions, a checkpoint (milestone) stores the tree and the changes
+ * since the previous checkpoint. A revision in between is reconstructed by undoing changes from the
+ * next checkpoint. Keeping every tree would take several times the memory, and undoing from the
+ * latest revision would take unbounded time.
  */
 record Past(long compacted, List<KvSnapshot> milestones) {
 
@@ -31,7 +31,7 @@ record Past(long compacted, List<KvSnapshot> milestones) {
     return new Past(compacted, more);
   }
 
-  /** Returns the milestones that are not before {@code revision}. */
+  /** Returns the checkpoints at or after {@code revision}. */
   List<KvSnapshot> from(long revision) {
     var sought = new KvSnapshot(revision, KeyTree.EMPTY, 0, null, NONE);
     int found =

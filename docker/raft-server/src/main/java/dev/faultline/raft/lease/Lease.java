@@ -12,13 +12,16 @@ public final class Lease {
   final long ttlSeconds;
   final SortedSet<ByteString> keys = new TreeSet<>(KeyRange.ORDER);
 
-  /** The log entry that granted or renewed it last. */
+  /** The index of the log entry that last granted or renewed this lease. */
   long renewalIndex;
 
-  /** When that was applied here, by this node's clock. */
+  /** The local time at which that entry was applied. */
   long renewedNanos;
 
-  /** When the leader may propose its end again, if it has done so. */
+  /**
+   * The earliest time at which the leader may propose the expiry again, if it has proposed it
+   * before.
+   */
   long retryNanos = Long.MIN_VALUE;
 
   Lease(long id, long ttlSeconds) {

@@ -18,22 +18,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All leases, the same at every node but for the times at which each applied the log. Owned by the
- * thread that applies it.
+ * The table of all leases. It is identical on every node, except for the local times at which
+ * entries were applied. Confined to the thread that applies the log.
  */
 public final class Leases {
 
-  /** How long a leader waits for an expiry that it proposed to take effect. */
+  /** How long the leader waits for a proposed expiry to be applied before it retries. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SortedMap<Long, Lease> leases = new TreeMap<>();
 
-  /** When the present step of the node began. */
+  /** The start time of the node's current step. */
   private long nowNanos;
 
   private boolean begun;
 
-  /** The last term in which a leader was known, and since when. */
+  /**
+   * The last term in which a leader was known. The next field is the time at which that was first
+   * noticed.
+   */
   private long reignTerm = -1;
 
   private long reignSinceNanos = Long.MIN_VALUE;
@@ -60,7 +63,7 @@ public final class Leases {
     }
   }
 
-  /** Takes a lease away. Its keys stay. */
+  /** Removes a lease. Does not delete its keys. */
   public void revoke(long id) {
     leases.remove(id);
   }
@@ -69,7 +72,10 @@ public final class Leases {
     leases.clear();
   }
 
-  /** Finds the keys of leases that were granted before their keys were known. */
+  /**
+   * Attaches the keys of {@code store} to their leases, for leases that were restored without their
+   * keys.
+   */
   public void adopt(KvSnapshot store) {
     if (leases.isEmpty()) {
       return;
@@ -82,7 +88,7 @@ public final class Leases {
     }
   }
 
-  /** Follows the keys that the last revision of {@code store} has changed. */
+  /** Updates the leases' key sets from the changes in the latest revision of {@code store}. */
   public void follow(KvSnapshot store) {
     if (leases.isEmpty()) {
       return;
@@ -93,25 +99,28 @@ public final class Leases {
       if (before != null) {
         before.keys.remove(key);
       }
-      Lease after = holder(store.get(key)); // It may have been changed more than once.
+      Lease after = holder(store.get(key)); // The key may have changed more than once.
       if (after != null) {
         after.keys.add(key);
       }
     }
   }
 
-  /** Returns the lease that a key belongs to: the one that it was last put with. */
+  /** Returns the lease that a key was last put with, or null if there is none. */
   private @Nullable Lease holder(@Nullable KeyValue key) {
     return key == null ? null : leases.get(key.getLease());
   }
 
-  // ---- time
+  // ---- expiry
 
   public long nowNanos() {
     return nowNanos;
   }
 
-  /** Returns when the next lease may have expired; earlier than that is harmless. */
+  /**
+   * Returns the time of the next expiry check. It may be earlier than any actual expiry, which is
+   * harmless.
+   */
   public long deadlineNanos() {
     return deadlineNanos;
   }
@@ -125,12 +134,15 @@ public final class Leases {
         + TimeUnit.SECONDS.toNanos(lease.ttlSeconds);
   }
 
-  /** Begins a step; returns the leases that have expired, at the leader or, wrongly, anywhere. */
+  /**
+   * Advances the time to {@code stepNanos} and returns the expired leases. Only the leader gets
+   * any, unless an injected bug sets {@code actsAlone}.
+   */
   public List<Lease> expired(long stepNanos, Supplier<ConsensusStatus> status, boolean actsAlone) {
     nowNanos = stepNanos;
     if (!begun) {
       begun = true;
-      // Leases that are there already came with a snapshot, before there was a time.
+      // Existing leases were restored from a snapshot before the time was known.
       leases.values().forEach(lease -> lease.renewed(lease.renewalIndex, stepNanos));
       deadlineNanos = stepNanos;
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A directory of the operating system's, locked against other servers. */
+/** A log directory in the real file system, locked against use by other servers. */
 public final class DiskDirectory implements LogDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskDirectory.class);
@@ -29,13 +29,19 @@ public final class DiskDirectory implements LogDirectory {
   @FunctionalInterface
   interface NameSync {
 
-    /** A file that was created or renamed is found after a crash only once this was done. */
+    /**
+     * Syncs a directory. A created or renamed file is guaranteed to survive a crash only after this
+     * call.
+     */
     void sync(Path directory) throws IOException;
   }
 
   private final Path path;
 
-  /** Keeps a second server out. The operating system frees the lock with the process. */
+  /**
+   * Holds the lock that excludes a second server. The operating system releases it when the process
+   * exits.
+   */
   private final FileChannel lock;
 
   private LongConsumer syncNanos = unused -> {};
@@ -79,7 +85,7 @@ public final class DiskDirectory implements LogDirectory {
         return channel;
       }
     } catch (OverlappingFileLockException unused) {
-      // Held by this very JVM: for the caller the same thing.
+      // This JVM holds the lock, which is the same error for the caller.
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -106,9 +112,9 @@ public final class DiskDirectory implements LogDirectory {
   }
 
   /**
-   * Makes {@code directory} and what it lies in, durably. A directory that is there already may be
-   * one that an earlier start made and did not come to sync, so that every level is synced; but
-   * nothing hangs on those that this process may not even open: it has not made them.
+   * Durably creates {@code directory} and its parents. Every level is synced, because an earlier
+   * start may have created it and crashed before syncing it. A failure to sync an existing level is
+   * ignored, because this server cannot have created a directory that it may not open.
    */
   private static void create(Path directory, NameSync names) throws IOException {
     Path existing = directory;
@@ -209,7 +215,7 @@ public final class DiskDirectory implements LogDirectory {
       return channel.read(target, offset);
     }
 
-    /** Outside the heap: from there the JDK would copy each write first. */
+    /** Returns a direct buffer, because the JDK copies a heap buffer before each write. */
     @Override
     public ByteBuffer memory(int capacityBytes) {
       return ByteBuffer.allocateDirect(capacityBytes);
@@ -223,7 +229,9 @@ public final class DiskDirectory implements LogDirectory {
       }
     }
 
-    /** With every sync after the size has changed, the disk has to write that too. */
+    /**
+     * Preallocates zeros, because a sync after a change of file size must also write that metadata.
+     */
     @Override
     public long makeRoom(long offset) throws IOException {
       write(ByteBuffer.allocate(ROOM_BYTES), offset);
@@ -235,7 +243,7 @@ public final class DiskDirectory implements LogDirectory {
       channel.truncate(sizeBytes);
     }
 
-    /** Without other metadata, but with the size, which the data cannot be read back without. */
+    /** Syncs the data and only the metadata needed to read it back, such as the file size. */
     @Override
     public void sync() throws IOException {
       long startNanos = System.nanoTime();
@@ -245,7 +253,7 @@ public final class DiskDirectory implements LogDirectory {
           Thread.sleep(syncDelay);
         } catch (InterruptedException unused) {
           Thread.currentThread().interrupt();
-          throw new ClosedByInterruptException(); // As from a sync itself.
+          throw new ClosedByInterruptException(); // As an interrupted sync would.
         }
       }
       syncNanos.accept(System.nanoTime() - startNanos);

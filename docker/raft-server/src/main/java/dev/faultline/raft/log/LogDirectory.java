@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The directory that a node keeps its log in: the operating system's ({@link DiskDirectory}), or
- * one that a test or a simulator makes up. It is one node's alone until it is closed. Used by one
- * thread at a time.
+ * The directory that holds a node's log: either a real one ({@link DiskDirectory}), or one emulated
+ * by a test or simulator. One node has exclusive use of it until it is closed. Used by one thread
+ * at a time.
  *
- * <p>A crash of the machine may take back all that was not synced: bytes of a file that {@link
- * LogFile#sync} has not covered, and names that {@link #sync} has not.
+ * <p>A machine crash may lose anything that was not synced: file contents not covered by {@link
+ * LogFile#sync}, and directory entries not covered by {@link #sync}.
  */
 public interface LogDirectory extends AutoCloseable {
 
@@ -18,25 +18,27 @@ public interface LogDirectory extends AutoCloseable {
 
   List<String> names() throws IOException;
 
-  /** Opens an empty file, in place of the one that has the name so far. */
+  /** Creates and opens an empty file, replacing any existing file of that name. */
   LogFile create(String name) throws IOException;
 
-  /** Opens a file that is there, for reading and writing. */
+  /** Opens an existing file for reading and writing. */
   LogFile open(String name) throws IOException;
 
-  /** Gives a file another name, in place of the one that has it: at once or not at all. */
+  /** Atomically renames a file, replacing any existing file of the new name. */
   void rename(String from, String to) throws IOException;
 
-  /** Removes a file, if it is there. */
+  /** Deletes a file if it exists. */
   void delete(String name) throws IOException;
 
-  /** Makes durable which names there are. */
+  /** Makes the directory entries durable. */
   void sync() throws IOException;
 
-  /** Has {@code synced} run after each sync of a file from now on; returns this directory. */
+  /**
+   * Registers {@code synced} to run after every subsequent file sync, and returns this directory.
+   */
   LogDirectory telling(Runnable synced);
 
-  /** Lets others have the directory. Idempotent; closes no file. */
+  /** Releases the directory for use by others. Idempotent. Does not close any open files. */
   @Override
   void close() throws IOException;
 }

@@ -7,20 +7,23 @@ public interface LogFile extends AutoCloseable {
 
   long sizeBytes() throws IOException;
 
-  /** Reads from {@code offset} on what {@code target} has room for, or less; -1 at the end. */
+  /**
+   * Reads up to {@code target.remaining()} bytes at {@code offset}. Returns the number of bytes
+   * read, or -1 at the end of the file.
+   */
   int read(ByteBuffer target, long offset) throws IOException;
 
-  /** Returns a buffer that is quick to write from. */
+  /** Allocates a buffer of the kind that this file writes most efficiently. */
   default ByteBuffer memory(int capacityBytes) {
     return ByteBuffer.allocate(capacityBytes);
   }
 
-  /** Writes all that {@code source} holds. */
+  /** Writes all remaining bytes of {@code source} at {@code offset}. */
   void write(ByteBuffer source, long offset) throws IOException;
 
   /**
-   * Has the file go on with zeros after its end, which is {@code offset}, if a sync is quicker
-   * then; returns its size.
+   * Preallocates zeros after {@code offset}, the end of the file, if that makes syncs faster.
+   * Returns the new file size.
    */
   default long makeRoom(long offset) throws IOException {
     return offset;
@@ -29,8 +32,8 @@ public interface LogFile extends AutoCloseable {
   void truncate(long sizeBytes) throws IOException;
 
   /**
-   * Makes durable what was written and cut off. After an exception it is unknown how much of it is,
-   * and a second call need not find out.
+   * Makes all writes and truncations durable. After an exception it is unknown how much is durable,
+   * and a second call may not report the loss.
    */
   void sync() throws IOException;
 

@@ -7,7 +7,10 @@ import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.Protocol;
 import java.nio.ByteBuffer;
 
-/** One record of the log. Type 0 stays free: zeroed disk blocks must never read as records. */
+/**
+ * A record in a log segment. Type 0 is unused, so that zeroed disk blocks are never read as
+ * records.
+ */
 sealed interface LogRecord {
 
   byte BOOT = 1;
@@ -19,10 +22,13 @@ sealed interface LogRecord {
 
   record State(DurableState state) implements LogRecord {}
 
-  /** The log ends with this entry; what it had from the same index on is replaced. */
+  /** Appends an entry, replacing any entries at or after its index. */
   record Append(Entry entry) implements LogRecord {}
 
-  /** The log goes on after this entry; one without it ends here, and goes on from a snapshot. */
+  /**
+   * Names the entry that precedes a segment. If the earlier log lacks that entry, it is discarded
+   * and the log continues from a snapshot.
+   */
   record Start(long index, long term) implements LogRecord {}
 
   default int sizeBytes() {

@@ -36,13 +36,19 @@ final class LogReplay extends EntryLog {
     return new BootState(state, snapshot, entries, begun);
   }
 
-  /** Takes the snapshot that the log goes on from, and returns whether it did so already. */
+  /**
+   * Sets the snapshot from which the log continues, and returns whether the log already matched its
+   * last entry.
+   */
   boolean goesOnFrom(Snapshot newest) {
     snapshot = newest;
     return goesOnFrom(newest.index(), newest.term());
   }
 
-  /** What a log has that does not lead there was never committed. */
+  /**
+   * Returns whether the log matches the given entry. If not, its entries are discarded, because any
+   * that conflict were never committed.
+   */
   private boolean goesOnFrom(long index, long term) {
     boolean leadsThere = matches(index, term);
     if (!leadsThere) {
@@ -89,7 +95,7 @@ final class LogReplay extends EntryLog {
           file, offset, "entry %d, but the log ends at %d".formatted(entry.index(), lastIndex()));
     }
     if (entry.index() <= previousIndex()) {
-      restart(entry.index() - 1, UNKNOWN); // It replaced one of a segment that is gone by now.
+      restart(entry.index() - 1, UNKNOWN); // It replaced an entry of a since deleted segment.
     }
     truncateFrom(entry.index());
     entries.add(entry);

@@ -21,31 +21,41 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's durable state, log and incarnation in append-only files, which the package's page
- * describes. Not thread-safe. The first I/O error is final.
+ * Stores a node's durable state, log and incarnation number in append-only files, as described in
+ * the package documentation. Not thread-safe. The first I/O error is permanent.
  */
 public final class LogStorage implements AutoCloseable {
 
-  /** A data directory at the start of an incarnation; what it held is large, and not to be kept. */
+  /**
+   * The result of opening a data directory. The recovered state is large and should not be
+   * retained.
+   */
   public record Opened(BootState boot, LogStorage storage) {}
 
   private static final int SEGMENT_BYTES = 16 << 20;
   private static final int GROUP_BYTES = 4 << 20;
 
-  /** When storage that does not sync before it acknowledges hands on what it holds back. */
+  /**
+   * The flush interval when the injected bug that acknowledges writes before syncing them is
+   * enabled.
+   */
   private static final long FLUSH_NANOS = 1_000_000_000L;
 
   private static final long HELD_BYTES = 1 << 20;
 
   /**
-   * After so many files of a log each is twice as large as those before. The log is not cut while a
-   * large snapshot is written, and small files would become one for each entry.
+   * The segment size doubles with each multiple of this many segments. The log is not compacted
+   * while a large snapshot is being written, and a small segment size would produce one file per
+   * entry.
    */
   private static final int MANY_FILES = 100;
 
   private static final int MOST_DOUBLINGS = 24; // From one byte to SEGMENT_BYTES.
 
-  /** A longer beginning of a file is followed by as much again at least. */
+  /**
+   * If a segment's initial records exceed this size, the segment may grow to at least twice their
+   * size.
+   */
   private static final int LONG_HEAD_BYTES = 4 << 10;
 
   private final LogDirectory directory;
@@ -56,7 +66,7 @@ public final class LogStorage implements AutoCloseable {
   private final SnapshotDirectory snapshots;
   private final int segmentBytes;
 
-  /** How long the file that is written was when it had nothing but its beginning. */
+  /** The size of the current segment when it held only its header and initial records. */
   private long headBytes;
 
   private final int groupBytes;
@@ -64,20 +74,25 @@ public final class LogStorage implements AutoCloseable {
   private SegmentWriter writer;
   private DurableState state;
 
-  /** The log as it is written, and as it will be once the group that gathers is. */
+  /**
+   * The last entry written to disk. The next field is the last index including the group being
+   * assembled.
+   */
   private LogRecord.Start written;
 
   private long lastIndex;
 
-  /** The snapshot that is being written, and its file as long as that is not whole. */
+  /**
+   * The compaction in progress. The next field writes its snapshot, until that file is complete.
+   */
   private @Nullable Compaction compaction;
 
   private @Nullable SnapshotWriter unfinished;
 
-  /** By how much the log has grown since the last piece of a snapshot was written. */
+  /** The growth of the log since the last snapshot chunk was written. */
   private long grownBytes;
 
-  /** The newest snapshot that is durable. */
+  /** The index of the newest durable snapshot. */
   private long snapshotIndex;
 
   private long snapshotBytes;
@@ -85,7 +100,10 @@ public final class LogStorage implements AutoCloseable {
 
   private final LongSupplier clockNanos;
 
-  /** What is wrongly reported as durable while it waits here, where a kill loses it. */
+  /**
+   * Writes that an injected bug has reported as durable while they are only in memory, where a kill
+   * loses them.
+   */
   private final List<Effect.Persist> held = new ArrayList<>();
 
   private long heldBytes;
@@ -134,13 +152,14 @@ public final class LogStorage implements AutoCloseable {
   }
 
   /**
-   * Reads the log in a directory and begins a new incarnation of the node; that it has begun is
-   * durable when this returns.
+   * Recovers the log in a directory and starts a new incarnation of the node. The new incarnation
+   * number is durable when this method returns.
    *
-   * @param firstIncarnation where a disk begins to count that has nothing on it
-   * @param directory is closed with the storage, and where this fails
-   * @param entropy makes files tell their own bytes from copies of them; not to be foreseen
-   * @throws CorruptLogException if durable data is damaged
+   * @param directory closed when the storage is closed, or if this method fails
+   * @param firstIncarnation the incarnation number to use if the directory is empty
+   * @param entropy the source of the salts that distinguish a file's groups from copies of them;
+   *     must be unpredictable
+   * @throws CorruptLogException if durable data is corrupt
    */
   public static Opened open(
       LogDirectory directory,
@@ -164,7 +183,10 @@ public final class LogStorage implements AutoCloseable {
     }
   }
 
-  /** All of {@code batch} is durable when this returns. If it fails, all later writes do too. */
+  /**
+   * Writes {@code batch} and returns once all of it is durable. After a failure, all later writes
+   * fail too.
+   */
   public void write(List<Effect.Persist> batch) throws IOException {
     if (policy.keeps(Rule.SYNC_BEFORE_ACKNOWLEDGING)) {
       writeNow(batch);
@@ -214,7 +236,8 @@ public final class LogStorage implements AutoCloseable {
     for (Effect.Persist persist : batch) {
       if (persist.snapshot() != null) {
         if (persist.state() != null) {
-          group.add(new LogRecord.State(persist.state())); // No log is ever ahead of its term.
+          // The stored term must never lag behind the log.
+          group.add(new LogRecord.State(persist.state()));
         }
         append(group);
         group.clear();
@@ -275,8 +298,8 @@ public final class LogStorage implements AutoCloseable {
   private long enoughForAFile() {
     int doublings = Math.min(segments.count() / MANY_FILES, MOST_DOUBLINGS);
     long bytes = Math.min((long) segmentBytes << doublings, SEGMENT_BYTES);
-    // A file begins with the durable state. If that is long, files of little more would hold it
-    // over and over.
+    // Each segment starts with the durable state. If that is large, small segments would consist
+    // mostly of copies of it.
     return headBytes > LONG_HEAD_BYTES ? Math.max(bytes, 2 * headBytes) : bytes;
   }
 
@@ -287,9 +310,9 @@ public final class LogStorage implements AutoCloseable {
     grownBytes += headBytes;
   }
 
-  /** Lets a snapshot from elsewhere take the place of the whole log. */
+  /** Replaces the whole log with a snapshot received from another node. */
   private void restart(Snapshot snapshot) throws IOException {
-    giveUpSnapshot(); // It stands for less.
+    giveUpSnapshot(); // A local snapshot in progress covers fewer entries.
     unfinished = snapshots.begin(snapshot);
     while (unfinished.writeMore(0)) {}
     finish(unfinished, snapshot);
@@ -301,12 +324,14 @@ public final class LogStorage implements AutoCloseable {
   }
 
   /**
-   * Writes a piece of a snapshot beside the log, and returns whether there is more to do. The last
-   * thing to be done is to remove what the snapshot replaces. To be called again until then, or
-   * with another one that is newer; one that is older than what is there is left alone.
+   * Performs the next step of a compaction, and returns whether more steps remain. The steps write
+   * the snapshot in chunks, and the last one deletes the files that it replaces. The caller repeats
+   * the call until it returns false, or switches to a newer snapshot. A snapshot that is not newer
+   * than the stored one is ignored.
    *
-   * <p>A piece is at least as large as what the log has grown by since the one before. So the log
-   * grows by the size of the snapshot at most until that is whole, however much is written.
+   * <p>Each chunk is at least as large as the log's growth since the previous chunk. Whatever the
+   * write load, the log therefore grows by at most the snapshot's size before the snapshot is
+   * complete.
    */
   public boolean compactMore(Compaction wanted) throws IOException {
     checkWorks();
@@ -318,7 +343,10 @@ public final class LogStorage implements AutoCloseable {
     }
   }
 
-  /** A part of the snapshot; then its name; then what it replaces goes, with that name durable. */
+  /**
+   * Writes a chunk of the snapshot, and renames the file after the last one. The following call,
+   * when the rename is durable, deletes the files that the snapshot replaces.
+   */
   private boolean compactFurther(Compaction wanted) throws IOException {
     if (!wanted.equals(compaction)) {
       if (wanted.snapshot().index() <= snapshotIndex) {
@@ -347,7 +375,10 @@ public final class LogStorage implements AutoCloseable {
     return true;
   }
 
-  /** Removes what has only entries up to {@code index}; the segment that is written may, too. */
+  /**
+   * Deletes the segments that have no entries after {@code index}. A new segment is started first,
+   * so that the current one can be deleted too.
+   */
   private void dropUpTo(long index) throws IOException {
     beginSegment();
     segments.removeUpTo(index);
@@ -393,14 +424,14 @@ public final class LogStorage implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (directory) { // Its lock is given back last.
+    try (directory) { // Release the directory lock last.
       try {
         if (!held.isEmpty()) {
           flush();
         }
         giveUpSnapshot();
         if (failure == null) {
-          writer.cutRoom(); // Not synced: the next start cuts off what is left.
+          writer.cutRoom(); // Not synced: recovery truncates any remainder.
         }
       } finally {
         writer.close();
@@ -408,6 +439,9 @@ public final class LogStorage implements AutoCloseable {
     }
   }
 
-  /** A snapshot for the log's beginning; nodes that lag behind need entries after {@code index}. */
+  /**
+   * A request to replace a prefix of the log with a snapshot. Entries after {@code index} are
+   * retained for lagging nodes.
+   */
   public record Compaction(Snapshot snapshot, long index) {}
 }

@@ -17,10 +17,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory in memory, on a disk that takes its time: what is synced reaches the platter only
- * with the next {@link #reachPlatter}, and a crash before that tears it off somewhere. It has room
- * for {@value #MOST_FILES} files, of which {@value #MOST_OPEN} can be open at once: a log needs a
- * few, and one that leaks them comes to an end as on any machine, only sooner.
+ * An in-memory log directory that simulates a slow disk. Synced data becomes durable only at the
+ * next {@link #reachPlatter}, and a crash before that tears the write at a random point. The
+ * directory holds at most {@value #MOST_FILES} files, of which {@value #MOST_OPEN} can be open at
+ * once. A log needs only a few, so a leak fails as it would on a real machine, but sooner.
  */
 public final class MemoryDirectory implements LogDirectory {
 
@@ -39,11 +39,14 @@ public final class MemoryDirectory implements LogDirectory {
   private Runnable onSync = () -> {};
   private @Nullable Consumer<String> onChange;
 
-  /** The names after each change that was not synced, in order, while changes are told. */
+  /**
+   * The directory entries after each unsynced change, in order. Recorded only while a change
+   * listener is set.
+   */
   private final List<Map<String, Content>> changedNames = new ArrayList<>();
 
-  /** The files that are open. A crash closes them all. */
-  private Set<OpenFile> open = new HashSet<>(); // Only ever asked for one, or how many.
+  /** The open files. A crash closes all of them. */
+  private Set<OpenFile> open = new HashSet<>(); // Never iterated, so its order is irrelevant.
 
   private @Nullable Content damaged;
   private int damagedAt;
@@ -72,11 +75,12 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   /**
-   * Has {@code told} run right after each change of a file or a name, with a word for its kind; it
-   * may throw, as if power had failed there. So a sync does not wait for {@link #reachPlatter}
-   * then, and of changed names that were not synced a crash keeps the first ones.
+   * Sets a listener that is called after each change to a file or directory entry, with a
+   * description of the change. The listener may throw to simulate a power failure at that point.
+   * While it is set, a sync takes effect without waiting for {@link #reachPlatter}, and a crash
+   * keeps a prefix of the unsynced directory changes.
    *
-   * @param told null to end that
+   * @param told the listener, or null to remove it
    */
   public void tellChanges(@Nullable Consumer<String> told) {
     onChange = told;
@@ -109,7 +113,7 @@ public final class MemoryDirectory implements LogDirectory {
     changedNames.clear();
   }
 
-  /** Loses everything, as if another disk were in its place. Nothing may be open. */
+  /** Discards all contents, as if the disk were replaced. No file may be open. */
   public void erase() {
     names = new TreeMap<>();
     namesReachPlatter();
@@ -117,7 +121,10 @@ public final class MemoryDirectory implements LogDirectory {
     damaged = null;
   }
 
-  /** Takes back what was not durable, but for some beginning of what was written to each file. */
+  /**
+   * Simulates a crash, which discards everything that is not durable except a random prefix of the
+   * pending writes to each file.
+   */
   public void crash(RandomGenerator torn) {
     open = new HashSet<>();
     synced.clear();
@@ -128,9 +135,9 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   /**
-   * Changes a bit of what is durable, for {@link #repair} to change back. It is one that something
-   * durable follows: a reader of the file can tell that from a write that a crash interrupted. Does
-   * nothing where there is none.
+   * Flips one bit of durable data, which {@link #repair} restores. The bit is always followed by a
+   * later durable write, so that a reader can distinguish the corruption from a torn write. Does
+   * nothing if there is no such bit.
    */
   public void damage(RandomGenerator random) {
     for (Content content : names.values()) {
@@ -143,7 +150,7 @@ public final class MemoryDirectory implements LogDirectory {
     }
   }
 
-  /** Tells whether a bit of a file that is still there is not as it was written. */
+  /** Returns whether a file that still exists has a flipped bit. */
   public boolean isDamaged() {
     return damaged != null && names.containsValue(damaged);
   }
@@ -165,7 +172,7 @@ public final class MemoryDirectory implements LogDirectory {
     return List.copyOf(names.keySet());
   }
 
-  /** Returns how many bytes each file has, by its name. */
+  /** Returns the size of each file in bytes, keyed by name. */
   public Map<String, Integer> sizes() {
     Map<String, Integer> sizes = new TreeMap<>();
     names.forEach((name, content) -> sizes.put(name, content.size));
@@ -236,13 +243,15 @@ public final class MemoryDirectory implements LogDirectory {
     private int size;
     private int durableSize;
 
-    /** What is on the platter, once some of it was written over; null while that is as it was. */
+    /** A copy of the durable contents if some of them have been overwritten, otherwise null. */
     private byte @Nullable [] durable;
 
-    /** Where the bytes may begin to differ from those on the platter. */
+    /** The first offset at which the contents may differ from the durable contents. */
     private int changedFrom;
 
-    /** How many bytes lie before the last write that reached the platter as a whole. */
+    /**
+     * The offset of the last write that became durable in full. Corruption before it is detectable.
+     */
     private int provenBytes;
 
     void write(ByteBuffer source, int offset) {
@@ -261,7 +270,7 @@ public final class MemoryDirectory implements LogDirectory {
     void truncate(int newSize) {
       size = Math.min(size, newSize);
       changedFrom = Math.min(changedFrom, size);
-      provenBytes = 0; // What the last write was may be gone.
+      provenBytes = 0; // The last write may have been truncated away.
     }
 
     void flip(int offset, int bit) {
@@ -283,7 +292,7 @@ public final class MemoryDirectory implements LogDirectory {
     void crash(RandomGenerator torn) {
       int survives = changedFrom + torn.nextInt(size - changedFrom + 1);
       if (survives > durableSize) {
-        int proven = provenBytes; // What is torn proves nothing.
+        int proven = provenBytes; // A torn write does not advance provenBytes.
         size = survives;
         reachPlatter();
         provenBytes = proven;

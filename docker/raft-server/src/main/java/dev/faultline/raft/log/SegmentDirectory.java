@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The segments of a data directory, numbered without gaps from the first still needed. */
+/**
+ * The log segments of a data directory, numbered consecutively from the oldest one that is still
+ * needed.
+ */
 final class SegmentDirectory {
 
   private static final Logger log = LoggerFactory.getLogger(SegmentDirectory.class);
@@ -29,7 +32,7 @@ final class SegmentDirectory {
   private final RandomGenerator salts;
   private final NodePolicy policy;
 
-  /** The last entry of the log when each segment was begun. */
+  /** Maps each segment number to the last index of the log when that segment was started. */
   private final NavigableMap<Long, Long> starts = new TreeMap<>();
 
   SegmentDirectory(LogDirectory directory, RandomGenerator salts, NodePolicy policy) {
@@ -42,7 +45,10 @@ final class SegmentDirectory {
     return starts.size();
   }
 
-  /** Segments are removed in order, but a crash may bring back some of those that were gone. */
+  /**
+   * Returns the segment numbers after the last gap. Segments are deleted in order, but a crash may
+   * undo some of the deletions.
+   */
   private long[] afterLastGap() throws IOException {
     long[] numbers = numbers();
     int first = numbers.length - 1;
@@ -52,7 +58,9 @@ final class SegmentDirectory {
     return first <= 0 ? numbers : Arrays.copyOfRange(numbers, first, numbers.length);
   }
 
-  /** Removes what {@link #replay} left out, once it is certain that it is not needed. */
+  /**
+   * Deletes the segments that {@link #replay} skipped. Called once they are known not to be needed.
+   */
   void removeLeftOver() throws IOException {
     for (long number : numbers()) {
       if (!starts.containsKey(number)) {
@@ -61,7 +69,7 @@ final class SegmentDirectory {
     }
   }
 
-  /** Returns what is wrong if no snapshot stands for the entries before those that were read. */
+  /** Returns the exception for a log whose missing prefix is not covered by any snapshot. */
   CorruptLogException beginningMissing(long previousIndex) {
     long first = starts.firstKey();
     return first > 1
@@ -83,7 +91,7 @@ final class SegmentDirectory {
         .toArray();
   }
 
-  /** Makes the next segment; it exists with its first group {@code head}, or not at all. */
+  /** Atomically creates the next segment, with {@code head} as its first group. */
   SegmentWriter create(List<LogRecord> head, long lastIndex) throws IOException {
     long number = starts.isEmpty() ? 1 : starts.lastKey() + 1;
     long salt = salts.nextLong();
@@ -104,7 +112,7 @@ final class SegmentDirectory {
     }
   }
 
-  /** Removes segments that have only entries up to {@code index}; the last one stays. */
+  /** Deletes the segments that have no entries after {@code index}, except the last segment. */
   void removeUpTo(long index) throws IOException {
     while (starts.size() > 1 && starts.higherEntry(starts.firstKey()).getValue() <= index) {
       directory.delete(name(starts.pollFirstEntry().getKey()));
@@ -112,7 +120,7 @@ final class SegmentDirectory {
   }
 
   @Nullable SegmentWriter replay(LogReplay replay) throws IOException {
-    directory.delete(UNFINISHED); // It never was part of the log.
+    directory.delete(UNFINISHED); // It was never part of the log.
     long[] numbers = afterLastGap();
     if (numbers.length == 0) {
       return null;

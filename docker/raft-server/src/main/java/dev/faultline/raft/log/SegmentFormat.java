@@ -9,14 +9,20 @@ import org.jspecify.annotations.Nullable;
 
 final class SegmentFormat {
 
-  /** Since version 2 a segment begins with a {@link LogRecord.Start}; else it is as before. */
+  /**
+   * The format version. Version 2 differs from version 1 only in the {@link LogRecord.Start} at the
+   * start of each segment.
+   */
   static final int VERSION = 2;
 
   private static final int FIRST_VERSION = 1;
   static final int SEGMENT_HEADER_BYTES = 32;
   static final int GROUP_HEADER_BYTES = 16;
 
-  /** More than any group that is written, and not too much for a damaged length to allocate. */
+  /**
+   * The maximum size of a group body. It exceeds any valid group, and limits the allocation that a
+   * corrupt length can cause.
+   */
   static final int MAX_BODY_BYTES = 64 << 20;
 
   private static final long SEGMENT_MAGIC = 0x464c_5241_4654_4c47L; // "FLRAFTLG"

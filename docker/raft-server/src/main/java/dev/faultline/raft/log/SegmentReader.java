@@ -23,7 +23,7 @@ final class SegmentReader {
   private final ByteBuffer segment;
   final long salt;
 
-  /** Reads the whole segment. Only the last one may be torn at its end. */
+  /** Reads the whole segment into memory. Only the last segment may end with a torn write. */
   SegmentReader(LogFile file, Path path, Protocol protocol, long number, boolean last)
       throws IOException {
     this.path = path;
@@ -56,7 +56,7 @@ final class SegmentReader {
       try {
         record = LogRecord.read(body, protocol);
       } catch (IllegalArgumentException | BufferUnderflowException e) {
-        // The checksum is right, so these are the bytes that were written.
+        // The checksum matches, so this is not a torn write.
         throw new CorruptLogException(path, offset, "a record makes no sense: " + e.getMessage());
       }
       visitor.visit(record, offset);
@@ -72,14 +72,17 @@ final class SegmentReader {
     return EntryCodec.crc(body.duplicate()) == header.bodyCrc() ? body : null;
   }
 
-  /** Tells whether there is nothing from {@code offset} on but room for more. */
+  /** Returns whether the segment contains only preallocated zeros from {@code offset} onward. */
   boolean endsAt(long offset) {
     int start = Math.toIntExact(offset);
     int length = segment.limit() - start;
     return segment.slice(start, length).mismatch(ByteBuffer.allocate(length)) < 0;
   }
 
-  /** A bad group was durable once if anything was written behind it. */
+  /**
+   * Throws if the invalid group at {@code offset} is corrupt rather than torn. It must once have
+   * been durable if a later group or segment exists.
+   */
   private void refuseDamage(int offset) throws IOException {
     if (!last) {
       throw new CorruptLogException(

@@ -14,7 +14,7 @@ final class SegmentWriter implements AutoCloseable {
   private final long salt;
   private long endOffset;
 
-  /** Where the zeros end that lie ahead of the next group. */
+  /** The end offset of the preallocated zeros. */
   private long roomOffset;
 
   private ByteBuffer buffer;
@@ -65,7 +65,7 @@ final class SegmentWriter implements AutoCloseable {
     return buffer.clear();
   }
 
-  /** Cuts off the room, if there is any; returns whether there was. */
+  /** Truncates the preallocated space, and returns whether there was any. */
   boolean cutRoom() throws IOException {
     boolean hasRoom = roomOffset > endOffset;
     if (hasRoom) {
@@ -75,7 +75,10 @@ final class SegmentWriter implements AutoCloseable {
     return hasRoom;
   }
 
-  /** Ends the segment, so that another one can follow: only the last one may have room. */
+  /**
+   * Truncates and closes the segment so that another can follow. Only the last segment may have
+   * preallocated space.
+   */
   void finish() throws IOException {
     if (cutRoom()) {
       file.sync();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The snapshots of a data directory. One counts: the newest that is whole. */
+/** The snapshot files of a data directory. Only the newest intact one is used. */
 record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePolicy policy) {
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
@@ -27,8 +27,9 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
   private static final String UNFINISHED = "snap-next.tmp";
 
   /**
-   * Returns the newest snapshot that is whole and that the log, which has no entries up to {@code
-   * previousIndex}, goes on from. Only a log from entry 1 on may lack one.
+   * Returns the newest intact snapshot that covers {@code previousIndex}, the index before the
+   * log's first entry, or null if there is none. Only a log that starts at index 1 is valid without
+   * a snapshot.
    */
   @Nullable Snapshot newest(long previousIndex) throws IOException {
     CorruptLogException damage = null;
@@ -96,9 +97,8 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
     return "snap-" + SegmentDirectory.digits(snapshot.index()) + ".snap";
   }
 
-  // ---- the bytes of a snapshot's file: a header, and then groups as in a segment. The first group
-  // is what the protocol remembers, the others are the state machine's blocks, an empty one ends
-  // it.
+  // ---- file format: a header, then groups as in a segment. The first group is the protocol's
+  // metadata, the following ones are the state machine's blocks, and an empty group marks the end.
 
   static final int VERSION = 1;
   static final int HEADER_BYTES = 40;

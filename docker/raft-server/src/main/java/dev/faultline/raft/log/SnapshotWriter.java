@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 
-/** Writes a snapshot piece by piece, each synced before the next: the log gets in between. */
+/** Writes a snapshot file in chunks and syncs each one, so that log writes can be interleaved. */
 final class SnapshotWriter implements AutoCloseable {
 
   private final LogFile file;
 
-  /** Tells this file's groups from copies of them. */
+  /** Distinguishes this file's groups from copies of them. */
   private final long salt;
 
   private final Iterator<byte[]> blocks;
@@ -33,7 +33,10 @@ final class SnapshotWriter implements AutoCloseable {
     appendGroup(snapshot.protocolState());
   }
 
-  /** Writes a block, and more until they have {@code leastBytes}; tells whether some are left. */
+  /**
+   * Writes at least one block, continues until {@code leastBytes} are written, and syncs. Returns
+   * false once the file is complete.
+   */
   boolean writeMore(long leastBytes) throws IOException {
     long enough = endOffset + leastBytes;
     boolean more;

@@ -16,7 +16,10 @@ public class StorageException extends IOException {
     super(message, cause);
   }
 
-  /** Damage that no interrupted write explains: what the node once acknowledged may be gone. */
+  /**
+   * Indicates corruption that a torn write cannot explain. Data that the node acknowledged may be
+   * lost.
+   */
   public static final class CorruptLogException extends StorageException {
 
     private static final long serialVersionUID = 1L;

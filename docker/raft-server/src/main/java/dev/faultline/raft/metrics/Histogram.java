@@ -43,7 +43,7 @@ public final class Histogram {
           out, name + "_bucket", prefix + "le=\"" + bound + "\"", Long.toString(cumulative));
     }
     Metrics.sample(out, name + "_sum", labels, Metrics.number(sumSeconds.sum()));
-    // The same sum as the last bucket, not a fresh one: the format demands that the two agree.
+    // Reuse the last bucket's total, because the format requires the two to be equal.
     Metrics.sample(out, name + "_count", labels, Long.toString(cumulative));
   }
 }

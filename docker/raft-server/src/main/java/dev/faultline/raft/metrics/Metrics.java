@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
 /**
- * The metrics of one node in the Prometheus text format 0.0.4, in the order in which they were
- * registered. Those of one name but different labels share type and help. Thread-safe.
+ * The metric registry of one node, rendered in the Prometheus text format 0.0.4 in order of
+ * registration. Metrics with the same name and different labels share their type and help text.
+ * Thread-safe.
  */
 public final class Metrics {
 
@@ -30,7 +31,10 @@ public final class Metrics {
     return counter;
   }
 
-  /** {@code value} is asked for at every {@link #render}, by the thread that renders. */
+  /**
+   * Registers a gauge. {@code value} is evaluated at every {@link #render}, on the rendering
+   * thread.
+   */
   public void gauge(String name, String help, DoubleSupplier value) {
     gauge(name, help, Map.of(), value);
   }

@@ -1,13 +1,13 @@
 /**
- * The metrics of a node, for a monitoring system.
+ * The metrics that a node exposes to a monitoring system.
  *
  * <p>The names are etcd's ({@code etcd_server_has_leader}, {@code
- * etcd_disk_wal_fsync_duration_seconds} and so on), so that a dashboard or an alert written for
- * etcd also reads this server, and a comparison of the two needs no translation. Parts of the
- * server register what they own when they are made and keep the handle; there is no global
- * registry. Recording is safe from any thread and does not lock.
+ * etcd_disk_wal_fsync_duration_seconds} and so on), so dashboards and alerts written for etcd work
+ * with this server, and the two can be compared directly. Components register their metrics on
+ * construction and keep the handles. There is no global registry. Recording is thread-safe and
+ * lock-free.
  *
- * <p>Held by {@code MetricsTest}.
+ * <p>Tested by {@code MetricsTest}.
  */
 @NullMarked
 package dev.faultline.raft.metrics;

@@ -10,28 +10,31 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A node as an acceptor and as a learner. What it says about promises and proposals is on its disk
- * before.
+ * The acceptor and learner roles of a node. Promises and accepted proposals are durable before they
+ * are reported.
  *
- * <p>It is an acceptor of the basic algorithm for each slot. They share their promise, so that a
- * single answer promises for all slots, also for those of which no node has heard (Paxos Made
- * Simple, section 3).
+ * <p>This is a single-decree acceptor for every slot. All slots share one promised number, so one
+ * response makes a promise for all of them, including slots not yet in use (Paxos Made Simple,
+ * section 3).
  *
- * <p>The distinguished proposer counts for all who has accepted what, and tells with each request
- * how far it has learnt. Mostly that is enough: what a node has accepted under the same number is
- * what was chosen. It asks for the rest.
+ * <p>The leader is the distinguished learner: it counts acceptances, and each of its requests
+ * states up to which slot it has learned. That usually suffices, because a value that this node
+ * accepted under the same proposal number is the chosen one. The node requests any other values
+ * explicitly.
  */
 final class Acceptor {
 
   private final PaxosNode node;
 
-  /** No proposal below this number is accepted any more. */
+  /** The promised proposal number. Proposals with a lower number are rejected. */
   private long promised;
 
-  /** What was accepted last in each slot that the log on the disk does not reach. */
+  /** The last accepted proposal for each slot beyond the durable log. */
   private final NavigableMap<Long, Proposal<Entry>> accepted = new TreeMap<>();
 
-  /** The last sign of life that was answered, by its number and round. */
+  /**
+   * The proposal number of the last heartbeat that was answered. The next field holds its round.
+   */
   private long answeredNumber;
 
   private long answeredRound;
@@ -59,12 +62,12 @@ final class Acceptor {
     return List.copyOf(accepted.tailMap(slot, true).values());
   }
 
-  /** Returns what must be on the disk before this node says what it has promised or accepted. */
+  /** Returns the state that must be durable before this node reports a promise or an acceptance. */
   PaxosState state() {
     return new PaxosState(node.term(), promised, acceptedFrom(node.disk.durableSlot() + 1));
   }
 
-  /** Promises {@code number}, if the rules allow it; tells whether they do. */
+  /** Promises {@code number} if the policy allows it, and returns whether it does. */
   boolean promise(long number) {
     boolean promises = node.policy.promises(number, promised);
     if (promises && number != promised) {
@@ -75,8 +78,10 @@ final class Acceptor {
   }
 
   /**
-   * Phase 1b. Who has learnt more than the proposer tells it that first, and promises when it asks
-   * again: so a promise is about slots that are still open, and nothing chosen is proposed anew.
+   * Handles a prepare request (phase 1b). If this node has learned more than the proposer, it first
+   * sends the missing entries and promises only when asked again. A promise therefore covers only
+   * slots that this node considers undecided, and values that it knows to be chosen are not
+   * proposed again.
    */
   void onPrepare(NodeId from, MultiPaxosMessage.Prepare request) {
     if (node.isOverheard(from)) {
@@ -97,7 +102,7 @@ final class Acceptor {
     }
   }
 
-  /** Phase 2b, and the answer to a sign of life. */
+  /** Handles an accept request (phase 2b) or a heartbeat. */
   void onAccept(NodeId from, MultiPaxosMessage.Accept request) {
     long number = request.number();
     if (!node.policy.accepts(number, promised)) {
@@ -111,7 +116,8 @@ final class Acceptor {
     if (!request.entries().isEmpty()) {
       accept(from, request);
     } else if (number != answeredNumber || request.round() > answeredRound) {
-      // This says only that nothing higher was promised until now: no disk has to remember it.
+      // A heartbeat response states only that no higher number has been promised so far, so it
+      // needs no disk write.
       node.send(from, new MultiPaxosMessage.Accepted(number, List.of(), request.round()));
       answeredNumber = number;
       answeredRound = request.round();
@@ -165,9 +171,9 @@ final class Acceptor {
   }
 
   /**
-   * Tells {@code student} what is chosen from {@code slot} on, if anything is; if that is forgotten
-   * here, it gets a snapshot of what it has led to. This node itself has learnt while its question
-   * waited for the disk; it needs nothing but a reason to ask again.
+   * Sends {@code student} the chosen entries from {@code slot} onward, if there are any, or a
+   * snapshot if they have been compacted. If the student is this node, it learned them while its
+   * request was waiting for the disk, so it is sent an empty message that prompts it to ask again.
    */
   void teach(NodeId student, long slot) {
     if (slot > node.chosen.lastIndex()) {

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has learnt to be chosen. Slots may be decided in any order; the log goes up to the
- * first one that is not. No entry ever changes, but a snapshot may stand for the first ones.
+ * The entries that a node has learned are chosen. Slots may be decided in any order, and the log
+ * extends up to the first undecided one. Entries never change, but a snapshot may replace a prefix
+ * of them.
  */
 final class ChosenLog extends EntryLog {
 
@@ -21,7 +22,7 @@ final class ChosenLog extends EntryLog {
   ChosenLog(BootState boot) {
     super(boot.snapshot() == null ? 0 : boot.snapshot().index(), term(boot.snapshot()));
     if (!boot.log().isEmpty()) {
-      // No node asks for a term before the snapshot's.
+      // The term of an entry before the snapshot is never needed.
       restart(boot.log().getFirst().index() - 1, term(boot.snapshot()));
       entries.addAll(boot.log());
     }
@@ -50,7 +51,10 @@ final class ChosenLog extends EntryLog {
     closeGap();
   }
 
-  /** Returns entries from {@code from} on, as many as fit into {@code maxBytes}, one at least. */
+  /**
+   * Returns the entries starting at {@code from}, up to the first that brings their total size to
+   * {@code maxBytes}. The batch has at least one entry.
+   */
   List<Entry> batch(long from, int maxBytes) {
     long to = from - 1;
     long sizeBytes = 0;

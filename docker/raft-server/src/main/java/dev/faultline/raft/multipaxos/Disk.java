@@ -10,20 +10,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a node's disk has followed it, and the answers that wait for that. An answer leaves once
- * the state that it was given in, or a later one, is on the disk: to others the node is one that
- * wrote each of its states and was slow to speak.
+ * Tracks how much of a Paxos node's state is durable, and holds the messages that wait for a write.
+ * A message is sent once the state in which it was created, or a later one, is durable. To other
+ * nodes, this is indistinguishable from a slow node that persisted every state.
  *
- * <p>One write is under way at a time. What changes meanwhile is written together.
+ * <p>Only one write is in flight at a time. Changes made meanwhile are batched into the next.
  */
 final class Disk {
 
-  /** What is learnt is written along with the next promise, or after so many slots. */
+  /**
+   * Learned entries are written with the next change of acceptor state, or once this many are
+   * unwritten.
+   */
   private static final int MOST_UNWRITTEN = 256;
 
   private record Held(long change, NodeId to, MultiPaxosMessage message) {}
 
-  /** A write of all changes and of the log up to these. */
+  /** A write that covers the state changes up to {@code change} and the log up to {@code slot}. */
   private record Write(long sequence, long change, long slot) {}
 
   private final Deque<Held> held = new ArrayDeque<>();
@@ -31,7 +34,7 @@ final class Disk {
   private Write done;
   private @Nullable Write underWay;
 
-  /** One that is to take the place of the log with the next write, or null. */
+  /** A snapshot that replaces the log in the next write, or null. */
   private @Nullable Snapshot snapshot;
 
   Disk(long durableSlot) {
@@ -54,7 +57,7 @@ final class Disk {
     changes++;
   }
 
-  /** Keeps an answer until all that the node has promised and accepted by now is on the disk. */
+  /** Holds a message until everything that the node has promised and accepted so far is durable. */
   void hold(NodeId to, MultiPaxosMessage message) {
     held.addLast(new Held(changes, to, message));
   }

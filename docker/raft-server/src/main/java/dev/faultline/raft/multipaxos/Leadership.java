@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
-/** Phase 2: the slots that a distinguished proposer has proposed for under one number. */
+/** The state of the leader (distinguished proposer) in phase 2, for one proposal number. */
 final class Leadership {
 
-  /** A proposal that is not known to be chosen, and who has accepted it. */
+  /** A proposal that is not yet known to be chosen, and the acceptors that have accepted it. */
   private record Open(Entry entry, Set<NodeId> acceptors) {}
 
   private record Contact(long nanos, long round) {}
@@ -29,7 +29,7 @@ final class Leadership {
   private final ChosenLog chosen;
   private final long number;
 
-  /** The last slot that an earlier proposer may have had something chosen in. */
+  /** The last slot in which an earlier proposer may have had a value chosen. */
   private final long recoveredSlot;
 
   private final NavigableMap<Long, Open> open = new TreeMap<>();
@@ -39,7 +39,7 @@ final class Leadership {
   private long signNanos;
   private int unansweredSigns;
 
-  /** When a higher number was heard of first. */
+  /** The time at which an acceptor first reported a promise to a higher proposal number. */
   private long outbidNanos = Long.MAX_VALUE;
 
   private long lastSlot;
@@ -47,7 +47,9 @@ final class Leadership {
   private long toldSlot;
   private long openBytes;
 
-  /** The last slot that was sent before the last sign of life: what is open there may be lost. */
+  /**
+   * The last slot sent before the previous heartbeat. Undecided slots up to it are retransmitted.
+   */
   private long repeatableSlot;
 
   Leadership(PaxosNode node, Preparation prepared) {
@@ -61,7 +63,7 @@ final class Leadership {
     }
     prepared.unfinished(lastSlot + 1).forEach(this::add);
     if (lastSlot == 0) {
-      // Before any client asks, all can see that this cluster decides.
+      // Propose a no-op, so that all nodes see the cluster commit before any client request.
       add(new Entry(1, number, new Payload.NoOp()));
     }
     recoveredSlot = lastSlot;
@@ -167,7 +169,10 @@ final class Leadership {
     node.configuration().voters().forEach(acceptor -> node.send(acceptor, request));
   }
 
-  /** Asks whether no other was promised more meanwhile; reads that have come in wait for that. */
+  /**
+   * Starts a heartbeat round, which checks that no higher number was promised. Queued reads wait
+   * for it.
+   */
   private void beginRound() {
     reads.begin(node.policy.readSlot(chosen.lastIndex(), recoveredSlot), true);
   }
@@ -191,8 +196,9 @@ final class Leadership {
   }
 
   /**
-   * Goes on while a majority answers. If only a few nodes have promised a higher number, to a node
-   * that was cut off, a still higher one takes them along.
+   * Sends a heartbeat, or steps down if a majority has stopped responding. If a minority has
+   * promised a higher number, for example to a partitioned node, the leader reruns phase 1 with a
+   * still higher one to win it back.
    */
   void tick() {
     if (isUnheard()) {
@@ -204,13 +210,19 @@ final class Leadership {
     }
   }
 
-  /** Tells whether the lease is over. Signs of life are counted for that, since clocks may leap. */
+  /**
+   * Returns whether the leader's lease has expired. It counts unanswered heartbeats rather than
+   * elapsed time, because clocks may jump.
+   */
   private boolean isUnheard() {
     Duration silence = node.config().heartbeat().multipliedBy(unansweredSigns);
     return silence.compareTo(node.config().electionTimeout()) >= 0;
   }
 
-  /** The higher number's node may lead by now; then this node hears of it within a heartbeat. */
+  /**
+   * Records a rejection. If the proposer of the higher number has become leader, this node hears
+   * from it within one heartbeat interval.
+   */
   void refused(long promised) {
     if (number < promised) {
       outbidNanos = Math.min(outbidNanos, node.nowNanos());

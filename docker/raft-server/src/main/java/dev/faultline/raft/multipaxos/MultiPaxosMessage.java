@@ -13,27 +13,32 @@ public sealed interface MultiPaxosMessage extends Message {
 
   long number();
 
-  /** Something for the distinguished proposer alone. */
+  /** A message that only the leader (distinguished proposer) processes. */
   sealed interface ToProposer extends MultiPaxosMessage {}
 
-  /** Phase 1a, for {@code firstSlot} and all that follow. */
+  /** Phase 1a: requests a promise for {@code firstSlot} and all later slots. */
   record Prepare(long number, long firstSlot) implements MultiPaxosMessage {}
 
-  /** Phase 1b: tells all that its sender has accepted in those slots. */
+  /**
+   * Phase 1b: a promise, with all proposals that the sender has accepted in the requested slots.
+   */
   record Promise(long number, List<Proposal<Entry>> accepted) implements MultiPaxosMessage {}
 
   /**
-   * Phase 2a, a proposal for each entry's slot; without entries a sign of life. It tells how far
-   * the sender has learnt, and asks if it still is the distinguished proposer: an answer to {@code
-   * round} finishes the reads that waited for that.
+   * Phase 2a: proposes each entry for its slot, or serves as a heartbeat if there are none. {@code
+   * learnt} is the slot up to which the sender has learned. Responses echo {@code round}, which
+   * confirms the sender's leadership for the reads that wait for that round.
    */
   record Accept(long number, List<Entry> entries, long learnt, long round)
       implements MultiPaxosMessage {}
 
-  /** Phase 2b, to the distinguished proposer, which learns for all. */
+  /** Phase 2b: reports the accepted slots to the leader, which is the distinguished learner. */
   record Accepted(long number, List<Long> slots, long round) implements ToProposer {}
 
-  /** Refuses what was asked under {@code number}, for {@code promised} is higher. */
+  /**
+   * Rejects a request with proposal number {@code number}, because the higher number {@code
+   * promised} was promised.
+   */
   record Refused(long number, long promised) implements MultiPaxosMessage {}
 
   record LearnRequest(long number, long firstSlot) implements MultiPaxosMessage {}
@@ -46,8 +51,8 @@ public sealed interface MultiPaxosMessage extends Message {
 
   record ReadResponse(long number, long token, long slot) implements MultiPaxosMessage {}
 
-  // ---- as bytes: a type, the number, the fields in their order. No type is one of Raft's, so
-  // that servers which were told different protocols do not take each other's words.
+  // ---- serialization: the type, the proposal number, then the remaining fields. The types differ
+  // from Raft's, so that servers configured with different protocols reject each other's messages.
 
   byte PREPARE = 32;
   byte PROMISE = 33;

@@ -16,9 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node, in all of its roles: an acceptor always, and a proposer when it hears of no other. A
- * message to the node itself goes the same way as any other, so that its own acceptor is asked and
- * counted like everybody's.
+ * The Multi-Paxos state machine of one node. The node is always an acceptor, and becomes a proposer
+ * when it hears from no other. Messages to the node itself are handled like any others, so its own
+ * acceptor is queried and counted like the rest.
  */
 final class PaxosNode extends Participant implements Consensus, LeaderRoute {
 
@@ -28,19 +28,19 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
   private final Acceptor acceptor;
   private final Deque<MultiPaxosMessage> toSelf = new ArrayDeque<>();
 
-  /** The highest number that this node has heard of. */
+  /** The highest proposal number that this node has seen. */
   private long latest;
 
-  /** The distinguished proposer that was heard last. For a while, others must not outbid it. */
+  /** The leader that was last heard from. Other proposers are ignored while its lease lasts. */
   private @Nullable NodeId leaseholder;
 
-  /** Phase 1, while this node is a candidate. */
+  /** The phase 1 state while this node is a candidate, otherwise null. */
   private @Nullable Preparation preparation;
 
-  /** Phase 2, while it is the distinguished proposer. */
+  /** The phase 2 state while this node is the leader, otherwise null. */
   private @Nullable Leadership leadership;
 
-  /** Another node's snapshot, until the disk is free for it. */
+  /** A snapshot from another node, held until no disk write is in flight. */
   private @Nullable Snapshot arrived;
 
   PaxosNode(
@@ -86,7 +86,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case Input.Compact(long slot, long unused) ->
           chosen.compact(Math.min(slot, disk.durableSlot()));
       case Input.SnapshotReceived(Snapshot snapshot) -> arrived = snapshot;
-      case Input.MakeWay() -> {} // The others find out that it is gone.
+      case Input.MakeWay() -> {} // No leadership transfer: the others time out.
     }
   }
 
@@ -98,7 +98,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case MultiPaxosMessage.LearnRequest(var unused, long slot) -> acceptor.teach(from, slot);
       case MultiPaxosMessage.Learnt learnt -> {
         acceptor.onLearnt(from, learnt);
-        if (preparation != null) { // The sender promises once this is learnt.
+        if (preparation != null) { // The sender promises once this node has caught up.
           preparation.ask(from);
         }
       }
@@ -111,7 +111,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
         }
       }
       case MultiPaxosMessage.ToProposer toProposer -> {
-        if (leadership != null) { // Else its origin sends it again.
+        if (leadership != null) { // Otherwise the sender retries.
           leadership.take(from, toProposer);
         }
       }
@@ -138,7 +138,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     apply(chosen, chosen.lastIndex());
   }
 
-  /** Has the distinguished proposer go on, and sends what waited for the disk. */
+  /** Runs the leader's end-of-step work, and sends the messages whose disk write has completed. */
   private void advance() {
     if (leadership != null) {
       leadership.conclude();
@@ -167,7 +167,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     return snapshot(chosen, contents);
   }
 
-  // ---- numbers and roles
+  // ---- proposal numbers and roles
 
   @Override
   public long term() {
@@ -179,8 +179,8 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
   }
 
   /**
-   * Begins phase 1 under a number that no node has used. The node promises it to itself before it
-   * asks others: no later life takes the same.
+   * Starts phase 1 with an unused proposal number. The node durably promises that number to itself
+   * before it contacts others, so that no later incarnation reuses it.
    */
   void prepare() {
     int place = configuration().voters().headSet(self()).size();
@@ -205,7 +205,10 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     become(Role.FOLLOWER, newLeader, newLeader);
   }
 
-  /** Waits for {@code proposer}, which this node has made a promise to, to lead. */
+  /**
+   * Becomes a follower and waits for {@code proposer}, to which this node has made a promise, to
+   * become leader.
+   */
   void await(NodeId proposer) {
     become(Role.FOLLOWER, null, proposer.equals(leaseholder) ? proposer : null);
   }
@@ -219,14 +222,17 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     leaderHeard();
   }
 
-  /** Others are not listened to while one has its lease. That saves time; nothing rests on it. */
+  /**
+   * Returns whether to ignore {@code proposer} because another node holds the leader lease. This is
+   * an optimization and is not needed for safety.
+   */
   boolean isOverheard(NodeId proposer) {
     return !proposer.equals(self())
         && !proposer.equals(leaseholder)
         && (role() == Role.LEADER || (leaseholder != null && leaderIsFresh()));
   }
 
-  // ---- time
+  // ---- timers
 
   private void tick() {
     proposals().tick();
@@ -259,7 +265,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     return Math.min(roleDeadlineNanos(), requests);
   }
 
-  // ---- clients' requests
+  // ---- client requests
 
   @Override
   public long propose(NodeId leader, Payload.Command command) {

@@ -8,9 +8,9 @@ public interface PaxosPolicy extends NodePolicy, PaxosRules {
   PaxosPolicy SOUND = new PaxosPolicy() {};
 
   /**
-   * Returns the slot up to which a read must have seen the log: what the distinguished proposer has
-   * learnt, and what it found of earlier proposers, which may be chosen or not; proposing it again
-   * is what finishes that round.
+   * Returns the slot that a read must wait for. It covers the slots that the leader has learned and
+   * those that it recovered from earlier proposers. The latter may or may not be chosen, and are
+   * settled by proposing them again.
    */
   default long readSlot(long learnt, long recovered) {
     return Math.max(learnt, recovered);

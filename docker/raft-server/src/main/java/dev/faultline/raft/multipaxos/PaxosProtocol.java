@@ -10,7 +10,10 @@ import dev.faultline.raft.consensus.Protocol.Message;
 import dev.faultline.raft.requests.ProtocolConfig;
 import java.nio.ByteBuffer;
 
-/** Multi-Paxos as a {@link Protocol}. A policy other than {@code PaxosPolicy.SOUND} misbehaves. */
+/**
+ * The Multi-Paxos implementation of {@link Protocol}. Any policy but {@code PaxosPolicy.SOUND}
+ * injects a bug.
+ */
 public record PaxosProtocol(ProtocolConfig config, PaxosPolicy policy) implements Protocol {
 
   @Override

@@ -7,15 +7,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a node must not forget apart from its log: the highest number that it knows, its promise,
- * and what it accepted last in each slot that its log does not reach.
+ * The durable state of a Paxos node other than its log: the highest proposal number seen, the
+ * promised number, and the last accepted proposal for each slot beyond the log.
  */
 public record PaxosState(long latest, long promised, List<Proposal<Entry>> accepted)
     implements DurableState {
 
   public static final PaxosState INITIAL = new PaxosState(0, 0, List.of());
 
-  /** The first byte, which no state of a Raft node has. */
+  /** The first byte of the serialized state, which distinguishes it from a Raft node's state. */
   private static final byte MARK = 'P';
 
   public PaxosState {

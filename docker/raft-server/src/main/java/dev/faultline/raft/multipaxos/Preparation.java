@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Phase 1: asks all acceptors for promises under one number. */
+/** Phase 1 of Paxos: collects promises for one proposal number from all acceptors. */
 final class Preparation {
 
   final long number;
@@ -38,7 +38,7 @@ final class Preparation {
     }
   }
 
-  /** Takes a promise, and tells whether a majority has promised by now. */
+  /** Records a promise, and returns whether a majority has now promised. */
   boolean isDoneWith(NodeId from, MultiPaxosMessage.Promise promise) {
     if (promise.number() == number) {
       promises.put(from, promise.accepted());
@@ -47,10 +47,10 @@ final class Preparation {
   }
 
   /**
-   * Returns what has to be proposed from {@code firstSlot} on, before anything new: for each slot
-   * what the rules demand, given what a majority has told of it. Where no acceptor accepted
-   * anything but one did in a later slot, that is a command that does nothing: later ones must not
-   * wait for ever (Paxos Made Simple, section 3).
+   * Returns the entries that must be proposed from {@code firstSlot} onward before any new command.
+   * Each slot gets the value of the highest-numbered proposal that the promises reported. A gap
+   * before the last such slot is filled with a no-op, so that later slots do not wait forever
+   * (Paxos Made Simple, section 3).
    */
   List<Entry> unfinished(long firstSlot) {
     NavigableMap<Long, List<Proposal<Entry>>> bySlot = new TreeMap<>();

@@ -9,7 +9,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Turns what clients ask into events, as long as not too much is under way. Thread-safe. */
+/**
+ * Converts client requests into node events, and rejects them if too many are pending. Thread-safe.
+ */
 final class ClientRequests<R> implements ConsensusNode<R> {
 
   private static final int MAX_PROPOSALS = 5_000;
@@ -24,9 +26,10 @@ final class ClientRequests<R> implements ConsensusNode<R> {
   private final NodeMetrics metrics;
 
   /**
-   * Creates the way in.
+   * Creates the entry point for client requests.
    *
-   * @param maxHeldBytes how much may wait, unless the usual limit is lower
+   * @param maxHeldBytes the maximum total size of pending proposals, unless the built-in limit is
+   *     lower
    */
   ClientRequests(
       Predicate<NodeEvent<R>> intake,

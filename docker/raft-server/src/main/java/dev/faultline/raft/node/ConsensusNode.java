@@ -3,21 +3,23 @@ package dev.faultline.raft.node;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import java.util.concurrent.CompletionStage;
 
-/** A running node as its API layer sees it. Thread-safe; nothing blocks. */
+/** The interface that a running node offers to its API layer. Thread-safe and non-blocking. */
 public interface ConsensusNode<R> {
 
-  /** The largest command that is accepted; above etcd's limit for requests, 1.5 MiB. */
+  /** The maximum size of a command. It exceeds etcd's request limit of 1.5 MiB. */
   int MAX_COMMAND_BYTES = 4 << 20;
 
   /**
-   * Proposes {@code command}; completes with its result once it is applied here, or with a {@link
-   * DroppedException}. Stages complete on the node's own thread: continuations must be short.
+   * Proposes {@code command}. The stage completes with the command's result once it is applied on
+   * this node, or fails with a {@link DroppedException}. Stages complete on the node's thread, so
+   * continuations must be short.
    */
   CompletionStage<R> propose(byte[] command);
 
   /**
-   * Completes with an index once everything up to it is applied here, the index being at least what
-   * was committed anywhere when this was called (thesis, section 6.4); or with a {@link
+   * Requests a read index for a linearizable read (Raft thesis, section 6.4). The stage completes
+   * with an index once this node has applied the log up to it. That index covers every entry that
+   * was committed anywhere at the time of the call. The stage may instead fail with a {@link
    * DroppedException}.
    */
   CompletionStage<Long> readIndex();

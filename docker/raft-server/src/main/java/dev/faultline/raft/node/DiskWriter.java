@@ -19,22 +19,25 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log: everything that waits at once (group commit). What waits needs no bound:
- * consensus keeps those entries anyway.
+ * Writes the log, combining all pending writes into one (group commit). The queue needs no bound,
+ * because the protocol holds those entries in memory anyway.
  *
- * <p>Where the disk is quick the node's own thread writes, after what its step has sent; to wake
- * another one, and to be woken by it, takes as long as the sync. A thread of its own takes over
- * while the disk is slow, and while a snapshot is written; one of this node's own data comes part
- * by part between the others.
+ * <p>While the disk is fast, the node's thread writes directly after sending the messages of its
+ * step, because a handoff to another thread and back takes as long as the sync. A dedicated disk
+ * thread takes over while the disk is slow or a snapshot is being written. A locally taken snapshot
+ * is written in parts, interleaved with log writes.
  */
 final class DiskWriter {
 
-  /** What the thread does next; if it fails, nothing is ever written again. */
+  /** A task for the disk thread. If one fails, nothing is ever written again. */
   private interface Work {
     void run() throws Throwable;
   }
 
-  /** A heartbeat that is late by so much is still in time. */
+  /**
+   * The longest write that may block the node's thread. A heartbeat delayed this long is still on
+   * time.
+   */
   private static final long QUICK_NANOS = 2_000_000;
 
   private final LogStorage storage;
@@ -47,20 +50,26 @@ final class DiskWriter {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Thread thread;
 
-  /** What the node's thread has gathered, and writes or hands over as soon as it has time. */
+  /**
+   * The writes collected by the node's thread, which it performs or hands over after the current
+   * step.
+   */
   private List<Effect.Persist> gathered = new ArrayList<>();
 
-  /** What the thread has yet to do. While there is nothing, the storage is the node's. */
+  /**
+   * The number of tasks that the disk thread has not finished. While it is zero, the node's thread
+   * owns the storage.
+   */
   private final AtomicInteger handedOver = new AtomicInteger();
 
   private volatile boolean isQuick;
 
-  // Owned by the thread.
+  // Confined to the disk thread.
   private final List<Effect.Persist> batch = new ArrayList<>();
   private @Nullable Compaction compaction;
   private boolean stopped;
 
-  /** The last that was handed over, and may wait still. */
+  /** The sequence number of the last submitted write, which may still be pending. */
   private volatile long submitted;
 
   DiskWriter(
@@ -84,7 +93,7 @@ final class DiskWriter {
     thread.start();
   }
 
-  /** To be called by the node's thread, as {@link #submit(Compaction)} is. */
+  /** Queues a write. Like {@link #submit(Compaction)}, it must be called on the node's thread. */
   void submit(Effect.Persist persist) {
     submitted = persist.sequence();
     if (!policy.keeps(Rule.HAND_OVER_WRITES)) {
@@ -98,12 +107,17 @@ final class DiskWriter {
     }
   }
 
-  /** Its turn is after what was gathered before: no snapshot is ahead of the term on the disk. */
+  /**
+   * Queues a compaction behind the writes submitted earlier, so that a snapshot on disk never has a
+   * higher term than the stored one.
+   */
   void submit(Compaction next) {
     afterStep(() -> handOver(() -> compaction = next));
   }
 
-  /** Has the node do {@code work} after what its step says to peers and clients has been sent. */
+  /**
+   * Runs {@code work} on the node's thread after the step's messages to peers and clients are sent.
+   */
   private void afterStep(Runnable work) {
     node.execute(() -> node.execute(work));
   }
@@ -175,7 +189,7 @@ final class DiskWriter {
     }
   }
 
-  /** Writes what was submitted and ends the thread; an interrupt does not cut this short. */
+  /** Completes the submitted writes and stops the disk thread. Not interruptible. */
   void close() {
     CompletableFuture.runAsync(this::writeGathered, node).join();
     queue.add(() -> stopped = true);

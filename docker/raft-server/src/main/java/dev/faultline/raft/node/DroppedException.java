@@ -1,6 +1,9 @@
 package dev.faultline.raft.node;
 
-/** A node has given up what a client asked for. Has no stack trace: it is an answer. */
+/**
+ * Indicates that a node rejected or abandoned a client request. It is an expected outcome, so it
+ * has no stack trace.
+ */
 public final class DroppedException extends Exception {
 
   private static final long serialVersionUID = 1L;
@@ -25,7 +28,7 @@ public final class DroppedException extends Exception {
     return reason;
   }
 
-  /** Tells whether it is certain that the request never takes effect. */
+  /** Returns whether the request is guaranteed never to take effect. */
   public boolean isDefinite() {
     return definite;
   }

@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Node} with its log, driven by the tasks of a {@link Host}: the counterpart of {@link
- * NodeRuntime} where many nodes share one thread and a time that is made up. To end it, forget it
- * and its tasks.
+ * A {@link Node} and its log storage, driven by tasks scheduled on a {@link Host}. It is the
+ * counterpart of {@link NodeRuntime} for simulations, in which many nodes share one thread and a
+ * virtual clock. To stop it, discard it and its tasks.
  */
 public final class HostedNode<R> {
 
@@ -42,15 +42,18 @@ public final class HostedNode<R> {
 
     void send(NodeId to, Message message);
 
-    /** Tells whether a node with an empty disk comes into a cluster that exists. */
+    /** Returns whether a node that starts with an empty disk joins an existing cluster. */
     default boolean joins() {
       return false;
     }
 
-    /** Runs {@code task} once everything that was synced until now has reached the disk. */
+    /** Runs {@code task} once everything synced so far has reached the disk. */
     void onceDurable(Runnable task);
 
-    /** Begins the node's part in its protocol, which a host may watch; to be asked once. */
+    /**
+     * Creates the node's protocol state machine, which a host may wrap in order to observe it.
+     * Called once.
+     */
     default Consensus begin(BootState boot, Supplier<Consensus> consensus) {
       return consensus.get();
     }
@@ -124,7 +127,7 @@ public final class HostedNode<R> {
       host.send(to, message);
     }
 
-    /** Writes together what comes while the disk is busy. */
+    /** Queues a write. Writes that arrive while the disk is busy are batched. */
     @Override
     public void persist(Effect.Persist persist) {
       unwritten.add(persist);

@@ -26,22 +26,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node as one object that is stepped: consensus, the clients that wait for it, and the replicated
- * data. It has no thread, clock, disk or network of its own, so that its driver decides what
- * happens when: {@link NodeRuntime} with threads, a test with a list of events. Owned by one
- * thread.
+ * A node that is driven by explicit steps. It combines the consensus protocol, the pending client
+ * requests and the replicated state machine. It has no thread, clock, disk or network of its own,
+ * so its driver controls the order of events: {@link NodeRuntime} uses threads, and a test uses a
+ * list of events. Confined to one thread.
  */
 public final class Node<R> {
 
-  /** Takes what a node sends and writes. Nothing here may wait. */
+  /** Receives a node's outgoing messages and disk writes. Its methods must not block. */
   public interface World {
 
     void send(NodeId to, Message message);
 
-    /** {@link NodeEvent.Persisted} says when it is durable, in order with all else. */
+    /**
+     * Starts a write, in order with all others. {@link NodeEvent.Persisted} reports when it is
+     * durable.
+     */
     void persist(Effect.Persist persist);
 
-    /** {@link NodeEvent.Compacted} says when it is durable; it is written beside all else. */
+    /**
+     * Starts writing a snapshot in the background. {@link NodeEvent.Compacted} reports when it is
+     * durable.
+     */
     void compact(Compaction compaction);
   }
 
@@ -85,8 +91,9 @@ public final class Node<R> {
   }
 
   /**
-   * Takes what has happened, in order, and does what follows from it. If this fails, an invariant
-   * or the state machine is broken: the node must be {@linkplain #end ended}.
+   * Processes the events in order and executes the resulting effects. An exception means that an
+   * invariant was violated or the state machine failed, and the node must then be {@linkplain #end
+   * stopped}.
    */
   public void step(List<NodeEvent<R>> events, long nowNanos, long entropy) {
     var inputs = new ArrayList<Input>(events.size() + 1);
@@ -99,7 +106,7 @@ public final class Node<R> {
     for (byte[] command : stateMachine.due(nowNanos, status)) {
       inputs.add(new Input.Propose(proposals.add(new CompletableFuture<>()), command));
     }
-    // After what came in: a heartbeat that waits here must count before the time without one does.
+    // Tick last, so that a queued heartbeat is processed before the election timeout is checked.
     if (consensus.nextDeadlineNanos() <= nowNanos) {
       inputs.add(new Input.Tick());
     }
@@ -157,7 +164,7 @@ public final class Node<R> {
     } else if (duplicate) {
       stateMachine.skip(entry.index(), entry.term());
       if (isOwn(id)) {
-        drop(id.sequence(), false); // Answers the client, unless another copy has.
+        drop(id.sequence(), false); // No-op if another copy has already answered the client.
       }
     } else {
       R result = stateMachine.apply(entry.index(), entry.term(), command);
@@ -189,7 +196,10 @@ public final class Node<R> {
     }
   }
 
-  /** Returns the node as its clients see it; {@code intake} returns false once it has ended. */
+  /**
+   * Returns the client interface of this node. {@code intake} must return false once the node has
+   * stopped.
+   */
   public ConsensusNode<R> clients(Predicate<NodeEvent<R>> intake) {
     return new ClientRequests<>(intake, this::status, maxHeldBytes, metrics);
   }
@@ -227,17 +237,20 @@ public final class Node<R> {
 
     record Arrived<R>(NodeId from, Message message) implements NodeEvent<R> {}
 
-    @SuppressWarnings("ArrayRecordComponent") // Handed through; events are never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; events are never compared.
     record Proposed<R>(byte[] command, CompletableFuture<R> answer) implements NodeEvent<R> {}
 
     record ReadAsked<R>(CompletableFuture<Long> answer) implements NodeEvent<R> {}
 
     record Persisted<R>(long sequence) implements NodeEvent<R> {}
 
-    /** The node is to end soon, and not to lead then. */
+    /** Announces that the node is about to shut down, and should transfer its leadership first. */
     record Ending<R>() implements NodeEvent<R> {}
 
-    /** A snapshot is on the disk; entries up to {@code index} may be gone from the log. */
+    /**
+     * Reports that a snapshot is durable. Entries up to {@code index} may have been removed from
+     * the log.
+     */
     record Compacted<R>(long snapshotIndex, long index, long sizeBytes) implements NodeEvent<R> {
 
       Compacted(Compaction done, long sizeBytes) {

@@ -2,7 +2,7 @@ package dev.faultline.raft.node;
 
 import java.util.function.LongSupplier;
 
-/** The monotonic clock that a node goes by. Tests make it go too fast or too slowly, never back. */
+/** A node's monotonic clock. Tests can make it run fast or slow, but never backward. */
 public final class NodeClock {
 
   private record Pace(double rate, long sinceNanos, long shownNanos) {
@@ -28,14 +28,14 @@ public final class NodeClock {
     return pace.at(system.getAsLong());
   }
 
-  /** Returns how long it takes by the system's clock until this one shows {@code dueNanos}. */
+  /** Returns the system clock time, in nanoseconds, until this clock reaches {@code dueNanos}. */
   long nanosUntil(long dueNanos) {
     long left = Math.max(0, dueNanos - nanoTime());
     double rate = pace.rate();
     return rate == 1 ? left : (long) Math.ceil(left / rate);
   }
 
-  /** Makes it go {@code rate} times as fast as it should from now on; 1 is right. */
+  /** Makes this clock run at {@code rate} times the speed of the system clock from now on. */
   public synchronized void go(double rate) {
     long nowNanos = system.getAsLong();
     pace = new Pace(rate, nowNanos, pace.at(nowNanos));

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The settings of a node that are not its protocol's.
+ * The protocol-independent configuration of a node.
  *
- * @param firstMembers those that the cluster began with; others may be among its peers
- * @param joins whether the node comes into a cluster that exists, if its disk is empty
- * @param fsyncDelay how much longer syncs take
+ * @param firstMembers the initial members of the cluster; the node's peers may include others
+ * @param joins whether the node joins an existing cluster if its disk is empty
+ * @param fsyncDelay an artificial delay added to each sync
  */
 public record NodeConfig(
     TransportConfig transport,
@@ -26,15 +26,16 @@ public record NodeConfig(
   }
 
   /**
-   * When a node gives up the beginning of its log; etcd's names and defaults.
+   * Controls snapshots and log compaction, with etcd's names and defaults.
    *
-   * @param count after how many applied entries a snapshot is written; later where the data are
-   *     large, else a busy node would write little else
-   * @param catchUpEntries how many the log keeps before that, for followers that lag behind
-   * @param maxPartBytes what ends a file of the log at the latest, as long as there are few: its
-   *     beginning goes file by file
-   * @param maxHeldBytes the most bytes that clients' writes take which wait, and what the log keeps
-   *     for followers, unless other limits are lower
+   * @param count the number of applied entries between snapshots; the interval is longer if the
+   *     data is large, because a busy node would otherwise write little but snapshots
+   * @param catchUpEntries the number of entries before a snapshot that are retained for lagging
+   *     followers
+   * @param maxPartBytes the size at which a log segment is rolled over, as long as there are few
+   *     segments; compaction removes whole segments
+   * @param maxHeldBytes the maximum size of pending client writes, and of the entries retained for
+   *     followers, unless other limits are lower
    */
   public record SnapshotConfig(
       long count, long catchUpEntries, int maxPartBytes, int maxHeldBytes) {

@@ -4,7 +4,9 @@ import dev.faultline.raft.node.Node.NodeEvent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Steps a node with all that has come in since the last step, and when its time comes. */
+/**
+ * Steps a node with all events received since the last step, and whenever its deadline is reached.
+ */
 final class NodeLoop<R> {
 
   interface Timing {
@@ -21,7 +23,9 @@ final class NodeLoop<R> {
   private final Runnable step = this::step;
   private List<NodeEvent<R>> events = new ArrayList<>();
 
-  /** The list of the last step, which is used again: there are as many steps as messages. */
+  /**
+   * The event list of the previous step. It is reused because there can be one step per message.
+   */
   private List<NodeEvent<R>> taken = new ArrayList<>();
 
   private long wakesNanos = Long.MAX_VALUE;
@@ -47,7 +51,10 @@ final class NodeLoop<R> {
     wakeInTime();
   }
 
-  /** A deadline moves on with every heartbeat: the clock is set anew only when it has rung. */
+  /**
+   * Schedules a wake-up for the node's next deadline. Every heartbeat postpones the deadline, so
+   * the timer is moved to a later time only after it has fired.
+   */
   void wakeInTime() {
     long deadlineNanos = node.nextDeadlineNanos();
     if (deadlineNanos < wakesNanos) {
@@ -58,7 +65,7 @@ final class NodeLoop<R> {
 
   private void wake(long setForNanos) {
     if (setForNanos != wakesNanos) {
-      return; // An earlier deadline came up after this one was set.
+      return; // This timer was superseded by an earlier deadline.
     }
     wakesNanos = Long.MAX_VALUE;
     if (node.nextDeadlineNanos() <= timing.nowNanos()) {

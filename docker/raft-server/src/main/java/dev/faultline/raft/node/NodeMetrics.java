@@ -78,7 +78,7 @@ public final class NodeMetrics {
     count("receive", "From", from);
   }
 
-  /** Node's thread only. */
+  /** Counts a snapshot transfer. Must be called on the node's thread. */
   private void count(String way, String label, NodeId peer) {
     transfers
         .computeIfAbsent(
@@ -91,7 +91,7 @@ public final class NodeMetrics {
         .increment();
   }
 
-  /** Counts, as etcd does, each time another node than before is seen to lead. */
+  /** Counts a leader change, as etcd does, if {@code leader} differs from the last known leader. */
   void leaderIs(@Nullable NodeId leader) {
     if (leader != null && !leader.equals(lastLeader)) {
       leaderChanges.increment();

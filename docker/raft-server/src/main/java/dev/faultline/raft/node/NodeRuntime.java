@@ -32,7 +32,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node with threads, a disk and a network of its own. Thread-safe. */
+/** Runs a node with real threads, disk and network. Thread-safe. */
 public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(NodeRuntime.class);
@@ -49,7 +49,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   private final ClientRequests<R> requests;
   private final FatalErrorHandler onFatal;
 
-  /** Jitter only: what matters is that no two nodes draw alike. */
+  /** Used only for jitter, so it merely has to differ between nodes. */
   private final RandomGenerator entropy = new SplittableRandom(new SecureRandom().nextLong());
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -102,7 +102,10 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
         new ClientRequests<>(this::take, () -> status, config.snapshots().maxHeldBytes(), metrics);
   }
 
-  /** Safe from any thread. Peers wait in their sockets; {@link ClientRequests} bounds clients. */
+  /**
+   * Submits an event from any thread, and returns false if the node has stopped. The queue needs no
+   * bound: peer messages wait in their sockets, and {@link ClientRequests} limits client requests.
+   */
   private boolean take(NodeEvent<R> event) {
     if (!takesEvents) {
       return false;
@@ -127,7 +130,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
-  /** Runs a part of the node's work, on its thread. After an error there is no more of it. */
+  /** Runs a task on the node's thread. After a failure, no further tasks are run. */
   private void run(Runnable work) {
     if (ended.isDone()) {
       return;
@@ -156,7 +159,10 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
-  /** A class, since there are many: C1 has the VM make each lambda that captures anything. */
+  /**
+   * A class rather than a lambda because it is allocated often, and C1 allocates capturing lambdas
+   * through a call into the VM.
+   */
   private final class Work implements Runnable {
 
     private final Runnable work;
@@ -214,10 +220,11 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   }
 
   /**
-   * Starts a node; it goes on from what its data directory holds.
+   * Starts a node, recovering its state from its data directory.
    *
-   * @param stateMachine empty; the log is applied to it from the start, or from a snapshot on
-   * @throws java.net.BindException if the peer address is taken
+   * @param stateMachine an empty state machine, to which the snapshot, if any, and the log are
+   *     applied
+   * @throws java.net.BindException if the peer address is in use
    */
   public static <R> NodeRuntime<R> start(
       NodeConfig config,
@@ -238,7 +245,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     try {
       var runtime = new AtomicReference<NodeRuntime<R>>();
       var metrics = new NodeMetrics(registry);
-      // The port first: a node that cannot listen has not begun an incarnation.
+      // Bind first, so that a node that cannot listen does not start an incarnation.
       transport =
           new PeerTransport(
               config.transport(),
@@ -303,18 +310,20 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     return requests.readIndex();
   }
 
-  /** Returns how the node stands: as of now to its own thread, else after its last step. */
+  /**
+   * Returns the node's status: the current one on the node's thread, otherwise as of the last step.
+   */
   @Override
   public ConsensusStatus status() {
     return thread.inEventLoop() ? node.status() : status;
   }
 
-  /** Lets another node lead, if this one does and any other can. */
+  /** Transfers leadership, if this node is the leader and another node can take over. */
   public void makeWay() {
     take(new NodeEvent.Ending<>());
   }
 
-  /** Returns the node's thread: clients that are served on it cost no changes of threads. */
+  /** Returns the node's event loop. Serving clients on it avoids thread handoffs. */
   public EventLoop thread() {
     return thread;
   }
@@ -330,7 +339,10 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
-  /** Stops the node: what was written is on the disk, what waits fails. Not for its own threads. */
+  /**
+   * Stops the node. Submitted writes are made durable and pending requests fail. Must not be called
+   * from the node's own threads.
+   */
   @Override
   public void close() throws IOException {
     if (!closed.compareAndSet(false, true)) {
@@ -349,8 +361,9 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   public interface FatalErrorHandler {
 
     /**
-     * Ends the process, usually; when it returns, the node stays silent. Called once at most, by
-     * one of the node's own threads, which must not close it.
+     * Handles a fatal error, usually by terminating the process. If it returns, the node stays
+     * unresponsive. It is called at most once, on one of the node's threads, and must not close the
+     * node.
      */
     void fatal(String message, Throwable cause);
   }

@@ -10,42 +10,45 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Sends snapshots to nodes that lack what the log has no more, part by part: the next one when the
- * last has arrived. When an answer is late and the protocol says once more that a snapshot is
- * needed, the part is sent that the receiver asked for last, be it an earlier one: the receiver may
- * have lost what it had. A late answer costs one part too many then, and never the transfer. Owned
- * by the node's thread.
+ * Sends snapshots to nodes that need compacted entries, one part at a time (stop-and-wait). If an
+ * acknowledgement is overdue when the protocol again reports that a snapshot is needed, the part
+ * that the receiver last requested is sent. That may be an earlier part, because the receiver may
+ * have lost its progress. A stale acknowledgement therefore costs one extra part, but never fails
+ * the transfer. Confined to the node's thread.
  */
 final class SnapshotSender {
 
   /**
-   * How long the answer to an empty part takes at most, most likely. A part is sent again after
-   * that, so where many are lost this decides how long a transfer of many small parts takes.
+   * The retransmission timeout for an empty part. On a lossy link, it determines how long a
+   * transfer of many small parts takes.
    */
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** How long each byte adds to that at first: a link has at least 10 MB a second, most likely. */
+  /** The initial addition to the timeout per byte, which assumes a link of at least 10 MB/s. */
   private static final long NANOS_FOR_EACH_BYTE = 100;
 
   /**
-   * From what size on a part tells how much longer a slow link takes, so that it does not carry
-   * each of them twice. How long a smaller one takes is up to chance.
+   * The minimum size of a part from which the link speed is estimated, so that a slow link does not
+   * carry every part twice. The timing of smaller parts is too noisy.
    */
   private static final int TELLING_BYTES = 64 << 10;
 
-  /** How long a lost part can hold up a transfer, however slow the link was before. */
+  /** The maximum retransmission timeout, however slow the link has been. */
   private static final long MOST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * For how long after an answer the log keeps what follows the snapshot: a node that got it needs
-   * those entries next. One that does not answer must not hold the log for ever.
+   * How long after the last acknowledgement the log retains the entries that follow the snapshot,
+   * which the receiver needs next. An unresponsive receiver must not block compaction forever.
    */
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** After how long without an answer a transfer is begun anew, if it is still needed. */
+  /**
+   * How long a transfer may go unacknowledged before it is discarded, and restarted if still
+   * needed.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Bits of a transfer's number that count the transfers of one incarnation. */
+  /** The number of low bits of a transfer ID that count the transfers within one incarnation. */
   private static final int COUNTER_BITS = 32;
 
   private final Node.World world;
@@ -61,7 +64,7 @@ final class SnapshotSender {
     private SnapshotMessage.Part part;
     private int wanted;
 
-    /** When the part that is under way was sent first. */
+    /** The time at which the current part was first sent. */
     private long begunNanos;
 
     private long sentNanos;
@@ -87,7 +90,10 @@ final class SnapshotSender {
       return Math.min(ANSWER_NANOS + part.bytes().length * nanosForEachByte, MOST_ANSWER_NANOS);
     }
 
-    /** Learns how long the part has taken, all copies of it included; the next one begins. */
+    /**
+     * Updates the link speed estimate from the time that the current part took, including
+     * retransmissions, and starts timing the next part.
+     */
     void arrived(long nowNanos) {
       int sizeBytes = part.bytes().length;
       if (sizeBytes >= TELLING_BYTES) {
@@ -136,8 +142,9 @@ final class SnapshotSender {
   }
 
   /**
-   * Sends what {@code from} wants next, at once if it is news. Else the answer may be late or
-   * repeated, and to send a part for each would double all that follow.
+   * Handles an acknowledgement from {@code from}. The requested part is sent immediately only if it
+   * is a new one. Otherwise the acknowledgement may be stale or duplicated, and responding to it
+   * would duplicate all later parts.
    */
   void wanted(NodeId from, SnapshotMessage.Wanted wanted, long nowNanos) {
     Transfer transfer = transfers.get(from);
@@ -152,7 +159,10 @@ final class SnapshotSender {
     }
   }
 
-  /** Returns the last entry that the log may forget for the sake of those who get a snapshot. */
+  /**
+   * Returns the highest index that can be compacted without discarding entries that a snapshot
+   * receiver needs next.
+   */
   long forgettable(long nowNanos) {
     transfers.values().removeIf(transfer -> nowNanos - transfer.answeredNanos > PATIENCE_NANOS);
     return transfers.values().stream()

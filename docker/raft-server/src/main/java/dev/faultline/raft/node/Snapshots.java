@@ -25,32 +25,33 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's snapshots: those that take the place of its log's beginning, those that it sends, and
- * the one that it gets. All are made between two steps, when the state machine has applied exactly
- * what consensus says. Owned by the node's thread.
+ * Manages a node's snapshots: those that compact its log, those that it sends, and those that it
+ * receives. Snapshots are taken between steps, when the state machine has applied exactly the
+ * entries that the protocol considers applied. Confined to the node's thread.
  */
 public final class Snapshots {
 
   /**
-   * By which part of the last snapshot's size the log grows at least until the next one (Raft
-   * thesis, section 5.1.3): all snapshots together take a few times what the log did.
+   * The next snapshot is taken only after the log has grown by the size of the last one divided by
+   * this number (Raft thesis, section 5.1.3). This bounds snapshot writes to a small multiple of
+   * log writes.
    */
   private static final int GROWTH_DIVISOR = 4;
 
-  /** About what an entry takes in the log beside its command. */
+  /** The approximate size of a log entry, excluding its command. */
   private static final int ENTRY_BYTES = 64;
 
   /**
-   * How much of the log is kept for nodes that lag behind, at most; or as much as the last snapshot
-   * takes, if that is more. A node that takes in more than the clients write then catches up: it
-   * has the snapshot before the log has grown by as much.
+   * The maximum size of the log retained for lagging nodes, unless the last snapshot is larger, in
+   * which case its size applies. A node that receives data faster than clients write it can then
+   * catch up, because it has the snapshot before the log has grown by that much.
    */
   private static final long MOST_KEPT_BYTES = 16 << 20;
 
-  /** How much lies between two entries of which it is known how far back in the log they are. */
+  /** The distance in bytes between marks, which map log indexes to byte positions. */
   private static final long MARK_BYTES = 1 << 20;
 
-  /** An entry, and how much all that were applied up to it take in the log. */
+  /** A log index, and the total size of all entries applied up to it. */
   private record Mark(long index, long appliedBytes) {}
 
   private final Consensus consensus;
@@ -67,10 +68,13 @@ public final class Snapshots {
   private long appliedIndex;
   private long appliedBytes;
 
-  /** What was applied when the last snapshot was made. */
+  /** The value of {@code appliedBytes} when the last snapshot was taken. */
   private long lastAppliedBytes;
 
-  /** From where on the log is kept for nodes that lag behind, at most. */
+  /**
+   * Marks in log order. The first is the earliest point from which the log is retained for lagging
+   * nodes.
+   */
   private final Deque<Mark> marks = new ArrayDeque<>(List.of(new Mark(0, 0)));
 
   private boolean writing;
@@ -115,7 +119,7 @@ public final class Snapshots {
     }
   }
 
-  /** Returns the last entry that is kept for nobody. */
+  /** Returns the highest index that is too old to be retained for any follower. */
   private long tooOld() {
     long most = Math.max(Math.min(MOST_KEPT_BYTES, config.maxHeldBytes()), lastSizeBytes);
     while (appliedBytes - marks.getFirst().appliedBytes() > most) {
@@ -147,12 +151,12 @@ public final class Snapshots {
 
   Input written(NodeEvent.Compacted<?> done, long nowNanos) {
     metrics.snapshots.record(nowNanos - begunNanos);
-    if (done.snapshotIndex() == lastIndex) { // Else another one has taken its place meanwhile.
+    if (done.snapshotIndex() == lastIndex) { // Otherwise a newer snapshot has replaced it.
       writing = false;
       lastSizeBytes = done.sizeBytes();
     }
-    // What a node that gets a snapshot needs next is kept in memory only: it has to ask another
-    // leader for another snapshot in any case.
+    // The entries that a snapshot receiver needs next are retained in memory only. After a leader
+    // change it has to request a new snapshot anyway.
     long tooOld = Math.min(tooOld(), done.index());
     return new Input.Compact(
         Math.clamp(sender.forgettable(nowNanos), tooOld, done.index()), tooOld);
@@ -164,7 +168,7 @@ public final class Snapshots {
         && appliedBytes - lastAppliedBytes >= lastSizeBytes / GROWTH_DIVISOR) {
       writing = true;
       Snapshot snapshot = consensus.snapshot(stateMachine.contents());
-      if (snapshot != null) { // Else the protocol makes none, and is not asked again.
+      if (snapshot != null) { // Null means no snapshot support; do not ask again.
         begunNanos = nowNanos;
         lastIndex = snapshot.index();
         lastAppliedBytes = appliedBytes;
@@ -193,9 +197,9 @@ public final class Snapshots {
   }
 
   /**
-   * Puts snapshots together that other nodes send. Several may do so at once, such as the acceptors
-   * that a proposer asks in vain; each one's parts are kept apart, so that none begins anew because
-   * of another. Owned by the node's thread.
+   * Reassembles snapshots from other nodes. Several may send at once, such as Paxos acceptors that
+   * have compacted what a proposer asks for. Parts are kept per sender, so that transfers do not
+   * restart each other. Confined to the node's thread.
    */
   static final class SnapshotReceiver {
 
@@ -236,8 +240,9 @@ public final class Snapshots {
       }
       byte[] protocolState = transfer.parts.getFirst();
       List<byte[]> contents = List.copyOf(transfer.parts.subList(1, transfer.parts.size()));
-      transfer.parts = List.of(); // What comes again is answered, and not kept.
-      // Others go on only if a snapshot is still needed.
+      // Duplicate parts are still acknowledged, but not stored. Other transfers are dropped, and
+      // restart only if a snapshot is still needed.
+      transfer.parts = List.of();
       transfers.keySet().removeIf(node -> !node.equals(from));
       return new Snapshot(part.index(), part.term(), protocolState, contents);
     }
@@ -250,8 +255,11 @@ public final class Snapshots {
 
     long transfer();
 
-    /** The first part is what the protocol remembers, the others are blocks of contents. */
-    @SuppressWarnings("ArrayRecordComponent") // Handed through; messages are never compared.
+    /**
+     * One part of a snapshot. Part 0 is the protocol's metadata, and the others are blocks of the
+     * contents.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; messages are never compared.
     record Part(long transfer, long index, long term, int number, boolean last, byte[] bytes)
         implements SnapshotMessage {}
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The replicated data that a committed log is applied to. Deterministic: the same commands in the
- * same order give the same results. Called by one thread, in log order.
+ * The replicated state machine to which committed entries are applied. It must be deterministic:
+ * the same commands in the same order produce the same results. Called by one thread, in log order.
  */
 public interface StateMachine<R> {
 
@@ -15,19 +15,22 @@ public interface StateMachine<R> {
   void skip(long index, long term);
 
   /**
-   * Returns everything that the commands until now have led to, in blocks of a megabyte or so.
-   * Later commands leave it as it is; it may be gone through more than once, and by any thread.
-   * Nodes that have applied the same have the same bytes.
+   * Returns a snapshot of the current state, in blocks of about one megabyte. Later commands do not
+   * affect the result, which may be iterated more than once and by any thread. Nodes that have
+   * applied the same entries return identical bytes.
    */
   Iterable<byte[]> contents();
 
   /**
-   * Takes what {@link #contents} gave in place of what is there, as if everything up to log entry
+   * Replaces the current state with a snapshot from {@link #contents}, as if all entries up to
    * {@code index} had been applied.
    */
   void restore(long index, Iterable<byte[]> contents);
 
-  /** Begins a step of the node; returns commands that it has to propose since time has passed. */
+  /**
+   * Returns the commands that the node must propose because a deadline has passed. Called once per
+   * step, before the protocol runs.
+   */
   default List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
     return List.of();
   }
@@ -36,6 +39,9 @@ public interface StateMachine<R> {
     return Long.MAX_VALUE;
   }
 
-  /** Returns what {@code command} would result in if it were applied now; changes nothing. */
+  /**
+   * Returns the result that {@code command} would have if it were applied now, without changing the
+   * state.
+   */
   R preview(byte[] command);
 }

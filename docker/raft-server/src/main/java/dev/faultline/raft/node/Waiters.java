@@ -8,13 +8,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The clients that wait for something, by number. Owned by the node's thread. */
+/**
+ * The futures of pending client requests, keyed by sequence number. Confined to the node's thread.
+ */
 final class Waiters<T> {
 
   private final Map<Long, CompletableFuture<T>> waiting = new LinkedHashMap<>();
   private long lastNumber;
 
-  /** Adds a client and returns its number, which grows by one with each, from 1. */
+  /** Adds a request and returns its number. Numbers are consecutive and start at 1. */
   long add(CompletableFuture<T> answer) {
     waiting.put(++lastNumber, answer);
     return lastNumber;
@@ -32,7 +34,10 @@ final class Waiters<T> {
     taken(number).completeExceptionally(cause);
   }
 
-  /** Returns the client, or a stand-in for one that has its answer already. */
+  /**
+   * Removes and returns the request's future, or returns a dummy if the request was already
+   * completed.
+   */
   private CompletableFuture<T> taken(long number) {
     return Objects.requireNonNullElseGet(waiting.remove(number), CompletableFuture::new);
   }

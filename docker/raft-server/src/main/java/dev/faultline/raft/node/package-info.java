@@ -1,33 +1,33 @@
 /**
- * One node at work: consensus, the clients that wait for it, and what gives them a disk, a network
- * and the time.
+ * A running node: the consensus protocol, its pending client requests, and the runtime that
+ * provides a disk, a network and a clock.
  *
  * <h2>The problem</h2>
  *
- * A protocol takes inputs and answers with effects; it has no threads and waits for nothing. A
- * server has a disk that takes milliseconds, peers that stall, and clients by the thousand. This
- * package puts the two together so that the slow things never hold up consensus and many requests
- * share the price of one.
+ * A protocol maps inputs to effects. It has no threads and never blocks. A server has a disk that
+ * takes milliseconds, peers that stall, and thousands of clients. This package connects the two,
+ * and batches work so that many requests share the cost of one.
  *
  * <h2>Stepping a node</h2>
  *
- * {@link dev.faultline.raft.node.Node} is all of it that needs no thread. Its driver owns the time,
- * the disk and the network. It calls {@link dev.faultline.raft.node.Node#step} with all that has
- * happened, or when {@link dev.faultline.raft.node.Node#nextDeadlineNanos} has come; clients'
- * stages complete within that call. What the step sends and writes goes to the driver's {@link
- * dev.faultline.raft.node.Node.World}: a message may arrive late, twice or never, and what is on
- * the disk comes back as an event. A crash is a node that is not stepped any more, and a {@link
- * dev.faultline.raft.log.LogDirectory} that forgets what was not synced.
+ * {@link dev.faultline.raft.node.Node} contains everything that needs no thread. Its driver owns
+ * the clock, the disk and the network. The driver calls {@link dev.faultline.raft.node.Node#step}
+ * with all new events, or when {@link dev.faultline.raft.node.Node#nextDeadlineNanos} is reached.
+ * Client futures complete within that call. Outgoing messages and writes go to the driver's {@link
+ * dev.faultline.raft.node.Node.World}. A message may be delayed, duplicated or lost, and a
+ * completed write comes back as an event. To simulate a crash, the driver stops stepping the node
+ * and has its {@link dev.faultline.raft.log.LogDirectory} discard unsynced data.
  *
- * <p>Apart from {@code NodeRuntime} and its parts, nothing in here, in the store, the log's files
- * and etcd's API looks at a clock, starts a thread, draws a random number or iterates in an order
- * that differs between JVMs. So a driver that takes every decision from one seed repeats its run
- * from it. An architecture test holds that; {@link dev.faultline.raft.node.HostedNode} is driven
- * so, a whole cluster in one thread and in virtual time.
+ * <p>Except for {@code NodeRuntime} and its components, no code in this package, the store, the log
+ * storage or the etcd API reads a clock, starts a thread, generates random numbers or iterates in a
+ * JVM-dependent order. A driver that derives every decision from one seed is therefore
+ * deterministic. An architecture test enforces this. {@link dev.faultline.raft.node.HostedNode} is
+ * driven in this way, with a whole cluster on one thread and in virtual time.
  *
- * <h2>The threads</h2>
+ * <h2>Threads</h2>
  *
- * {@link dev.faultline.raft.node.NodeRuntime} drives a node with one thread, and lends it a second.
+ * {@link dev.faultline.raft.node.NodeRuntime} drives a node with one main thread and one disk
+ * thread.
  *
  * <pre>
  * clients, sockets --events--> node --Persist--> DiskWriter --Persisted--> node
@@ -35,37 +35,38 @@
  *                               |-> state machine, waiting clients
  * </pre>
  *
- * <p>The <b>node's thread</b> is an event loop. It reads what peers and clients sent, steps the
- * node with everything that has come in, sends what follows from that, and writes the log with one
- * {@code fsync}; meanwhile the next batch gathers (group commit). While syncs take longer than two
- * milliseconds, or a snapshot is written, the <b>disk thread</b> writes, so that the node goes on
- * speaking to its peers.
+ * <p>The <b>node's thread</b> is an event loop. It reads from peers and clients, steps the node
+ * with all received events, sends the resulting messages, and writes the log with one {@code
+ * fsync}. The next batch accumulates meanwhile (group commit). While syncs take longer than two
+ * milliseconds, or while a snapshot is being written, the <b>disk thread</b> does the writing, so
+ * that the node keeps communicating with its peers.
  *
- * <p>There are no more threads on purpose. A linearizable read at a follower of five passes through
- * nodes six times, and where reading, consensus and writing have threads of their own each time
- * wakes three of them; on two cores that took half of the time of such a read.
+ * <p>The thread count is deliberately low. A linearizable read at a follower of a five-node cluster
+ * passes through a node six times. With separate threads for receiving, consensus and sending, each
+ * pass wakes three threads, which on two cores accounted for half of the read's latency.
  *
- * <h2>What is bounded</h2>
+ * <h2>Resource limits</h2>
  *
- * Proposals under way, in number and bytes (one too many is refused, definitely); reads under way;
- * bytes that wait for a peer (then messages are dropped). What peers send waits in their sockets
- * while the node is busy, and TCP slows them down. The log is bounded by snapshots.
+ * Pending proposals are limited in number and in bytes, and an excess proposal is rejected with a
+ * definite error. Pending reads are limited in number. The bytes queued for each peer are limited,
+ * and excess messages are dropped. While the node is busy, incoming peer messages stay in their
+ * sockets and TCP applies backpressure. Snapshots bound the size of the log.
  *
  * <h2>Snapshots</h2>
  *
- * After a number of entries the node lets the state machine give its contents and the protocol what
- * it remembers, has that written beside all else, and then lets both forget the entries. When the
- * protocol finds that a follower lacks what is forgotten, the node sends it the present contents,
- * part by part, each when the last has arrived; the follower's protocol decides whether they are
- * news.
+ * After a configured number of entries, the node builds a snapshot from the state machine's
+ * contents and the protocol's metadata, and writes it in the background. The storage and the
+ * protocol then discard the covered entries. If the protocol finds that a follower needs discarded
+ * entries, the node sends a snapshot of its current state in parts, each after the previous one is
+ * acknowledged. The follower's protocol decides whether to install it.
  *
- * <h2>When something breaks</h2>
+ * <h2>Fatal errors</h2>
  *
- * An error of the disk, a broken invariant or a state machine that throws leaves a node whose
- * promises can no longer be trusted. It answers nothing more and calls its {@code
- * FatalErrorHandler}, which is expected to end the process.
+ * After a disk error, an invariant violation or an exception from the state machine, the node can
+ * no longer uphold its guarantees. It stops responding and calls its {@code FatalErrorHandler},
+ * which is expected to terminate the process.
  *
- * <p>Held by {@code NodeLoopTest}, {@code NodeRuntimeTest} and {@code SteppedClusterTest}.
+ * <p>Tested by {@code NodeLoopTest}, {@code NodeRuntimeTest} and {@code SteppedClusterTest}.
  */
 @NullMarked
 package dev.faultline.raft.node;

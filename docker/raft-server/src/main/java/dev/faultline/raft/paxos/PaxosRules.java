@@ -5,44 +5,48 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The decisions that the safety of Paxos rests on, each in a method of its own. The defaults are
- * right; known bugs override one of them. Pure: no method has an effect.
+ * The rules on which the safety of Paxos depends, one per method. The defaults are correct, and an
+ * injected bug overrides one of them. All methods are free of side effects.
  */
 public interface PaxosRules {
 
   /**
-   * Returns the next number of a proposer: higher than all that it has seen, and one that no other
-   * proposer ever uses, for each counts in steps as wide as the number of all (section 2.5).
+   * Returns a proposer's next proposal number. It is higher than all numbers seen, and unique
+   * because each proposer uses only numbers that equal its position modulo the number of proposers
+   * (section 2.5).
    *
-   * @param highest the highest number seen, its own from before a restart included
-   * @param proposer the proposer's place among all, from 0
-   * @param proposers how many there are
+   * @param highest the highest number seen, including the proposer's own from before a restart
+   * @param proposer the zero-based position of this proposer
+   * @param proposers the number of proposers
    */
   default long nextNumber(long highest, int proposer, int proposers) {
     return (highest / proposers + 1) * proposers + proposer;
   }
 
-  /** Returns what an acceptor that starts anew holds itself to, given the promise on its disk. */
+  /** Returns the promise that a restarted acceptor honors, given the one stored on its disk. */
   default long recoveredPromise(long durable) {
     return durable;
   }
 
   /**
-   * Tells whether an acceptor answers a prepare request: unless it has promised a higher number. A
-   * request that arrives twice is answered twice.
+   * Returns whether an acceptor grants a prepare request, which it does unless it has promised a
+   * higher number. A duplicate request is granted again.
    */
   default boolean promises(long number, long promised) {
     return number >= promised;
   }
 
-  /** Tells whether an acceptor accepts: unless it has promised a higher number (P1a). */
+  /**
+   * Returns whether an acceptor accepts a proposal, which it does unless it has promised a higher
+   * number (P1a).
+   */
   default boolean accepts(long number, long promised) {
     return number >= promised;
   }
 
   /**
-   * Returns the value that may be proposed: that of the highest-numbered proposal that a majority
-   * of acceptors told of, and the proposer's own only if there is none (P2c).
+   * Returns the value to propose: that of the highest-numbered proposal reported by a majority of
+   * acceptors, or the proposer's own if they reported none (P2c).
    */
   default <V> V valueToPropose(List<Proposal<V>> accepted, V own) {
     return accepted.stream()
@@ -51,6 +55,6 @@ public interface PaxosRules {
         .orElse(own);
   }
 
-  /** A value that is proposed under a number. Proposals that differ have different numbers. */
+  /** A value with its proposal number. Different proposals have different numbers. */
   record Proposal<V>(long number, V value) {}
 }

@@ -1,61 +1,61 @@
 /**
- * Paxos for one value: how nodes agree though messages are lost, repeated and late, though nodes
- * crash and come back, and though no node leads.
+ * Single-decree Paxos: how nodes agree on one value without a leader, even though messages may be
+ * lost, duplicated or delayed, and nodes may crash and restart.
  *
- * <p><b>Problem.</b> Several nodes each propose a value, and one of them is to be <em>chosen</em>:
- * never two, never one that was not proposed, and once it is chosen it stays so. A vote of a
- * majority suggests itself, for two majorities always share a node. But three nodes may vote for
- * three values, and a node that votes may crash before anybody hears of it. So there must be more
- * than one vote, and a later vote must not undo what an earlier one may have decided.
+ * <p><b>Problem.</b> Several nodes each propose a value, and one is to be <em>chosen</em>. Only a
+ * proposed value may be chosen, at most one value is chosen, and the choice is final. A majority
+ * vote is the obvious approach, because any two majorities share a node. But three nodes may vote
+ * for three different values, and a voter may crash before anyone learns of its vote. Several
+ * rounds of voting are therefore needed, and a later round must not undo what an earlier one may
+ * have decided.
  *
- * <p><b>Roles.</b> A <em>proposer</em> wants its value chosen. <em>Acceptors</em> vote, and
- * remember over restarts what they said. A <em>learner</em> finds out what was chosen. The test
- * {@code Participant} is a node that plays all three, each in a small class.
+ * <p><b>Roles.</b> A <em>proposer</em> tries to get its value chosen. <em>Acceptors</em> vote, and
+ * persist their responses across restarts. A <em>learner</em> finds out which value was chosen. The
+ * test class {@code Participant} is a node that plays all three roles, each in a small class.
  *
- * <p><b>Phase 1: ask before you propose.</b> A proposer takes a number that no proposer has used
- * and that is higher than any it knows, and sends it to all acceptors: {@code Prepare(n)}. An
- * acceptor that has promised no higher number answers {@code Promise(n, accepted)}. That says two
- * things: "I accept nothing below {@code n} any more", and "this is the proposal that I accepted
- * last, if any".
+ * <p><b>Phase 1: prepare.</b> A proposer picks an unused proposal number that is higher than any it
+ * has seen, and sends {@code Prepare(n)} to all acceptors. An acceptor that has not promised a
+ * higher number responds with {@code Promise(n, accepted)}. It thereby promises to accept no
+ * proposal numbered below {@code n}, and reports the last proposal that it accepted, if any.
  *
- * <p><b>Phase 2: propose what may be chosen already.</b> With the promises of a majority the
- * proposer is free to propose, but not what it likes: if any of them told of an accepted proposal,
- * it takes the value of the one with the <em>highest number</em>, and its own value only if there
- * is none. It sends {@code Accept(n, value)}, and an acceptor that has not promised a higher number
- * meanwhile accepts and tells every learner: {@code Accepted(n, value)}. The value is chosen at the
- * moment in which a majority has accepted it <em>under one number</em>, whether a node knows of
- * that or not.
+ * <p><b>Phase 2: accept.</b> With promises from a majority, the proposer may propose, but its value
+ * is constrained. If any promise reported an accepted proposal, it must use the value of the one
+ * with the <em>highest number</em>. Only otherwise may it use its own. It sends {@code Accept(n,
+ * value)}. An acceptor that has not promised a higher number in the meantime accepts, and sends
+ * {@code Accepted(n, value)} to every learner. The value is chosen as soon as a majority has
+ * accepted it <em>under the same number</em>, whether or not any node knows that.
  *
- * <p><b>Why no second value is ever chosen.</b> Say that {@code v} was chosen under {@code n}, and
- * take the next higher number that anything is proposed under. Its proposer had promises of a
- * majority, which shares an acceptor with the one that accepted {@code v}. That acceptor accepted
- * first and promised then, for after the promise it would have refused {@code n}. So it told the
- * proposer of {@code v}, no acceptor could tell of a higher number, and {@code v} was proposed
- * again. The same holds for the number after that, and so on.
+ * <p><b>Why only one value is chosen.</b> Suppose that {@code v} was chosen under {@code n}, and
+ * consider the proposal with the next higher number. Its proposer had promises from a majority,
+ * which shares an acceptor with the majority that accepted {@code v}. That acceptor accepted before
+ * it promised, because afterward it would have rejected {@code n}. It therefore reported {@code v},
+ * no acceptor could report a higher-numbered proposal, and {@code v} was proposed again. By
+ * induction, the same holds for every higher number.
  *
- * <p>The argument stands on five rules, and {@link dev.faultline.raft.paxos.PaxosRules} has each in
- * a method of its own. Break any, and two values are chosen sooner or later.
+ * <p>The argument depends on five rules, each of which is a method of {@link
+ * dev.faultline.raft.paxos.PaxosRules}. Violating any of them eventually lets two values be chosen.
  *
- * <p><b>Example.</b> Three nodes. {@code n1} wants <em>tea</em>, {@code n3} wants <em>coffee</em>;
- * {@code n1} crashes in the middle, and {@code n3} finishes what it began:
+ * <p><b>Example.</b> In a three-node cluster, {@code n1} proposes <em>tea</em> and {@code n3} wants
+ * <em>coffee</em>. {@code n1} crashes partway through, and {@code n3} completes its proposal:
  *
  * <pre>
- *   n1  Prepare(3)           ->  n1, n2:  Promise(3, nothing accepted)      a majority: n1 is free
+ *   n1  Prepare(3)           ->  n1, n2:  Promise(3, nothing accepted)      majority: any value
  *   n1  Accept(3, tea)       ->  n2:      Accepted(3, tea)                  ... and n1 crashes
  *   n3  Prepare(5)           ->  n2:      Promise(5, accepted 3: tea)
- *                                n3:      Promise(5, nothing accepted)      a majority: n3 must say tea
+ *                                n3:      Promise(5, nothing accepted)      majority: must be tea
  *   n3  Accept(5, tea)       ->  n2, n3:  Accepted(5, tea)                  tea is chosen
- *   n1  comes back and still has promised 3, no more: it accepts 5 as well, and learns of tea
+ *   n1  restarts having promised only 3, so it also accepts 5 and learns that tea is chosen
  * </pre>
  *
- * <p>No proposer is sure to finish: two proposers may outbid each other for ever. That costs time
- * and never truth, so that any clock and any random number will do to keep them apart. {@code
- * dev.faultline.raft.multipaxos} makes a log of many such decisions, with a distinguished proposer.
+ * <p>Termination is not guaranteed, because two proposers may preempt each other forever. That
+ * affects liveness but never safety, so any clock and any source of randomness suffices for
+ * backoff. {@code dev.faultline.raft.multipaxos} builds a log from many such instances, with a
+ * distinguished proposer.
  *
- * <p>Source: Lamport, <em>Paxos Made Simple</em> (2001), section 2; the numbers of its rules (P1a,
- * P2c) stand where they are kept.
+ * <p>Source: Lamport, <em>Paxos Made Simple</em> (2001), section 2. Its requirements (P1a, P2c) are
+ * cited where they are implemented.
  *
- * <p>Held by {@code OneValueTest}.
+ * <p>Tested by {@code OneValueTest}.
  */
 @NullMarked
 package dev.faultline.raft.paxos;

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a node has in every protocol with a leader, and the step under way. */
+/**
+ * The node state common to all leader-based protocols, including the time and effects of the
+ * current step.
+ */
 public abstract class Participant {
 
   private final NodeId self;
@@ -39,7 +42,7 @@ public abstract class Participant {
   private long patienceEndsNanos;
   private long leaderHeardNanos;
 
-  @SuppressWarnings("this-escape") // The tables ask nothing before the first step.
+  @SuppressWarnings("this-escape") // The tables do not call back before the first step.
   protected Participant(
       NodeId self,
       Configuration configuration,
@@ -64,7 +67,7 @@ public abstract class Participant {
     effects = new ArrayList<>();
   }
 
-  /** Returns what the step has led to; later steps do not change that list. */
+  /** Returns the effects of the current step. Later steps do not modify the list. */
   public final List<Effect> effects() {
     return effects;
   }
@@ -85,7 +88,7 @@ public abstract class Participant {
     return configuration;
   }
 
-  /** Returns the members as of the last entry that is applied. */
+  /** Returns the configuration as of the last applied entry. */
   public Configuration appliedConfiguration() {
     return configuration;
   }
@@ -133,14 +136,15 @@ public abstract class Participant {
     }
   }
 
-  // ---- what is committed
+  // ---- applying committed entries
 
   public final long appliedIndex() {
     return appliedIndex;
   }
 
   /**
-   * Applies entries of {@code log} up to {@code index}, and serves the reads that wait for them.
+   * Applies the entries of {@code log} up to {@code index}, subject to the per-step limit, and
+   * releases the reads that were waiting for them.
    */
   public final void apply(EntryLog log, long index) {
     long end = Math.min(index, appliedIndex + config.maxStepEntries());
@@ -156,7 +160,7 @@ public abstract class Participant {
     reads.applied(appliedIndex);
   }
 
-  /** Tells whether {@code id} has taken effect, or never will. */
+  /** Returns whether the proposal {@code id} has been applied or never will be. */
   public final boolean isOver(ProposalId id) {
     return sessions.isOver(id);
   }
@@ -172,7 +176,7 @@ public abstract class Participant {
     return new Snapshot(appliedIndex, log.termAt(appliedIndex), remembered, contents);
   }
 
-  /** Goes on from {@code snapshot}, which has taken the place of the log. */
+  /** Resumes from {@code snapshot}, which has replaced the log. */
   public final void applied(Snapshot snapshot) {
     appliedIndex = snapshot.index();
     sessions = Remembered.of(snapshot, snapshotsHaveTerm).sessions();
@@ -192,9 +196,9 @@ public abstract class Participant {
         appliedConfiguration());
   }
 
-  // ---- patience with leaders (paper, section 5.2; thesis, section 4.2.3)
+  // ---- election timeouts (Raft paper, section 5.2; thesis, section 4.2.3)
 
-  /** Puts off the time at which this node stands, by one to two election timeouts. */
+  /** Resets the election timer to a random duration between one and two election timeouts. */
   public final void waitForLeader() {
     long timeoutNanos = config.electionTimeout().toNanos();
     patienceEndsNanos = nowNanos + timeoutNanos + Long.remainderUnsigned(entropy, timeoutNanos);
@@ -209,8 +213,8 @@ public abstract class Participant {
   }
 
   /**
-   * Tells whether the leader was heard within the least election timeout. A node that asks for
-   * votes meanwhile is cut off from a leader that works, and must not depose it.
+   * Returns whether the leader was heard from within the minimum election timeout. A node that
+   * requests votes during that time is partitioned from a working leader, and must not depose it.
    */
   public final boolean leaderIsFresh() {
     return nowNanos - leaderHeardNanos < config.electionTimeout().toNanos();
@@ -219,12 +223,12 @@ public abstract class Participant {
   public interface LeaderRoute {
 
     /**
-     * Appends {@code command} to the log if this node leads, else sends it to {@code leader};
-     * returns the index of the entry, 0 if it was sent.
+     * Appends {@code command} to the log if this node is the leader, and otherwise forwards it to
+     * {@code leader}. Returns the index of the new entry, or 0 if none was appended.
      */
     long propose(NodeId leader, Payload.Command command);
 
-    /** Asks from which index on a read may be served; {@link ReadTable#indexKnown} is told. */
+    /** Requests a read index. The result is delivered to {@link ReadTable#indexKnown}. */
     void askReadIndex(NodeId leader, long token);
   }
 }

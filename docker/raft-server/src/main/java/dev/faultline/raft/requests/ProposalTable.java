@@ -7,11 +7,11 @@ import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.requests.Participant.LeaderRoute;
 
 /**
- * The proposals of this node's clients, from their arrival until they are applied here or given up.
+ * Tracks the proposals of this node's clients until they are applied locally or abandoned.
  *
- * <p>A proposal may reach several leaders. The copies share an identity, and {@link SessionTable}
- * sees to it that one of them takes effect. A proposal that was never appended nor sent can be
- * given up for good; of any other it is unknown what becomes of it.
+ * <p>A proposal may reach several leaders. Its copies share one ID, and {@link SessionTable}
+ * ensures that at most one is applied. A proposal that was never appended or sent fails definitely.
+ * The outcome of any other abandoned proposal is unknown.
  */
 public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
 
@@ -19,10 +19,10 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
     private final long sequence;
     private final byte[] command;
 
-    /** True once a copy has left this table, to the log or to another node. */
+    /** Whether the proposal has ever been appended to the log or sent to another node. */
     private boolean released;
 
-    /** The place where this node, as leader, appended it, or 0. */
+    /** The index at which this node appended the proposal as leader, or 0. */
     private long loggedIndex;
 
     private long loggedTerm;
@@ -57,8 +57,8 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
   }
 
   /**
-   * Gives up the proposals that {@code sessions}, which came with a snapshot, says are over: this
-   * node does not know what they resulted in.
+   * Abandons the proposals that {@code sessions}, taken from an installed snapshot, marks as
+   * finished. Their results are unknown to this node.
    */
   public void overtakenBy(SessionTable sessions) {
     removeIf(proposal -> {
@@ -92,7 +92,10 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
     return proposal.loggedIndex != 0 && node.hasEntry(proposal.loggedIndex, proposal.loggedTerm);
   }
 
-  /** Reports as failed what this node, as leader, appended: another one decides about it now. */
+  /**
+   * Reports the proposals that this node appended as leader as definitely failed. Only an injected
+   * bug does this, because the next leader may still commit them.
+   */
   public void failLogged() {
     removeIf(proposal -> {
       boolean logged = isInLog(proposal);

@@ -3,19 +3,19 @@ package dev.faultline.raft.requests;
 import java.time.Duration;
 
 /**
- * The intervals and limits of a protocol with a leader.
+ * The timeouts and limits of a leader-based protocol.
  *
- * @param electionTimeout the least time without a leader after which a node stands, and half of the
- *     longest
- * @param maxBatchBytes the most bytes of entries in one request, unless it has only one; in Paxos
- *     also of all that are open at a time
- * @param maxInflight the most requests with entries under way to one follower; in Paxos the most
- *     open slots (Lamport's alpha)
- * @param heartbeatsHaveEntries whether they repeat what was not acknowledged; Raft only
- * @param addsOnlyToAll whether no member is added while a voter is missing; Raft only
- * @param maxStepEntries the most entries that are applied in a step: a log of any length is
- *     replayed so that heartbeats get in between
- * @param maxHeldBytes the most bytes of requests that are kept until their turn comes; Raft only
+ * @param electionTimeout the minimum time without a leader before a node starts an election; the
+ *     maximum is twice as long
+ * @param maxBatchBytes the maximum size of the entries in one request, unless there is only one
+ *     entry; in Paxos, also of all open slots together
+ * @param maxInflight the maximum number of in-flight requests with entries per follower; in Paxos,
+ *     the maximum number of open slots (Lamport's alpha)
+ * @param heartbeatsHaveEntries whether heartbeats retransmit unacknowledged entries; Raft only
+ * @param addsOnlyToAll whether adding a member requires all voters to be responsive; Raft only
+ * @param maxStepEntries the maximum number of entries applied in one step, so that replaying a long
+ *     log does not block heartbeats
+ * @param maxHeldBytes the maximum size of buffered out-of-order requests; Raft only
  */
 public record ProtocolConfig(
     Duration heartbeat,
@@ -33,14 +33,14 @@ public record ProtocolConfig(
   public static final int MAX_STEP_ENTRIES = 4_096;
   public static final int MAX_HELD_BYTES = 4 << 20;
 
-  /** etcd's: five seconds, and two elections that may come in between. */
+  /** As in etcd, the request timeout is these five seconds plus two election timeouts. */
   private static final Duration REQUEST_TIMEOUT_WITHOUT_ELECTIONS = Duration.ofSeconds(5);
 
   public static ProtocolConfig standard() {
     return every(Duration.ofMillis(100), Duration.ofSeconds(1));
   }
 
-  /** Returns the standard one with other intervals. */
+  /** Returns the default configuration with the given heartbeat interval and election timeout. */
   public static ProtocolConfig every(Duration heartbeat, Duration electionTimeout) {
     return new ProtocolConfig(
         heartbeat,

@@ -7,16 +7,18 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The reads that wait for a leader to hear that it still is one (thesis, section 6.4).
+ * The reads that are waiting for the leader to confirm its leadership (ReadIndex; Raft thesis,
+ * section 6.4).
  *
- * <p>A leader numbers its rounds of requests. A read joins the round that begins <em>after</em> it
- * arrived, and is confirmed by answers to that round or a later one; an answer to an earlier
- * request says nothing about the time of the read, however late it comes in (etcd#20418). The read
- * index is the commit index when the round begins, and no round takes reads before the leader has
- * committed an entry of its own term: until then it may not know what its predecessors committed
- * (etcd#7331).
+ * <p>The leader numbers its heartbeat rounds. A read joins the round that begins <em>after</em> it
+ * arrives, and is confirmed by responses to that round or a later one. A response to an earlier
+ * round proves nothing about the time of the read, however late it arrives (etcd#20418). The read
+ * index is the commit index at the start of the round. No round accepts reads until the leader has
+ * committed an entry of its own term, because until then it may not know what its predecessors
+ * committed (etcd#7331).
  *
- * <p>One round with reads is under way at a time; what arrives meanwhile shares the next.
+ * <p>A round is started for reads only if no other round with reads is in flight. Reads that arrive
+ * meanwhile share the next one.
  */
 public final class ReadRounds {
 

@@ -7,12 +7,13 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * The reads of this node's clients, from their arrival until they may be served or are given up
- * (thesis, section 6.4, also for reads at followers).
+ * Tracks the linearizable reads of this node's clients until they can be served or are abandoned
+ * (Raft thesis, section 6.4, including follower reads).
  *
- * <p>A read asks the leader for an index and is ready when everything up to that index is applied
- * here. On the wire it goes by a token that no incarnation of this node ever uses again: an answer
- * that is under way while the node restarts must not be taken for the answer to a later read.
+ * <p>A read obtains a read index from the leader, and is ready once this node has applied the log
+ * up to that index. On the wire it is identified by a token that is unique across all incarnations
+ * of this node, so that a response that is in flight during a restart is not mistaken for the
+ * response to a later read.
  */
 public final class ReadTable extends RequestTable<Long> {
 

@@ -6,19 +6,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a protocol remembers of the entries that a snapshot stands for.
+ * The protocol metadata that a snapshot stores about the entries it covers.
  *
- * @param term the term of the node that made the snapshot, at that time. In Raft every leader of
- *     that term or a later one has all of the entries, which is not yet so in the term of the last
- *     entry. Paxos needs none, and does not write it.
- * @param sessions the proposals that have taken effect; to be written before they change
- * @param configuration the members; written only if an entry has brought them
+ * @param term the current term of the node when it took the snapshot. In Raft, every leader of this
+ *     or a later term has all the covered entries, which is not guaranteed for the term of the last
+ *     entry. Paxos does not need it and does not write it.
+ * @param sessions the applied proposals; mutable, so it must be serialized before it changes
+ * @param configuration the membership; written only if a log entry introduced it
  */
 public record Remembered(long term, SessionTable sessions, Configuration configuration) {
 
   private static final byte FORMAT_VERSION = 1;
 
-  /** Has the members at the end: the entry that brought them, and who they are. */
+  /** The format version that ends with the configuration: its log index and its members. */
   private static final byte WITH_MEMBERS = 2;
 
   public byte[] toBytes(boolean hasTerm) {

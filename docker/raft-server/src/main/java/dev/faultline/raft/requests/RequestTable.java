@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of this node's clients that wait for an answer, in order of arrival.
+ * The pending requests of this node's clients, in order of arrival.
  *
- * <p>A request is sent to every leader that this node gets to know, and again to the same one when
- * the answer takes long, since a message may be lost.
+ * <p>A request is sent to every new leader that this node learns of. Because messages may be lost,
+ * it is also retransmitted to the same leader if the response is overdue.
  */
 abstract class RequestTable<T> {
 
@@ -30,7 +30,7 @@ abstract class RequestTable<T> {
     Pending(long number, T request, long nowNanos, long deadlineNanos) {
       this.number = number;
       this.request = request;
-      this.sentNanos = nowNanos; // A resend that is due in this very step does not mean it.
+      this.sentNanos = nowNanos; // Excludes it from a retransmission that is due in this step.
       this.deadlineNanos = deadlineNanos;
     }
   }
@@ -38,7 +38,7 @@ abstract class RequestTable<T> {
   final Participant node;
   private final Map<Long, Pending<T>> pending = new LinkedHashMap<>();
 
-  /** Known as long as it is there: several questions in each step are about it. */
+  /** The oldest pending request, cached because each step needs it several times. */
   private @Nullable Pending<T> oldest;
 
   private final List<Pending<T>> unsent = new ArrayList<>();
@@ -79,7 +79,8 @@ abstract class RequestTable<T> {
   }
 
   /**
-   * Keeps a request but sends it to this leader no more; returns false if there is none to be sent.
+   * Stops retransmitting a request to the current leader, but keeps it pending. Returns false if
+   * the request is unknown or already settled.
    */
   final boolean settle(long number) {
     Pending<T> found = pending.get(number);
@@ -111,11 +112,14 @@ abstract class RequestTable<T> {
         });
   }
 
-  /** Sends the leader, if there is one, what is new, or everything if the leader is. */
+  /**
+   * Sends new and overdue requests to the leader, if one is known. After a leader change, sends all
+   * pending requests.
+   */
   public final void route(LeaderRoute route) {
     NodeId leader = node.leader();
     if (leader == null) {
-      unsent.clear(); // The next leader gets all that is pending.
+      unsent.clear(); // The next leader is sent all pending requests.
       knownLeader = null;
       nextResendNanos = NEVER;
       return;
@@ -123,7 +127,8 @@ abstract class RequestTable<T> {
     if (!leader.equals(knownLeader) || knownTerm != node.term()) {
       unsent.clear();
       unsent.addAll(pending.values());
-      // What the last leader has told them to wait for may have got lost with it.
+      // The index that the previous leader told a request to wait for may have been lost with that
+      // leader.
       unsent.forEach(each -> each.settled = false);
       knownLeader = leader;
       knownTerm = node.term();
@@ -143,12 +148,12 @@ abstract class RequestTable<T> {
     nextResendNanos = local ? NEVER : Math.min(nextResendNanos, nowNanos + resendNanos());
   }
 
-  /** A leader most likely takes no longer. */
+  /** Returns the retransmission timeout, within which a leader normally responds. */
   private long resendNanos() {
     return node.config().electionTimeout().toNanos();
   }
 
-  /** Gives up what has waited too long, and has what may be lost sent again. */
+  /** Abandons requests that have timed out, and schedules overdue ones for retransmission. */
   public final void tick() {
     long nowNanos = node.nowNanos();
     for (Pending<T> first = oldest();

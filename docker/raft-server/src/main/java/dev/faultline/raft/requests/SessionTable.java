@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The proposals that have taken effect (thesis, section 6.3).
+ * Records which proposals have been applied, in order to detect duplicates (Raft thesis, section
+ * 6.3).
  *
- * <p>A function of the applied log alone, hence the same on every node. For each origin it knows
- * the newest incarnation, the lowest sequence that this incarnation may still await, and which of
- * the sequences from there on are applied. What is older is over: answered, given up, or lost
- * together with the incarnation that asked, so that it must not take effect any more.
+ * <p>The table depends only on the applied log, so it is identical on every node. For each
+ * proposing node it stores the newest incarnation, the lowest sequence number that this incarnation
+ * may still be waiting for, and which sequence numbers from there on have been applied. An older
+ * proposal must no longer take effect, because it was answered, abandoned, or lost with its
+ * incarnation.
  */
 public final class SessionTable {
 
@@ -53,7 +55,7 @@ public final class SessionTable {
     return sizeBytes;
   }
 
-  /** Tables that know the same are the same bytes. */
+  /** Serializes the table canonically: equivalent tables produce identical bytes. */
   void write(ByteBuffer out) {
     out.putInt(sessions.size());
     new TreeMap<>(sessions)
@@ -75,7 +77,10 @@ public final class SessionTable {
             || (id.incarnation() == session.incarnation && session.isOver(id.sequence())));
   }
 
-  /** Notes that {@code id} is applied, and tells whether it must be left out. */
+  /**
+   * Records {@code id} as applied, and returns whether it must be skipped as a duplicate or
+   * obsolete.
+   */
   public boolean isDuplicate(ProposalId id) {
     Session session = sessions.get(id.origin());
     if (session == null || session.incarnation < id.incarnation()) {
@@ -87,13 +92,15 @@ public final class SessionTable {
 
   private static final class Session {
 
-    /** The number of bits that may be out of use before the others are moved; amortises that. */
+    /**
+     * The number of obsolete bits tolerated before the bit set is shifted, to amortize the cost.
+     */
     private static final int SLACK = 1024;
 
     final long incarnation;
     private long firstPending;
 
-    /** The sequence of bit 0. */
+    /** The sequence number that bit 0 represents. */
     private long base;
 
     BitSet applied = new BitSet();

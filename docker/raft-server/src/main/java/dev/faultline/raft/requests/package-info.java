@@ -1,15 +1,16 @@
 /**
- * Parts that a protocol with a leader can be built from: clients' requests find the leader, and a
- * command takes effect once.
+ * Building blocks for leader-based protocols, which forward client requests to the leader and apply
+ * each command at most once.
  *
- * <p>A client may ask any node. {@link dev.faultline.raft.requests.ProposalTable} and {@link
- * dev.faultline.raft.requests.ReadTable} keep the requests, send them over the protocol's {@code
- * LeaderRoute}, and again when the leader changes or an answer is late. So a proposal may stand in
- * the log more than once; {@link dev.faultline.raft.requests.SessionTable} tells every node which
- * copy counts. The protocol calls {@code tick} when time passes, {@code route} at the end of each
- * step, and {@code applied} for what it applies.
+ * <p>A client may contact any node. {@link dev.faultline.raft.requests.ProposalTable} and {@link
+ * dev.faultline.raft.requests.ReadTable} track the pending requests and send them through the
+ * protocol's {@code LeaderRoute}. They retransmit a request when the leader changes or a response
+ * is overdue. A proposal may therefore appear in the log more than once, and {@link
+ * dev.faultline.raft.requests.SessionTable} determines on every node which copy is applied. The
+ * protocol calls {@code tick} as time passes, {@code route} at the end of each step, and {@code
+ * applied} for the entries that it applies.
  *
- * <p>Held by {@code ProposalTest} and {@code ReadIndexTest}.
+ * <p>Tested by {@code ProposalTest} and {@code ReadIndexTest}.
  */
 @NullMarked
 package dev.faultline.raft.requests;

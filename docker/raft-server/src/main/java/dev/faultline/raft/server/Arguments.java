@@ -39,7 +39,10 @@ final class Arguments {
 
   private final ServerOptions options = new ServerOptions();
 
-  /** Returns what {@code args} say, or nothing if they only ask for help, which is printed. */
+  /**
+   * Parses {@code args} into a configuration. If they request help, prints it to {@code out} and
+   * returns empty.
+   */
   Optional<ServerConfig> parse(List<String> args, PrintStream out) throws ConfigException {
     String configFile = null;
     for (Iterator<String> words = args.iterator(); words.hasNext(); ) {
@@ -103,8 +106,9 @@ final class Arguments {
   }
 
   /**
-   * A file of options: one a line, {@code key: value} or {@code key=value}, named as the flags.
-   * Empty lines and those that begin with {@code #} are skipped.
+   * A configuration file with one option per line, as {@code key: value} or {@code key=value}. Keys
+   * are the flag names without the leading dashes. Blank lines and lines starting with {@code #}
+   * are ignored.
    */
   private record ConfigFile(Path path, Collection<String> knownKeys) {
 

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a server's arguments say of its log and its store, for a node that is no process. */
+/**
+ * The consensus protocol, snapshot and compaction settings parsed from server arguments, for a node
+ * that does not run as its own process, such as a simulated one.
+ */
 public record ConsensusArguments(
     Protocol protocol, SnapshotConfig snapshots, AutoCompaction compaction) {
 

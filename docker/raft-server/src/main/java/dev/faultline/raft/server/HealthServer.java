@@ -19,11 +19,12 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /health} and {@code /metrics} over HTTP, as etcd does; for tests also {@code
- * /clock}, where the node's clock can be read and put wrong.
+ * Serves {@code /health} and {@code /metrics} over HTTP, as etcd does. For tests it can also serve
+ * {@code /clock}, which reads the node's clock and changes its rate.
  *
- * <p>Healthy is who knows a leader. The body is etcd's; an active deviation is named in it as well,
- * so that no user takes a server that is broken on purpose for a sound one.
+ * <p>A node is healthy if it knows a leader. The response has etcd's format. It also names the
+ * active deviation (injected bug), if any, so that nobody mistakes a deliberately broken server for
+ * a correct one.
  */
 record HealthServer(HttpServer server, ExecutorService executor) implements AutoCloseable {
 
@@ -33,12 +34,12 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
   private static final int BAD_REQUEST = 400;
   private static final String TEXT = "text/plain; charset=utf-8";
 
-  /** A number that is not 0. */
+  /** Matches a query that sets a positive clock rate. */
   private static final String RATE = "rate=(?=.*[1-9])\\d{1,3}(\\.\\d{1,9})?";
 
   private static final String JSON = "application/json";
 
-  /** Starts to serve; {@code clock} is one that its readers may put wrong, or null. */
+  /** Starts the server. {@code /clock} is served only if {@code clock} is not null. */
   static HealthServer start(
       InetSocketAddress listen,
       @Nullable Tls tls,

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one server as a process. The package's page describes its output, and its help the exit
- * codes.
+ * The entry point that runs one server as a process. The package documentation describes its
+ * output, and {@code --help} lists its exit codes.
  */
 public final class Main {
 
@@ -37,28 +37,28 @@ public final class Main {
   }
 
   public static void main(String[] args) {
-    // Several servers share a machine, and Netty takes two arenas of buffers for each core.
+    // By default Netty allocates two buffer arenas per core, and several servers share a machine.
     System.setProperty("io.netty.allocator.numDirectArenas", "1");
     System.setProperty("io.netty.allocator.numHeapArenas", "1");
-    System.setProperty("io.netty.jfr.enabled", "false"); // Its events are loaded at every start.
-    // It takes the stack of the caller with every 128th buffer, a twentieth of the node's time.
+    System.setProperty("io.netty.jfr.enabled", "false"); // Its events slow down start-up.
+    // Leak detection records a stack trace for every 128th buffer, costing 5% of the node's time.
     System.setProperty("io.netty.leakDetection.level", "disabled");
     Main main = new Main(System.in, System.out, System.err);
-    // Before anything starts, so that SIGTERM always ends the process in the same way.
+    // Installed first, so that SIGTERM is handled the same way at any time.
     Runtime.getRuntime().addShutdownHook(new Thread(main::shutDown, "shutdown"));
     int exitCode = ServerExitCode.INTERNAL;
     try {
       exitCode = main.run(List.of(args));
     } finally {
-      main.exitCode = exitCode; // Not earlier: until here, the process only ends if asked to.
+      main.exitCode = exitCode; // Set only now, so that an earlier SIGTERM exits with 0.
       System.exit(exitCode);
     }
   }
 
   /**
-   * Closes the server and ends the process. Without the halt, it would end with 128 + 15 after
-   * SIGTERM, as if it had been killed. A server that still starts is not waited for: it has
-   * acknowledged nothing that a halt could take back.
+   * The shutdown hook: closes the server and halts. Without the halt, the exit code after SIGTERM
+   * would be 128 + 15, as if the process had been killed. A server that is still starting is not
+   * waited for, since it has acknowledged nothing that a halt could lose.
    */
   private void shutDown() {
     NodeServer serving = server;
@@ -68,7 +68,10 @@ public final class Main {
     Runtime.getRuntime().halt(exitCode);
   }
 
-  /** Returns an exit code once there is one: at once if the server does not start, else never. */
+  /**
+   * Runs the server. Returns an exit code if the server does not start, and otherwise blocks
+   * indefinitely.
+   */
   int run(List<String> args) {
     try {
       Optional<ServerConfig> config = new Arguments().parse(args, out);
@@ -86,7 +89,8 @@ public final class Main {
     } catch (InterruptedException e) {
       return ServerExitCode.OK;
     } catch (Throwable e) {
-      // Any error, out of memory included, ends the process, even if other threads still run.
+      // Any error, including OutOfMemoryError, must end the process even if other threads still
+      // run.
       err.println("raft-server: internal error");
       e.printStackTrace(err);
       return ServerExitCode.INTERNAL;
@@ -136,7 +140,10 @@ public final class Main {
     log.warn("deviation {} is active: {}", deviation.flag(), deviation.summary());
   }
 
-  /** A node that can be trusted no longer must fall silent at once; there is nothing to save. */
+  /**
+   * Reports a fatal error and halts immediately. A node in an untrustworthy state must stop
+   * responding at once, and has nothing to save.
+   */
   private void fail(String message, Throwable cause) {
     err.println("raft-server: fatal: " + message);
     cause.printStackTrace(err);
@@ -145,10 +152,11 @@ public final class Main {
   }
 
   /**
-   * Sets up the log: a compact line an event, on standard output.
+   * Configures logging: one compact line per event, on standard output.
    *
-   * <p>Not by a file on the class path: programs that have a log of their own have this jar there
-   * too, and reading XML would cost a start-up more than all the rest of the log.
+   * <p>This is not done with a file on the class path, because programs with their own logging
+   * configuration also use this jar, and because parsing XML would take longer at start-up than the
+   * rest of the logging setup.
    */
   private static void configureLog(Level level) {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
@@ -166,7 +174,7 @@ public final class Main {
     ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(console);
     root.setLevel(level);
-    // Their lower levels print every frame.
+    // At lower levels they log every frame.
     context.getLogger("io.netty").setLevel(Level.WARN);
     context.getLogger("io.grpc").setLevel(Level.WARN);
   }

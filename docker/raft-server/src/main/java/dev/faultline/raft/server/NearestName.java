@@ -6,7 +6,10 @@ import java.util.Collection;
 
 record NearestName(Collection<String> names) {
 
-  /** Returns {@code "; did you mean X?"}, or nothing if no name is near. */
+  /**
+   * Returns {@code "; did you mean X?"} for the closest name by edit distance, or an empty string
+   * if none is close.
+   */
   String hint(String wrong) {
     return names.stream()
         .min(comparingInt(name -> distance(wrong, name)))

@@ -48,7 +48,7 @@ final class NodeServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
-  /** How long a node that ends waits for another one to lead. */
+  /** How long a leader that is shutting down waits for another node to take over. */
   private static final long HAND_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final long MOMENT_MILLIS = 5;
@@ -56,7 +56,7 @@ final class NodeServer implements AutoCloseable {
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final EtcdGrpcServer clients;
 
-  /** The node that hands over before it ends; null if its protocol knows no such thing. */
+  /** The node that transfers leadership on shutdown; null if the protocol does not support that. */
   private @Nullable NodeRuntime<?> node;
 
   NodeServer(ServerConfig config, FatalErrorHandler onFatal) throws StartException {
@@ -132,7 +132,7 @@ final class NodeServer implements AutoCloseable {
   private void prepare(@Nullable Tls... ends) {
     List<Tls> secured = Arrays.stream(ends).filter(Objects::nonNull).toList();
     if (!secured.isEmpty()) {
-      secured.getFirst().rehearse(); // One is enough: what takes the time is loading the classes.
+      secured.getFirst().rehearse(); // One warm-up suffices: the cost is class loading.
       parts.push(new CertificateRenewal(secured, InstantSource.system()));
     }
   }
@@ -141,7 +141,10 @@ final class NodeServer implements AutoCloseable {
     return clients.address();
   }
 
-  /** Hands over first, if this node leads: the others need not find out that it is gone. */
+  /**
+   * Shuts the server down. A leader first transfers leadership, so that the other nodes need not
+   * wait for an election timeout.
+   */
   @Override
   public synchronized void close() {
     if (!parts.isEmpty()) {
@@ -166,7 +169,7 @@ final class NodeServer implements AutoCloseable {
     try {
       while (!followsAnother(ending.status())) {
         if (System.nanoTime() - endNanos > 0) {
-          LOG.info("no other node took over the leadership in time"); // They may be ending, too.
+          LOG.info("no other node took over the leadership in time"); // They may be stopping too.
           return;
         }
         Thread.sleep(MOMENT_MILLIS);

@@ -10,15 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ties the life of this process to that of the one that started it.
+ * Makes this process exit when its parent, the owner, does.
  *
- * <p>Two ways, since each leaves something out. The end of standard input comes on every system,
- * however the owner ends, but a stopped process does not notice it. On Linux the kernel also kills
- * the child outright (prctl, PR_SET_PDEATHSIG), stopped or not. Mind what it takes for the parent:
- * the <em>thread</em> that forked; an owner has to start its children from a thread that lives as
- * long as itself.
+ * <p>Two mechanisms are used, because neither suffices alone. End of file on standard input works
+ * on every platform, however the owner exits, but a process stopped by SIGSTOP does not notice it.
+ * On Linux the kernel also kills the child, even if it is stopped (prctl, PR_SET_PDEATHSIG). For
+ * that signal the parent is the <em>thread</em> that forked, so an owner must start its children
+ * from a thread that lives as long as the owner does.
  *
- * <p>What an owner decides is not for a terminal to decide as well: such a process ignores SIGINT.
+ * <p>An owned process also ignores SIGINT, because the owner, not the terminal, decides when it
+ * stops.
  */
 final class Owner {
 
@@ -29,7 +30,10 @@ final class Owner {
 
   private static final long SIGKILL = 9;
 
-  /** Set by an owner that has asked the kernel already, on behalf of its child. */
+  /**
+   * Environment variable set by an owner that has already configured the parent-death signal for
+   * this process.
+   */
   private static final String ASKED = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
   interface LibC extends Library {
@@ -43,12 +47,12 @@ final class Owner {
         .daemon()
         .name("owner")
         .start(() -> {
-          // From this thread, which lives until the end: the kernel keeps the wish by thread.
+          // The signal is a per-thread setting, so set it on this thread, which lives until exit.
           dieWithParent();
           try {
             input.transferTo(OutputStream.nullOutputStream());
           } catch (IOException e) {
-            // A standard input that cannot be read any more has ended too.
+            // A read error counts as end of file.
             LOG.debug("standard input: {}", e.toString());
           }
           LOG.info("standard input has ended");
@@ -57,11 +61,12 @@ final class Owner {
   }
 
   /**
-   * Leaves interrupts to the owner. Ctrl-C in a terminal reaches every process of the foreground
-   * group, and the owner ends its children itself, when it is done with them.
+   * Ignores SIGINT. Ctrl-C reaches every process in the terminal's foreground group, but the owner
+   * stops its children itself when it no longer needs them.
    *
-   * <p>By reflection, since javac's warning of {@code sun.misc.Signal} cannot be switched off.
-   * Calling signal(2) natively would cost a start as much as all of the log.
+   * <p>This uses reflection because javac's warning about {@code sun.misc.Signal} cannot be
+   * suppressed. Calling signal(2) natively would add as much start-up time as the whole logging
+   * setup.
    */
   static void ignoreInterrupts() {
     try {
@@ -79,8 +84,9 @@ final class Owner {
   }
 
   /**
-   * Asks the kernel to kill this process when the thread that started it ends; Linux only. Loading
-   * a native library takes a tenth of a start, so it is left out where the owner has seen to it.
+   * Asks the kernel to kill this process when the thread that started it exits; Linux only. It is
+   * skipped if the owner has already done so, because loading a native library takes a tenth of the
+   * start-up time.
    */
   private static void dieWithParent() {
     if (!System.getProperty("os.name", "").equals("Linux") || System.getenv(ASKED) != null) {

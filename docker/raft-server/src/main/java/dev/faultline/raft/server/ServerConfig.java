@@ -16,12 +16,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the process was told, checked. {@link ServerOption} says what each part means.
+ * The server's validated configuration. {@link ServerOption} describes each setting.
  *
- * @param members where this node reaches each member, itself included; possibly through proxies, so
- *     that these addresses differ from node to node
- * @param laterMembers where it reaches nodes that may be added later
- * @param joins whether the cluster was there before this node, if its data directory is empty
+ * @param members the address at which this node reaches each initial member, including itself;
+ *     these may be proxies, and so may differ between nodes
+ * @param laterMembers the addresses of nodes that may be added later
+ * @param joins whether the node joins an existing cluster; applies only if its data directory is
+ *     empty
  */
 record ServerConfig(
     NodeId self,
@@ -45,7 +46,7 @@ record ServerConfig(
     boolean exitWithStdin,
     Level logLevel) {
 
-  /** As etcd demands: a lost heartbeat or two must not be an election. */
+  /** The same minimum as etcd's, so that one or two lost heartbeats do not trigger an election. */
   private static final int MIN_HEARTBEATS_PER_ELECTION = 5;
 
   private static final long MAX_ELECTION_TIMEOUT_MILLIS = 50_000;
@@ -58,7 +59,7 @@ record ServerConfig(
     require(
         Collections.disjoint(members.keySet(), laterMembers.keySet()),
         "--later-members names a node that is also in --initial-cluster");
-    // Not Duration.multipliedBy: it loads BigDecimal, whose tables take 50 ms of every start.
+    // Avoids Duration.multipliedBy, which loads BigDecimal and adds 50 ms to start-up.
     long heartbeatMillis = consensus.heartbeat().toMillis();
     long timeoutMillis = consensus.electionTimeout().toMillis();
     require(heartbeatMillis >= 1, "--heartbeat-interval must be at least 1 ms");
@@ -94,7 +95,7 @@ record ServerConfig(
     }
   }
 
-  /** Returns where this node reaches each one that is or may become a member. */
+  /** Returns the address at which this node reaches each initial or later member. */
   SortedMap<NodeId, HostAndPort> nodes() {
     SortedMap<NodeId, HostAndPort> nodes = new TreeMap<>(members);
     nodes.putAll(laterMembers);

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An option of the command line, and of the configuration file, named as etcd has it where it can.
+ * An option of the command line and the configuration file. Names match etcd's where possible.
  *
- * <p>Declared by hand rather than through a library: each class that a start loads costs time
- * whenever a node is killed and started again, and reading these few words by reflection took a
- * third of its main thread's time.
+ * <p>Options are declared by hand instead of with a library, because start-up time matters when
+ * nodes are killed and restarted often. Parsing by reflection took a third of the main thread's
+ * time.
  */
 enum ServerOption {
   NAME("NAME", "n1", "This node's name."),
@@ -140,7 +140,7 @@ enum ServerOption {
   final String argument;
   final @Nullable String defaultValue;
 
-  @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
+  @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
   private final List<String> description;
 
   ServerOption(String argument, @Nullable String defaultValue, String... description) {

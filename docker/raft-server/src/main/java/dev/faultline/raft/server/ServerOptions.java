@@ -86,7 +86,7 @@ final class ServerOptions {
         .checked();
   }
 
-  /** Reads a limit that does not count unless it is given. */
+  /** Returns the value of a size limit, which is unlimited unless the option is given. */
   private int size(ServerOption option) throws ConfigException {
     return has(option) ? required(option, ServerOptions::number) : SnapshotConfig.ANY_SIZE;
   }
@@ -133,7 +133,7 @@ final class ServerOptions {
     return isFirst(text, "true", "false");
   }
 
-  /** Reads one of two words; tells whether it is the first. */
+  /** Returns whether {@code text} is {@code first}. Throws if it is neither of the two choices. */
   static boolean isFirst(String text, String first, String second) {
     if (!text.equals(first) && !text.equals(second)) {
       throw new IllegalArgumentException("'" + text + "' is neither " + first + " nor " + second);
@@ -190,16 +190,16 @@ final class ServerOptions {
         return age.isZero() ? AutoCompaction.NEVER : AutoCompaction.olderThan(age);
       }
     } catch (DateTimeParseException | NumberFormatException unused) {
-      // Told below.
+      // Reported below.
     }
     throw new IllegalArgumentException(
         "'" + retention + "' is not a time such as 30s, 10m or 1h30m, nor a number of hours");
   }
 
   /**
-   * Reads an address as people write it: {@code host:port}, {@code [ipv6]:port}, with or without
-   * {@code http://} or {@code https://} in front, as etcd's options have it. Whether TLS is spoken
-   * there is for {@link TlsOptions} to say. Port 0 takes a free one.
+   * Parses {@code host:port} or {@code [ipv6]:port}, optionally prefixed with {@code http://} or
+   * {@code https://} as in etcd's options. The scheme is ignored here; {@link TlsOptions} decides
+   * whether TLS is used. Port 0 selects a free port.
    */
   private static HostAndPort address(String text) {
     try {
@@ -208,7 +208,7 @@ final class ServerOptions {
         return address;
       }
     } catch (IllegalArgumentException unused) {
-      // Said below, in the same words as what else may be wrong.
+      // Reported below, with the same message as other malformed addresses.
     }
     throw new IllegalArgumentException("'" + text + "' is not an address of the form host:port");
   }

@@ -15,12 +15,12 @@ final class StartException extends Exception {
 
     static final int OK = 0;
 
-    /** Something around the server keeps it from starting: the environment failed it. */
+    /** The environment prevents the server from starting, for example because a port is in use. */
     static final int CANNOT_START = 4;
 
     /**
-     * The log is damaged as no crash explains. Not the environment's to excuse: a harness that
-     * makes nodes crash has to look whether the server, or the disk below it, broke its promise.
+     * The log is corrupt in a way that a crash cannot explain. A harness must not excuse this as an
+     * environment failure: either the server or its disk has violated a durability guarantee.
      */
     static final int CORRUPT_LOG = 5;
 

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options that concern TLS; null is plain TCP. They mean what they mean to etcd, but where
- * certificates and addresses contradict one another etcd goes on without the former.
+ * The TLS settings for clients, peers and metrics; null settings mean plain TCP. The options have
+ * the same meaning as in etcd, except that a certificate that conflicts with an address's scheme is
+ * an error here, whereas etcd continues without the certificate.
  */
 record TlsOptions(
     @Nullable TlsSettings clients, @Nullable TlsSettings peers, boolean securesMetrics) {

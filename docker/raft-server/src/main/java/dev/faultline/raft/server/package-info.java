@@ -1,15 +1,16 @@
 /**
- * The server as a process: options, files, ports, signals, and the wiring of all the rest.
+ * The server process: options, files, ports, signal handling, and the wiring of all components.
  *
- * <p>The process is started by people, by scripts and by a harness that kills it without warning.
- * It has to say clearly why it does not start, tell when it serves, and never outlive the harness
- * that owns it. Standard output carries the log and one line that a harness waits for:
+ * <p>The process is started by people, by scripts, and by a harness that kills it without warning.
+ * It must explain clearly why it cannot start, announce when it is ready, and never outlive the
+ * harness that owns it. Standard output carries the log, and one readiness line that a harness
+ * waits for:
  *
  * <pre>
  * ready to serve client requests on 127.0.0.1:2379
  * </pre>
  *
- * <p><b>Worked example.</b>
+ * <p><b>Example.</b>
  *
  * <pre>
  * java -cp ... dev.faultline.raft.server.Main --name n1 --data-dir /tmp/n1 \
@@ -17,7 +18,7 @@
  *     --initial-cluster n1=127.0.0.1:2380,n2=127.0.0.1:22380,n3=127.0.0.1:32380
  * </pre>
  *
- * <p>Held by {@code ArgumentsTest}, {@code MainIT} and {@code ClusterIT}.
+ * <p>Tested by {@code ArgumentsTest}, {@code MainIT} and {@code ClusterIT}.
  */
 @NullMarked
 package dev.faultline.raft.server;

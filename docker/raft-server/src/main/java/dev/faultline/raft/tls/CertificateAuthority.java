@@ -22,8 +22,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Signs certificates (RFC 5280) for a cluster that lives for a test. Its private key is never
- * written anywhere. Each certificate serves both ends: those who dial, and those who are dialled.
+ * Issues X.509 certificates (RFC 5280) for a test cluster. Its private key is never stored. Each
+ * certificate is valid for both client and server authentication.
  */
 public final class CertificateAuthority {
 
@@ -32,17 +32,17 @@ public final class CertificateAuthority {
 
   private static final byte[] BOTH_ENDS =
       extension(
-          "551d25", // extended key usage: for servers, and for clients
+          "551d25", // extended key usage: serverAuth and clientAuth
           false,
           Der.sequence(Der.identifier("2b06010505070301"), Der.identifier("2b06010505070302")));
 
   private static final int SERIAL_BITS = 63;
   private static final int KEY_ID_BYTES = 20;
 
-  /** A point of the curve, which ends the encoding of a public key. */
+  /** The size of the uncompressed curve point at the end of an encoded public key. */
   private static final int POINT_BYTES = 65;
 
-  /** The first year that takes four digits. */
+  /** The first year that must be encoded with four digits, as GeneralizedTime. */
   private static final int LONG_YEARS = 2050;
 
   private final String name;
@@ -62,8 +62,8 @@ public final class CertificateAuthority {
         signed(
             name,
             keys.getPublic(),
-            extension("551d13", true, Der.sequence(Der.TRUE)), // basic constraints: an authority
-            usage(1, 0b110)); // signs certificates and lists of them
+            extension("551d13", true, Der.sequence(Der.TRUE)), // basic constraints: CA
+            usage(1, 0b110)); // keyCertSign and cRLSign
   }
 
   public static CertificateAuthority create(String name, Instant from, Instant until) {
@@ -86,7 +86,7 @@ public final class CertificateAuthority {
           addresses.stream()
               .map(address -> Der.value(Der.CONTEXT | 7, address.getAddress()))
               .toArray(byte[][]::new);
-      byte[] alternatives = // subject alternative names, which must not be none
+      byte[] alternatives = // subject alternative names, omitted if empty
           addresses.isEmpty() ? new byte[0] : extension("551d11", false, Der.sequence(names));
       X509Certificate signed =
           signed(subject, own.getPublic(), signatures, BOTH_ENDS, alternatives);
@@ -126,7 +126,7 @@ public final class CertificateAuthority {
                 Der.PART | 3,
                 Der.sequence(
                     Bytes.concat(extensions),
-                    // the identifiers of the subject's key and of the authority's
+                    // subject and authority key identifiers
                     extension("551d0e", false, Der.value(Der.OCTET_STRING, keyId(subjectKey))),
                     extension(
                         "551d23",
@@ -139,7 +139,7 @@ public final class CertificateAuthority {
         Der.sequence(contents, SIGNATURE_ALGORITHM, Der.bits(0, signature.sign())));
   }
 
-  /** RFC 7093, method 1. */
+  /** Computes a key identifier by method 1 of RFC 7093. */
   private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
     byte[] encoded = key.getEncoded();
     MessageDigest digest = MessageDigest.getInstance("SHA-256");

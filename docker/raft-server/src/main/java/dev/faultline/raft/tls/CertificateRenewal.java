@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that looks every few seconds whether certificates were renewed. Files that cannot be
- * used are told once; between a new certificate and its new key they may not fit for a moment.
+ * Polls for renewed certificates on a background thread. An unusable file is logged once and the
+ * current certificate stays in use. A new certificate and key may briefly mismatch while they are
+ * being replaced.
  */
 public final class CertificateRenewal implements AutoCloseable {
 

@@ -5,7 +5,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Values in ASN.1's Distinguished Encoding Rules (X.690), as far as certificates take them. */
+/** Encodes the subset of ASN.1's Distinguished Encoding Rules (X.690) that certificates need. */
 final class Der {
 
   static final int INTEGER = 0x02;
@@ -15,7 +15,10 @@ final class Der {
   static final int GENERALIZED_TIME = 0x18;
   static final int SET = 0x31;
 
-  /** What has a number of its context for a tag: bytes, and what is made of values. */
+  /**
+   * The base of context-specific tags for primitive values. The next constant is the base for
+   * constructed values.
+   */
   static final int CONTEXT = 0x80;
 
   static final int PART = 0xa0;
@@ -46,12 +49,15 @@ final class Der {
     return value(SEQUENCE, parts);
   }
 
-  /** Returns bits whose last {@code unused} do not count. */
+  /** Encodes a BIT STRING whose last {@code unused} bits are padding. */
   static byte[] bits(int unused, byte[] bits) {
     return value(BIT_STRING, new byte[] {(byte) unused}, bits);
   }
 
-  /** Returns an object's identifier, of the bytes that it is encoded in: 551d0f is 2.5.29.15. */
+  /**
+   * Encodes an OBJECT IDENTIFIER from its content bytes in hexadecimal. For example, 551d0f is
+   * 2.5.29.15.
+   */
   static byte[] identifier(String hex) {
     return value(OBJECT_IDENTIFIER, HexFormat.of().parseHex(hex));
   }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Who an end is to those who trust an authority: a key, and the certificates that lead there. */
+/** The credentials of a TLS endpoint: a private key and its certificate chain. */
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
 
   private static final String CERTIFICATE = "CERTIFICATE";
@@ -102,13 +102,15 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
-   * Returns a key of PKCS #1 (RSA) or SEC 1 (EC), as older tools write it, in PKCS #8, which is all
-   * that the JDK reads: the same bytes, and before them the algorithm, as the certificate has it.
+   * Converts a PKCS #1 (RSA) or SEC 1 (EC) key, as written by older tools, to PKCS #8, the only
+   * format that the JDK reads. It prefixes the key bytes with the algorithm identifier from the
+   * certificate.
    */
   private static byte[] wrapped(PemBlock block, PublicKey publicKey) {
     byte[] key = publicKey.getEncoded();
-    int start = key[1] < 0 ? 2 + (key[1] & 0x7f) : 2; // After the length, short or long.
-    // RSA and EC say it shortly; DSA does not, and fails here.
+    // Skip the outer length, in short or long form. The algorithm's length has the short form for
+    // RSA and EC. For DSA it does not, and this fails.
+    int start = key[1] < 0 ? 2 + (key[1] & 0x7f) : 2;
     byte[] algorithm = Arrays.copyOfRange(key, start, start + 2 + key[start + 1]);
     byte[] version = Der.value(Der.INTEGER, new byte[1]);
     return Der.sequence(version, algorithm, Der.value(Der.OCTET_STRING, block.bytes()));

@@ -40,7 +40,10 @@ public final class Tls {
     shown.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
   }
 
-  /** Reads the files of {@code settings}, and says which cannot be used and what to do. */
+  /**
+   * Reads and validates the files in {@code settings}. An exception names the unusable file and how
+   * to fix it.
+   */
   public static Tls open(TlsSettings settings, Instant now) throws TlsFileException {
     Identity identity = Identity.read(settings.certificate(), settings.key(), now);
     TlsFile authorities = settings.authorities();
@@ -55,9 +58,9 @@ public final class Tls {
   }
 
   /**
-   * Shakes hands with itself, in memory. The first handshake of a JVM takes it half a second, most
-   * of it for loading classes: held before a node serves, it does not keep the one thread busy that
-   * elections wait for.
+   * Warms up TLS with an in-memory handshake against itself. The first handshake in a JVM takes
+   * half a second, mostly for class loading. Doing it before the node starts serving avoids
+   * blocking the thread that also runs elections.
    */
   public void rehearse() {
     SSLEngine dialler = context.createSSLEngine("rehearsal", 0);
@@ -65,7 +68,7 @@ public final class Tls {
     try {
       shakeHands(dialler, acceptingEngine());
     } catch (Exception e) {
-      // It need not trust itself; others have to.
+      // Not an error: only its peers need to trust its certificate.
       log.debug("{} does not trust itself", this, e);
     }
   }
@@ -75,7 +78,7 @@ public final class Tls {
     var other = new EmbeddedChannel(new SslHandler(acceptor));
     try {
       while (passOn(one, other) || passOn(other, one)) {}
-    } finally { // A refusal stays where it is, and Netty would warn of a leak.
+    } finally { // Release any unsent alert, or Netty warns of a leak.
       one.releaseOutbound();
       other.releaseOutbound();
     }
@@ -132,7 +135,7 @@ public final class Tls {
     return engine;
   }
 
-  /** Returns the engine of a connection to {@code host}, which its certificate has to name. */
+  /** Returns a client-side engine for a connection to {@code host}, with host name verification. */
   public SSLEngine diallingEngine(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
@@ -158,11 +161,12 @@ public final class Tls {
   }
 
   /**
-   * The files that one end speaks TLS with.
+   * The TLS files and settings of one endpoint.
    *
-   * @param certificate followed by those that lead to an authority
-   * @param authorities null for those that the JDK knows
-   * @param demandsCertificates whether those who dial it have to show one too
+   * @param certificate the file with the endpoint's certificate, followed by any intermediate
+   *     certificates
+   * @param authorities the file with the trusted CA certificates, or null for the JDK's defaults
+   * @param demandsCertificates whether clients must present a certificate
    */
   public record TlsSettings(
       TlsFile certificate,

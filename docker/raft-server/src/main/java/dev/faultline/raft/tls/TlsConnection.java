@@ -6,10 +6,10 @@ import java.net.SocketTimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** TLS over a connection that blocks, after its handshake, for those who ask one question. */
+/** A blocking TLS connection that has completed its handshake, intended for a single request. */
 public record TlsConnection(SSLSocket socket, long handshakeNanos) implements AutoCloseable {
 
-  /** Shakes hands over {@code connection}, whose timeout bounds each wait. */
+  /** Performs the TLS handshake over {@code connection}, whose socket timeout limits each read. */
   public static TlsConnection over(Socket connection, SSLContext context) throws IOException {
     long startNanos = System.nanoTime();
     var socket =
@@ -25,8 +25,9 @@ public record TlsConnection(SSLSocket socket, long handshakeNanos) implements Au
       socket.startHandshake();
       return new TlsConnection(socket, System.nanoTime() - startNanos);
     } catch (IOException e) {
-      connection.close(); // Without a farewell, which the other end would take for a refusal.
-      // The JDK makes a fault of TLS of a read that took too long.
+      // Close without a TLS alert, which the other side would take for a rejection. The JDK wraps a
+      // read timeout in a TLS error, so unwrap it.
+      connection.close();
       throw e.getCause() instanceof SocketTimeoutException silence ? silence : e;
     }
   }

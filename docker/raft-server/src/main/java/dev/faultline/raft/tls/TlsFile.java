@@ -59,7 +59,8 @@ public record TlsFile(String option, Path path) {
       Matcher block = BLOCK.matcher(text);
       while (block.find()) {
         String body = block.group(2);
-        // Before RFC 7468, headers said how a key is encrypted; then the bytes are no key.
+        // The legacy format that predates RFC 7468 uses headers to describe an encrypted key, whose
+        // bytes are unusable here.
         boolean hasHeaders = body.indexOf(':') >= 0;
         blocks.add(
             new PemBlock(

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The dialler's end: says who it is, waits for the welcome, then pings as long as it is heard. */
+/**
+ * The outbound side of a peer connection. It sends the handshake, waits for acceptance, and then
+ * sends pings for as long as the peer responds.
+ */
 final class DialledConnection extends ByteToMessageDecoder {
 
   private final TransportConfig config;
@@ -21,7 +24,10 @@ final class DialledConnection extends ByteToMessageDecoder {
   private final long silentPings;
   private @Nullable ScheduledFuture<?> pinging;
 
-  /** Pings that were due since anything was heard: time goes on while a process is paused. */
+  /**
+   * The ping intervals since data was last received. Elapsed time would also count pauses of this
+   * process.
+   */
   private long unanswered;
 
   private boolean welcomed;

@@ -10,10 +10,16 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts a byte stream into {@link PeerFrame}s: length, CRC32C, type, fields. Stateless. */
+/**
+ * Encodes and decodes {@link PeerFrame}s, which consist of a length, a CRC32C, a type and fields.
+ * Stateless.
+ */
 final class FrameCodec {
 
-  /** Well above the largest append request, well below what a node could not hold in memory. */
+  /**
+   * The maximum size of a frame body: well above the largest append request, yet easy to hold in
+   * memory.
+   */
   static final int MAX_BODY_BYTES = 8 << 20;
 
   static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -59,7 +65,7 @@ final class FrameCodec {
     return bytes.writerIndex(sizeBytes);
   }
 
-  /** Reads one frame of what has arrived; null, with nothing taken, if there is more to come. */
+  /** Reads one frame, or returns null without consuming anything if it is incomplete. */
   static @Nullable PeerFrame read(ByteBuf arrived, Function<ByteBuffer, Message> messages)
       throws ProtocolException {
     if (arrived.readableBytes() < HEADER_BYTES) {
@@ -112,13 +118,19 @@ final class FrameCodec {
 
   sealed interface PeerFrame {
 
-    /** Asks the acceptor to answer once it has read all of this, so many zeros included. */
+    /**
+     * Asks the acceptor to respond once it has read the whole frame, including {@code paddingBytes}
+     * zeros.
+     */
     record Ping(long token, int paddingBytes) implements PeerFrame {}
 
-    /** Returns a ping's token, or says with {@link #MORE} that bytes arrive. */
+    /** Echoes a ping's token, or reports with {@link #MORE} that data is arriving. */
     record Pong(long token) implements PeerFrame {
 
-      /** The acceptor still reads: a long message can hold up pings for long. */
+      /**
+       * The token that means that the acceptor is still reading. A long message can delay pings
+       * considerably.
+       */
       static final long MORE = 0;
     }
 

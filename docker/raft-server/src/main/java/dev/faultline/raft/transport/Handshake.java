@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first bytes of a connection, in both directions. Their layout is the same in every version.
+ * The first bytes of a connection, in both directions. Their format is the same in every version.
  *
- * <p>A name is a byte of length and as many bytes of UTF-8; an empty one is no node.
+ * <p>A name is encoded as a length byte followed by UTF-8. An empty name means no node.
  */
 final class Handshake {
 
-  /** 2: a ping may carry padding. */
+  /** The transport version. Version 2 allows padding in pings. */
   static final byte VERSION = 2;
 
   static final byte PEER = 1;
@@ -25,8 +25,8 @@ final class Handshake {
   private Handshake() {}
 
   /**
-   * The first words of the dialler. A probe has no name, and need not name the node that it wants
-   * to reach.
+   * The first message from the connecting side. A probe has no name, and may omit the node that it
+   * expects to reach.
    */
   record Hello(
       byte version, byte purpose, long clusterId, @Nullable NodeId from, @Nullable NodeId to) {
@@ -37,7 +37,7 @@ final class Handshake {
       writeText(out, to == null ? "" : to.name());
     }
 
-    /** Reads what has arrived; null, with nothing taken, if there is more to come. */
+    /** Reads a hello, or returns null without consuming anything if it is incomplete. */
     static @Nullable Hello read(ByteBuf arrived) throws ProtocolException {
       return readWhole(
           arrived,
@@ -56,7 +56,10 @@ final class Handshake {
     writeText(out.writeInt(MAGIC).writeByte(VERSION), refusal);
   }
 
-  /** Returns false, with nothing taken, if there is more to come; a refusal is an exception. */
+  /**
+   * Reads the acceptor's response, and returns false without consuming anything if it is
+   * incomplete. A rejection causes an exception.
+   */
   static boolean readWelcome(ByteBuf arrived) throws ProtocolException {
     Boolean welcome =
         readWhole(

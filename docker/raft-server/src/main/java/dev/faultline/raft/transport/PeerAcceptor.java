@@ -43,7 +43,7 @@ final class PeerAcceptor {
 
   private static final int LEAST_READ_BYTES = 4 << 10;
 
-  /** A dialler pings ten times a second; one that is silent for so long is gone. */
+  /** The idle timeout. A live peer pings ten times per second. */
   private static final int IDLE_SECONDS = 15;
 
   private final Channel server;
@@ -64,10 +64,11 @@ final class PeerAcceptor {
             .option(ChannelOption.AUTO_READ, false)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
-            // A node that was killed starts again on its port at once.
+            // Lets a killed node rebind its port immediately.
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            // Netty's guess follows the last messages, and a longer one is then read in two parts.
+            // Netty sizes the buffer by recent messages, so without this minimum a longer one would
+            // take two reads.
             .childOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(
@@ -138,10 +139,10 @@ final class PeerAcceptor {
     private final long pingNanos;
     private State state = State.NEW;
 
-    /** When the dialler was told something last. */
+    /** The time of the last response to the connecting side. */
     private long toldNanos;
 
-    /** The dialler, if it is a peer; null if it is a probe. */
+    /** The connecting peer, or null for a probe. */
     private @Nullable NodeId from;
 
     AcceptedConnection(
@@ -156,7 +157,7 @@ final class PeerAcceptor {
       this.pingNanos = config.timing().ping().toNanos();
     }
 
-    /** Lets the dialler know that its bytes arrive, also where that takes them long. */
+    /** Reports to the peer that its data is arriving, even if a frame takes long to complete. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
       if (state == State.WELCOME && from != null && System.nanoTime() - toldNanos > pingNanos) {
@@ -199,7 +200,7 @@ final class PeerAcceptor {
 
     private void greet(ChannelHandlerContext context, Handshake.@Nullable Hello dialler) {
       if (dialler == null) {
-        return; // There is more to come.
+        return; // The hello is incomplete.
       }
       String refusal = refusal(dialler);
       state = refusal.isEmpty() ? State.WELCOME : State.REFUSED;
@@ -216,7 +217,10 @@ final class PeerAcceptor {
       }
     }
 
-    /** Members may change; but nodes that go by different ones count different majorities. */
+    /**
+     * Warns if the peer is configured with different members. That is allowed because the
+     * membership may change, but nodes that use different memberships compute different majorities.
+     */
     private void warnIfToldOtherwise(ChannelHandlerContext context, Handshake.Hello dialler) {
       if (from != null && dialler.clusterId() != config.cluster().membership()) {
         warnings.warn(
@@ -247,7 +251,7 @@ final class PeerAcceptor {
     private void take(ChannelHandlerContext context, @Nullable PeerFrame frame)
         throws ProtocolException {
       switch (frame) {
-        case null -> {} // There is more to come.
+        case null -> {} // The frame is incomplete.
         case PeerFrame.Ping(long token, int unused) -> answer(context, token);
         case PeerFrame.Pong unused -> throw new ProtocolException("a dialler sends pongs");
         case PeerFrame.Carry(var message) -> {
@@ -269,19 +273,22 @@ final class PeerAcceptor {
           || TlsTrouble.hasLostPatience(cause)) {
         log.debug("lost {}", context.channel().remoteAddress(), cause);
       } else {
-        // The dialler comes again; what it had sent is lost, as any message may be.
+        // The peer reconnects. Its messages are lost, which the protocol tolerates.
         log.error("closed {} after a fault", context.channel().remoteAddress(), cause);
       }
       var unused = context.close();
     }
   }
 
-  /** Logs each warning about those who dial this node once, however often they come. */
+  /** Logs each distinct warning about incoming connections once, however often they are retried. */
   static final class DiallerWarnings {
 
     private static final Logger log = LoggerFactory.getLogger(DiallerWarnings.class);
 
-    /** Warnings quote what a dialler says, so that there may be any number of them. */
+    /**
+     * Limits the number of distinct warnings, which is otherwise unbounded because they quote
+     * remote input.
+     */
     private static final int MAX_WARNINGS = 1_000;
 
     private final Set<String> logged = new HashSet<>();
@@ -293,10 +300,13 @@ final class PeerAcceptor {
     }
   }
 
-  /** Closes connections whose dialler does not speak TLS: the TLS library would wait for more. */
+  /**
+   * Closes connections that do not start with a TLS handshake, on which the TLS library would wait
+   * for more data.
+   */
   private static final class TlsCheck extends ByteToMessageDecoder {
 
-    /** The type of a TLS record that belongs to a handshake (RFC 8446, section 5.1). */
+    /** The content type of a TLS handshake record (RFC 8446, section 5.1). */
     static final byte HANDSHAKE = 22;
 
     private final DiallerWarnings warnings;
@@ -308,7 +318,7 @@ final class PeerAcceptor {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
       if (in.getByte(in.readerIndex()) == HANDSHAKE) {
-        context.pipeline().remove(this); // Hands on what it holds.
+        context.pipeline().remove(this); // Passes the buffered bytes on.
         return;
       }
       in.skipBytes(in.readableBytes());

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a connection to one peer, and sends what the queue holds. Owned by its event loop. */
+/**
+ * Maintains the outbound connection to one peer and sends the queued messages. Confined to its
+ * event loop.
+ */
 final class PeerLink {
 
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
@@ -40,10 +43,13 @@ final class PeerLink {
   private static final long QUEUE_BYTES = 4 << 20;
   private static final int BATCH_BYTES = 64 << 10;
 
-  /** Small, so that little that is old waits in the kernel when a link stalls. */
+  /** Kept small, so that little stale data waits in the kernel when a link stalls. */
   private static final int SOCKET_BUFFER_BYTES = 256 << 10;
 
-  /** Wrong wiring and bugs do not mend themselves, and every attempt is a line in a log. */
+  /**
+   * The long retry delay after a rejection. Misconfigurations and bugs do not fix themselves, and
+   * attempts are logged.
+   */
   private static final Duration REFUSED_PAUSE = Duration.ofSeconds(2);
 
   private final TransportConfig config;
@@ -56,13 +62,13 @@ final class PeerLink {
   private @Nullable Channel dialled;
   private @Nullable Channel connection;
 
-  /** The number to name the cluster by; see {@link ClusterNumbers}. */
+  /** The cluster ID to send in the handshake. See {@link ClusterNumbers}. */
   private long clusterNumber;
 
   private boolean flushDue;
   private boolean closed;
 
-  /** The reasons for the outage under way that were logged; empty while the link works. */
+  /** The reasons already logged during the current outage. Empty while the link works. */
   private final Set<String> outage = new HashSet<>();
 
   PeerLink(
@@ -79,7 +85,7 @@ final class PeerLink {
   void start() {
     InetSocketAddress address = address();
     if (NameLookup.isNeeded(address)) {
-      // For every attempt, and elsewhere: a resolver takes its time.
+      // Resolve the name for every attempt, on another thread because it may block.
       Thread.ofVirtual()
           .start(() -> {
             InetSocketAddress found = NameLookup.lookUp(address);
@@ -156,7 +162,10 @@ final class PeerLink {
     roundTrips.record(roundTripNanos);
   }
 
-  /** The connection is closed, or none was made; {@code refused} if the peer wants none. */
+  /**
+   * Handles a closed connection or a failed attempt. {@code refused} is true if the handshake was
+   * rejected.
+   */
   void ended(String why, boolean refused) {
     boolean worked = connection != null;
     connection = null;
@@ -170,7 +179,7 @@ final class PeerLink {
       return;
     }
     if (outage.add(why)) {
-      // Not each of many attempts.
+      // Log each reason once, not for every attempt.
       log.info("no connection to {} at {}: {}", peer, config.peers().get(peer), why);
     }
     if (refused) {
@@ -186,7 +195,7 @@ final class PeerLink {
   void send(Message message) {
     queue.put(message, System.nanoTime());
     if (!flushDue && connection != null) {
-      flushDue = true; // What else there is to send by then goes along.
+      flushDue = true; // Messages queued before the flush runs share its write.
       loop.execute(flush);
     }
   }
@@ -219,7 +228,8 @@ final class PeerLink {
         FrameCodec.write(frames, new PeerFrame.Carry(message));
       }
     } catch (RuntimeException | Error e) {
-      // Messages that cannot be sent, or no memory for them: lost, as any message may be.
+      // Serialization failed or memory ran out. The messages are lost, which the protocol
+      // tolerates.
       buffer.release();
       log.error("messages to {} are lost", peer, e);
       return;
@@ -236,7 +246,7 @@ final class PeerLink {
     }
   }
 
-  /** The look-up of a peer's name, which may lead to another address each time. Stateless. */
+  /** Resolves a peer's host name, whose address may change between attempts. Stateless. */
   static final class NameLookup {
 
     private static final String THIS_MACHINE = "localhost";

@@ -17,27 +17,28 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a node's peer port for a sign of life, over the path that the address leads along. Stateless
- * and thread-safe; every call is a fresh connection.
+ * Pings a node's peer port through a given address. Stateless and thread-safe. Each call opens a
+ * new connection.
  *
- * <p>To learn whether node n1 reaches node n2, give the address that n1 dials for n2: the link's
- * proxy. The answer comes from n2's own acceptor, so a proxy that merely accepts connections, or a
- * paused node whose kernel does, does not pass for a working link.
+ * <p>To test whether node n1 can reach node n2, pass the address that n1 uses for n2, which is the
+ * link's proxy. The response comes from n2's own acceptor, so a proxy that merely accepts
+ * connections, or the kernel of a paused node, is not mistaken for a working link.
  */
 public final class PeerProbe {
 
-  /** More than any answer takes. */
+  /** An upper bound on the size of a response. */
   private static final int ANSWER_BYTES = 512;
 
   private PeerProbe() {}
 
   /**
-   * Dials {@code address}, pings, and returns the time from the first byte sent to the answer, in
-   * nanoseconds. Over TLS that is the longer of two waits, that for the end of the handshake and
-   * that for the answer to the ping: a stall may hit either. Blocks; fit for a virtual thread.
+   * Connects to {@code address}, sends a ping, and returns the time in nanoseconds from the first
+   * byte sent to the response. With TLS, it returns the longer of the handshake time and the ping
+   * time, because a stall may affect either. This method blocks, and is suitable for a virtual
+   * thread.
    *
-   * @param paddingBytes how many bytes the ping carries beyond what it must, up to 8,000,000
-   * @throws SocketTimeoutException if there was no answer in time
+   * @param paddingBytes the number of padding bytes in the ping, at most 8,000,000
+   * @throws SocketTimeoutException if no response arrives in time
    */
   public static long ping(
       InetSocketAddress address, int paddingBytes, Duration timeout, @Nullable SSLContext tls)
@@ -57,7 +58,10 @@ public final class PeerProbe {
     }
   }
 
-  /** Handshake and ping leave together: else a stall that the handshake sat out would not show. */
+  /**
+   * Sends the hello and the ping together. Otherwise a stall during the hello exchange would not be
+   * measured.
+   */
   private static long roundTrip(Socket connection, long deadlineNanos, int paddingBytes)
       throws IOException {
     long sentNanos = System.nanoTime();
@@ -83,7 +87,10 @@ public final class PeerProbe {
     return receivedNanos - sentNanos;
   }
 
-  /** Waits until the probe's deadline at most, however slowly bytes trickle in. */
+  /**
+   * Reads more bytes, waiting no longer than the probe's overall deadline, however slowly they
+   * arrive.
+   */
   private static void receive(Socket connection, long deadlineNanos, ByteBuf bytes)
       throws IOException {
     connection.setSoTimeout(remainingMillis(deadlineNanos));

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The messages that wait to be sent to one peer, bounded in bytes and in age; the package's page
- * says why the newcomer is dropped. Owned by one thread.
+ * The outbound message queue for one peer, bounded by size and by message age. The package
+ * documentation explains why a full queue drops the newest message. Confined to one thread.
  */
 final class PeerQueue {
 
@@ -40,7 +40,10 @@ final class PeerQueue {
     bytes += sizeBytes;
   }
 
-  /** Moves about {@code maxBytes} of messages to {@code out}, one at least; returns their size. */
+  /**
+   * Moves up to {@code maxBytes} of messages to {@code out}, but at least one if any is queued.
+   * Returns their size in bytes.
+   */
   int take(List<? super Message> out, long maxBytes, long nowNanos) {
     dropOld(nowNanos);
     int taken = 0;

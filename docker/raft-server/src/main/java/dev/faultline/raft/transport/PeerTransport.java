@@ -17,7 +17,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's connections with its peers. Thread-safe. The package's page describes the protocol. */
+/**
+ * A node's connections to and from its peers. Thread-safe. The package documentation describes the
+ * protocol.
+ */
 public final class PeerTransport implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PeerTransport.class);
@@ -30,7 +33,10 @@ public final class PeerTransport implements AutoCloseable {
   private final Map<NodeId, PeerLink> links = new LinkedHashMap<>();
   private final Set<NodeId> unknown = ConcurrentHashMap.newKeySet();
 
-  /** Begins to listen; {@link #start} does all else. {@code messages} reads what peers send. */
+  /**
+   * Binds the listening socket. No connections are accepted or opened until {@link #start}. {@code
+   * messages} decodes incoming messages.
+   */
   public PeerTransport(
       TransportConfig config,
       EventLoop loop,
@@ -66,8 +72,9 @@ public final class PeerTransport implements AutoCloseable {
   }
 
   /**
-   * Sends {@code message} to a peer if that is possible at the moment; never waits. A member of
-   * which this node was not told gets nothing: it may have been added through another node.
+   * Sends {@code message} to a peer on a best-effort basis, without blocking. Messages to a member
+   * whose address is not configured are dropped. Such a member may have been added through another
+   * node.
    */
   public void send(NodeId to, Message message) {
     PeerLink link = links.get(to);
@@ -84,7 +91,7 @@ public final class PeerTransport implements AutoCloseable {
     }
   }
 
-  /** Closes every connection and waits for it; not to be called on the event loop. */
+  /** Closes all connections and waits for completion. Must not be called on the event loop. */
   @Override
   public void close() {
     loop.submit(() -> links.values().forEach(PeerLink::close)).awaitUninterruptibly();

@@ -5,19 +5,22 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The words for what kept two ends from agreeing on TLS. Stateless. */
+/** Describes TLS handshake failures for log messages. Stateless. */
 final class TlsTrouble {
 
-  /** The farewell of an end that lost patience in mid-handshake (RFC 8446, section 6.1). */
+  /** The alert sent by a peer that abandons a handshake (RFC 8446, section 6.1). */
   private static final String LOST_PATIENCE = "user_canceled";
 
   private TlsTrouble() {}
 
-  /** Returns what {@code failure} means if it is of TLS and an end's fault, else null. */
+  /**
+   * Returns a description of {@code failure} if it is a TLS error other than an abandoned
+   * handshake, otherwise null.
+   */
   static @Nullable String describe(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NotSslRecordException) {
-        return "this is no TLS"; // The message quotes the bytes, others each time.
+        return "this is no TLS"; // The exception's message quotes the bytes, which vary.
       }
       if (cause instanceof SSLException trouble) {
         return hasLostPatience(failure) ? null : describe(trouble);
@@ -40,7 +43,10 @@ final class TlsTrouble {
         : "TLS: " + message;
   }
 
-  /** Tells whether the other end gave up because this one was slow, which is no one's fault. */
+  /**
+   * Returns whether the other side abandoned the handshake because this side was slow, which is not
+   * a configuration error.
+   */
   static boolean hasLostPatience(Throwable failure) {
     return String.valueOf(root(failure).getMessage()).contains(LOST_PATIENCE);
   }

@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses that a node listens on and dials, and its patience.
+ * The addresses on which a node listens and to which it connects, and its timeouts.
  *
- * @param peers the addresses that this node dials, which may be those of link proxies. A name is
- *     resolved anew for every attempt.
+ * @param peers the addresses to which this node connects, which may be link proxies. Host names are
+ *     resolved again for every attempt.
  */
 public record TransportConfig(
     NodeId self,
@@ -33,12 +33,12 @@ public record TransportConfig(
   }
 
   /**
-   * The patience of a link.
+   * The intervals and timeouts of a link.
    *
-   * @param silence after how long without an answer a connection is given up
-   * @param connect short, since when packets are dropped only a fresh attempt finds out soon that
-   *     they no longer are
-   * @param messageAge how old a message may be when it is sent
+   * @param silence how long a connection may go without a response before it is closed
+   * @param connect the connect timeout; short, because only a new attempt quickly detects that
+   *     packets are no longer dropped
+   * @param messageAge how long a message may wait in the queue before it is dropped
    */
   public record Timing(
       Duration ping, Duration silence, Duration connect, Duration retry, Duration messageAge) {
@@ -53,11 +53,11 @@ public record TransportConfig(
   }
 
   /**
-   * The numbers that nodes name their cluster by when they meet.
+   * The IDs by which nodes identify their cluster in the handshake.
    *
-   * <p>A dialler says the second one first, which also tells the members, and is all that nodes of
-   * the first release know. Where that is refused it says the first one, which stays the same when
-   * nodes join or leave.
+   * <p>The connecting node first sends {@code membership}, which also depends on the configured
+   * members and is the only ID that nodes of the first version know. If that is rejected, it sends
+   * {@code cluster}, which does not change when nodes join or leave.
    */
   public record ClusterNumbers(long cluster, long membership) {
 
