@@ -1,36 +1,36 @@
 package dev.faultline.nemeses;
 
-/** Something that a cluster lets be done to it. */
+/** A kind of fault injection or observation that a cluster supports. */
 public enum Capability {
   CUT("partition the network"),
   /**
-   * Cutting one direction for messages while the other passes, whichever node dialled the
-   * connection. What carries the messages, such as TCP's acknowledgements, goes on working.
+   * Dropping messages in one direction while the other direction works, regardless of which node
+   * opened the connection. The transport, including TCP acknowledgements, keeps working.
    */
   ONE_WAY("drop messages in one direction only"),
   /**
-   * Dropping the packets of one direction, TCP's acknowledgements included, so that soon nothing
-   * passes in the other direction either.
+   * Dropping packets in one direction, including TCP acknowledgements, so that the other direction
+   * soon stalls too.
    */
   PACKET_DROP("drop packets in one direction"),
-  /** Unplugging a node from its network, for its peers and for clients. */
+  /** Disconnecting a node from both its peers and its clients. */
   DISCONNECT("disconnect a node from its network"),
   SLOW("delay messages"),
   BANDWIDTH("limit the bandwidth of links"),
-  /** Delivering what a link carries in small pieces, with a pause after each. */
+  /** Delivering a link's data in small fragments, with a pause after each. */
   SLICE("deliver data in small fragments"),
-  /** Loss, shown as stalls of retransmission length and resets. */
+  /** Packet loss, emulated by retransmission-length stalls and connection resets. */
   LOSSY("emulate packet loss"),
   RESET("reset connections"),
   KILL("kill and restart nodes"),
   PAUSE("pause and resume nodes"),
   CLOCK_SET("set the wall clocks of nodes"),
-  /** Making the clocks of a node go too fast or too slowly, the monotonic one too. */
+  /** Making a node's clocks, including the monotonic one, run too fast or too slowly. */
   CLOCK_RATE("change the clock rate of nodes"),
   MEMBERS("change its membership while running"),
-  /** Making the disks of nodes slow, full or failing, and forgetful when a node goes down. */
+  /** Making nodes' disks slow, full or faulty, or making them lose unsynced writes in a crash. */
   DISK("inject disk faults"),
-  /** Letting no sync of a disk end until it is mended. */
+  /** Blocking every fsync on a disk until the fault is healed. */
   DISK_STALL("block fsync"),
   LEADER("report which node is the leader");
 
@@ -40,7 +40,7 @@ public enum Capability {
     this.words = words;
   }
 
-  /** Returns what a cluster with this capability can do, to be read after "can". */
+  /** Returns a description of this capability that completes the phrase "a cluster that can". */
   public String words() {
     return words;
   }

@@ -3,21 +3,23 @@ package dev.faultline.nemeses;
 import java.time.Duration;
 
 /**
- * What the clocks of a node showed at a moment.
+ * A reading of a node's clocks, paired with a reference time.
  *
- * @param rightNanos a monotonic clock that is right
- * @param errorNanos by how much that moment may have been earlier or later
- * @param nodeNanos the node's monotonic clock
- * @param wallAhead how far the node's wall clock was ahead of the right time
+ * @param rightNanos the time of the reading on a correct monotonic clock
+ * @param errorNanos the uncertainty of that time, in either direction
+ * @param nodeNanos the value of the node's monotonic clock
+ * @param wallAhead how far the node's wall clock was ahead of the correct time
  */
 public record ClockReading(long rightNanos, long errorNanos, long nodeNanos, Duration wallAhead) {
 
-  /** Returns how fast the node's monotonic clock went since {@code earlier}; 1 is right. */
+  /**
+   * Returns the rate of the node's monotonic clock since {@code earlier}; 1 is the correct rate.
+   */
   public double rateSince(ClockReading earlier) {
     return (double) (nodeNanos - earlier.nodeNanos) / Math.max(1, rightNanos - earlier.rightNanos);
   }
 
-  /** Returns by how much that rate may be wrong. */
+  /** Returns the uncertainty of the rate measured since {@code earlier}. */
   public double rateErrorSince(ClockReading earlier) {
     return (double) (errorNanos + earlier.errorNanos)
         / Math.max(1, rightNanos - earlier.rightNanos);

@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.Comparator;
 
 /**
- * What is wrong with the clocks of a node.
+ * The faults applied to a node's clocks.
  *
- * <p>A node has two. The wall clock tells the time of day; setting it makes it jump. The monotonic
- * clock tells how much time has passed; it cannot be set, but it can go too fast or too slowly, as
- * can the other.
+ * <p>A node has two clocks. The wall clock gives the time of day, and jumps when it is set. The
+ * monotonic clock measures elapsed time, and cannot be set. Both can run too fast or too slowly.
  *
- * @param ahead how far the wall clock is ahead; negative if it is behind
- * @param period how often the wall clock jumps there and back; zero if it stays there
- * @param rate how fast both clocks go; 1 is right
+ * @param ahead the wall clock's offset; negative if it is behind
+ * @param period the period with which the wall clock jumps to that offset and back; zero for a
+ *     constant offset
+ * @param rate the speed of both clocks; 1 is normal
  */
 public record ClockState(Duration ahead, Duration period, double rate) {
 
-  /** Clocks that are right. */
+  /** Clocks without any fault. */
   public static final ClockState RIGHT = new ClockState(Duration.ZERO, Duration.ZERO, 1);
 
   private static final Comparator<ClockState> FURTHER_OFF =
@@ -28,24 +28,27 @@ public record ClockState(Duration ahead, Duration period, double rate) {
       Comparator.comparingDouble((ClockState state) -> Math.abs(Math.log(state.rate)))
           .thenComparingDouble(ClockState::rate);
 
-  /** A wall clock that stays {@code ahead}. */
+  /** Returns a state in which the wall clock has the constant offset {@code ahead}. */
   public static ClockState ahead(Duration ahead) {
     return new ClockState(ahead, Duration.ZERO, 1);
   }
 
-  /** A wall clock that jumps {@code ahead} and back again, once in each {@code period}. */
+  /**
+   * Returns a state in which the wall clock jumps by {@code ahead} and back once per {@code
+   * period}.
+   */
   public static ClockState jumping(Duration ahead, Duration period) {
     return new ClockState(ahead, period, 1);
   }
 
-  /** Clocks that go {@code rate} times as fast as they should. */
+  /** Returns a state in which both clocks run at {@code rate} times their normal speed. */
   public static ClockState going(double rate) {
     return new ClockState(Duration.ZERO, Duration.ZERO, rate);
   }
 
   /**
-   * Returns what becomes of clocks that suffer this and {@code other}: of each the worse, whichever
-   * came first.
+   * Combines this state with {@code other}, keeping the larger offset and the more extreme rate.
+   * The order of the two does not matter.
    */
   public ClockState and(ClockState other) {
     ClockState wall = FURTHER_OFF.compare(this, other) > 0 ? this : other;
@@ -53,7 +56,10 @@ public record ClockState(Duration ahead, Duration period, double rate) {
         wall.ahead, wall.period, FASTER_OR_SLOWER.compare(this, other) > 0 ? rate : other.rate);
   }
 
-  /** Returns how far the wall clock is ahead so long after it was put into this state. */
+  /**
+   * Returns the wall clock's offset when the time {@code passed} has elapsed since this state was
+   * applied.
+   */
   public Duration aheadAfter(Duration passed) {
     if (period.isZero()) {
       return ahead;

@@ -7,68 +7,69 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A cluster as far as it can be broken, asked and mended.
+ * The interface through which faults are injected into a cluster, verified and healed.
  *
- * <p>No method blocks or sleeps; stages complete on any thread. A stage that completes
- * exceptionally means that the act could not be carried out; the message says why. Every act is
- * idempotent. Callers put deadlines of their own on every stage.
+ * <p>No method blocks or sleeps, and stages may complete on any thread. A stage completes
+ * exceptionally, with the reason as its message, if the action could not be performed. Every action
+ * is idempotent. Callers apply their own timeout to every stage.
  */
 public interface Cluster {
 
   /** Returns the names of all nodes, in a fixed order. */
   List<String> nodes();
 
-  /** Returns what can be done to this cluster. */
+  /** Returns the capabilities of this cluster. */
   Set<Capability> capabilities();
 
-  /** Kills {@code node} at once, as a power cut of its process would. Completes when it is gone. */
+  /** Kills {@code node} immediately, without a graceful shutdown. Completes when it has exited. */
   CompletionStage<Void> kill(String node);
 
   /**
-   * Starts {@code node} with the data that it has. Completes when its process runs, which is before
-   * it is ready.
+   * Starts {@code node} with its existing data. Completes when its process is running, which may be
+   * before it is ready.
    */
   CompletionStage<Void> start(String node);
 
-  /** Stops {@code node} in its tracks. Completes when it was observed to be stopped. */
+  /** Suspends {@code node}. Completes when it has been observed to be stopped. */
   CompletionStage<Void> pause(String node);
 
-  /** Lets a paused {@code node} go on. */
+  /** Resumes a paused {@code node}. */
   CompletionStage<Void> resume(String node);
 
   /**
-   * Brings every link into the given state; links that are not named become {@link
-   * LinkState#HEALTHY}. As near to one act as can be: the result is the time between the first
-   * link's change and the last's, in nanoseconds.
+   * Sets every link to the given state; links without an entry become {@link LinkState#HEALTHY}.
+   * The changes are as close to simultaneous as possible. The result is the time between the first
+   * and the last link's change, in nanoseconds.
    */
   CompletionStage<Long> shapeLinks(Map<Link, LinkState> states);
 
-  /** Returns the condition that {@code node}'s process is in, observed now. */
+  /** Observes and returns the current condition of {@code node}'s process. */
   CompletionStage<NodeCondition> condition(String node);
 
-  /** Asks {@code node} how it stands, over a fresh connection. */
+  /** Queries the status of {@code node} over a new connection. */
   CompletionStage<NodeStatus> status(String node);
 
   /**
-   * Sends a probe over {@code link}, on the path that peer messages take. The result is the round
-   * trip in nanoseconds; a probe that got no answer completes exceptionally.
+   * Sends a probe over {@code link}, on the same path as peer traffic. Completes with the
+   * round-trip time in nanoseconds, or exceptionally if there is no response.
    *
-   * @param payloadBytes how much the probe is to carry in the link's direction, all of which the
-   *     far side reads before it answers; 0 for as little as can be
+   * @param payloadBytes the size of the payload sent in the link's direction, all of which the
+   *     receiver reads before it responds; 0 for the smallest possible probe
    */
   CompletionStage<Long> probe(Link link, int payloadBytes);
 
   /**
-   * Returns the links whose state a probe of {@code link} depends on. Only {@code link} where the
-   * answer comes back on a way that no fault of links touches; the way back too where it does.
+   * Returns the links whose state affects a probe of {@code link}. That is {@code link} itself,
+   * plus the reverse link if network faults also apply to the response.
    */
   default Set<Link> probePath(Link link) {
     return Set.of(link);
   }
 
   /**
-   * Unplugs {@code node} from its network: neither peers nor clients reach it, nor it them. Its
-   * process stays in the condition that it is in. Outlasts a kill and a start of the node.
+   * Disconnects {@code node} from its network, so that it can communicate with neither peers nor
+   * clients. Its process is not affected. The node stays disconnected if it is killed and
+   * restarted.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISCONNECT}
@@ -78,8 +79,8 @@ public interface Cluster {
   }
 
   /**
-   * Puts the clocks of {@code node} into {@code state}. It may be right again once the node was
-   * killed and started.
+   * Sets the clocks of {@code node} to {@code state}. Killing and restarting the node may reset
+   * them.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#CLOCK_SET} or {@link Capability#CLOCK_RATE}, whichever {@code state} needs
@@ -98,9 +99,9 @@ public interface Cluster {
   }
 
   /**
-   * Takes {@code node} out of the cluster's members, if a majority of the others agrees. Completes
-   * once they have; it is {@link NodeCondition#ABSENT} then, and stays so until it {@linkplain
-   * #join joins}. Fails if they do not agree for seconds.
+   * Removes {@code node} from the cluster's membership, which requires a majority of the other
+   * members. Completes once they have agreed. The node is then {@link NodeCondition#ABSENT} until
+   * it {@linkplain #join joins} again. Fails if they do not agree within several seconds.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#MEMBERS}
@@ -110,9 +111,9 @@ public interface Cluster {
   }
 
   /**
-   * Makes {@code node}, which was to {@linkplain #leave leave}, a new member that has an empty
-   * disk, and starts it. Completes once it has a vote, which takes as long as the others need; they
-   * are asked until they agree.
+   * Adds {@code node}, which was asked to {@linkplain #leave leave}, back as a new member with an
+   * empty disk, and starts it. Completes once it is a voter. Requests are retried until the other
+   * members agree, however long that takes.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#MEMBERS}
@@ -122,8 +123,8 @@ public interface Cluster {
   }
 
   /**
-   * Puts the disk of {@code node} into {@code state}. A node that stops because its disk refused
-   * something is {@link NodeCondition#DOWN}, not {@link NodeCondition#EXITED}.
+   * Sets the disk of {@code node} to {@code state}. A node that exits because of an injected disk
+   * error is {@link NodeCondition#DOWN}, not {@link NodeCondition#EXITED}.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISK}
@@ -133,8 +134,8 @@ public interface Cluster {
   }
 
   /**
-   * Writes to the disk of {@code node} and syncs it, and returns what that was like. Whether a disk
-   * is forgetful is seen only while the node is down.
+   * Probes the disk of {@code node} with a write and an fsync, and returns the observed state. The
+   * loss of unsynced writes is observable only while the node is down.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISK}
@@ -144,7 +145,7 @@ public interface Cluster {
   }
 
   /**
-   * Plugs {@code node} in again.
+   * Reconnects {@code node} to its network.
    *
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISCONNECT}

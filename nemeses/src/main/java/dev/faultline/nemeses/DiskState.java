@@ -3,27 +3,27 @@ package dev.faultline.nemeses;
 import java.time.Duration;
 
 /**
- * What is wrong with the disk of a node.
+ * The faults applied to a node's disk.
  *
- * @param syncDelay how much longer than usual a sync takes
- * @param full whether it takes nothing more
- * @param failing whether every sync ends with an error
- * @param forgetful whether what was not synced is gone when the node goes down
+ * @param syncDelay the additional latency of each fsync
+ * @param full whether writes fail because there is no space
+ * @param failing whether every fsync fails
+ * @param forgetful whether unsynced writes are lost when the node goes down
  */
 public record DiskState(Duration syncDelay, boolean full, boolean failing, boolean forgetful) {
 
-  /** How long syncs take of a disk that stands still: it is mended before that. */
+  /** The fsync delay that represents a stalled disk. The fault is healed before it elapses. */
   public static final Duration STANDSTILL = Duration.ofHours(1);
 
-  /** A disk that works. */
+  /** A disk without any fault. */
   public static final DiskState GOOD = new DiskState(Duration.ZERO, false, false, false);
 
-  /** Tells whether it ends anything that a node asks of it with an error. */
+  /** Returns whether any disk operations fail with an error. */
   public boolean refuses() {
     return full || failing;
   }
 
-  /** Returns what becomes of a disk that suffers this and {@code other}. */
+  /** Combines this state with {@code other}, keeping the worse value of each property. */
   public DiskState and(DiskState other) {
     return new DiskState(
         syncDelay.compareTo(other.syncDelay) > 0 ? syncDelay : other.syncDelay,

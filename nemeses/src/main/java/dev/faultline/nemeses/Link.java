@@ -1,8 +1,8 @@
 package dev.faultline.nemeses;
 
 /**
- * The directed link that carries the messages from one node to another, whichever dialled the
- * connection.
+ * The directed link that carries messages from one node to another, regardless of which node opened
+ * the connection.
  */
 public record Link(String from, String to) implements Comparable<Link> {
 
@@ -13,7 +13,7 @@ public record Link(String from, String to) implements Comparable<Link> {
     }
   }
 
-  /** Returns the link that carries what {@code to} answers. */
+  /** Returns the link in the opposite direction. */
   public Link reverse() {
     return new Link(to, from);
   }

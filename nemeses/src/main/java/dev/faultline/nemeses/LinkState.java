@@ -5,19 +5,19 @@ import static java.time.Duration.ZERO;
 import java.time.Duration;
 
 /**
- * The state of a link: the sum of all active faults that touch it. States with one fault come from
- * the factory methods, states with several from {@link #and}.
+ * The state of a link: the combination of all active faults that affect it. The factory methods
+ * create the state for one fault, and {@link #and} combines several.
  *
- * @param cut whether nothing passes
- * @param latency how much later every message arrives
- * @param jitter how much that varies, to either side
- * @param stallProbability the share of moments at which the stream stalls for {@code stall}, 0 to 1
- * @param stall how long a stall lasts, as long as a retransmission would take
- * @param resetEvery how often connections are reset; zero for never
+ * @param cut whether all traffic is dropped
+ * @param latency the delay added to every message
+ * @param jitter the maximum deviation from that delay, in either direction
+ * @param stallProbability the fraction of time, from 0 to 1, during which the stream is stalled
+ * @param stall the duration of one stall, which models a retransmission timeout
+ * @param resetEvery the interval between connection resets; zero for none
  * @param bytesPerSecond the bandwidth; 0 for unlimited
- * @param pieceBytes the average size of the pieces that data is cut into, each half as large again
- *     or half as small at most; 0 for uncut
- * @param pieceDelay the pause after each piece
+ * @param pieceBytes the average size of the fragments that data is sliced into, which varies by up
+ *     to 50% either way; 0 for no slicing
+ * @param pieceDelay the pause after each fragment
  */
 public record LinkState(
     boolean cut,
@@ -30,24 +30,27 @@ public record LinkState(
     int pieceBytes,
     Duration pieceDelay) {
 
-  /** A link that nothing is wrong with. */
+  /** A link without any fault. */
   public static final LinkState HEALTHY =
       new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO);
 
-  /** A link over which nothing passes. */
+  /** A link that drops all traffic. */
   public static final LinkState CUT = new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO);
 
-  /** A link on which every message arrives later, give or take {@code jitter}. */
+  /** Returns a link that delays every message by {@code latency}, plus or minus {@code jitter}. */
   public static LinkState slow(Duration latency, Duration jitter) {
     return new LinkState(false, latency, jitter, 0, ZERO, ZERO, 0, 0, ZERO);
   }
 
-  /** A link that stalls for a share of the time, and is reset so often if that is not zero. */
+  /**
+   * Returns a link that stalls for a fraction of the time and, unless {@code resetEvery} is zero,
+   * resets its connections periodically.
+   */
   public static LinkState lossy(double stallProbability, Duration stall, Duration resetEvery) {
     return new LinkState(false, ZERO, ZERO, stallProbability, stall, resetEvery, 0, 0, ZERO);
   }
 
-  /** A link whose connections are reset every so often. */
+  /** Returns a link whose connections are reset periodically. */
   public static LinkState resetting(Duration every) {
     return lossy(0, ZERO, every);
   }
@@ -63,10 +66,9 @@ public record LinkState(
   }
 
   /**
-   * Returns the state of a link that suffers from this and from {@code other}: of every property
-   * the worse one. That makes the operation commutative, associative and idempotent, with {@link
-   * #HEALTHY} as its neutral element, so that the order in which faults come and go cannot matter.
-   * Two delays do not add up: the longer one hides the shorter.
+   * Combines this state with {@code other}, keeping the worse value of each property. The operation
+   * is commutative, associative and idempotent, with {@link #HEALTHY} as its identity, so the order
+   * in which faults start and end does not matter. Delays do not add up: the longer one applies.
    */
   public LinkState and(LinkState other) {
     return new LinkState(

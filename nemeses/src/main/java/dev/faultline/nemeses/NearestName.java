@@ -6,15 +6,15 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the name that a user meant by one that does not exist as it was written. */
+/** Suggests the intended name when a user misspells one. */
 public final class NearestName {
 
   private NearestName() {}
 
   /**
-   * Returns the candidate with the smallest edit distance to {@code written} (insertions,
-   * deletions, replacements and swapped neighbours count one each), or nothing if even that one is
-   * too far away to be a slip of the finger.
+   * Returns the candidate with the smallest edit distance to {@code written}, or empty if even that
+   * one is too different to be a typo. Insertions, deletions, substitutions and transpositions of
+   * adjacent characters each count as one edit.
    */
   public static Optional<String> of(String written, Collection<String> candidates) {
     return candidates.stream()
@@ -25,9 +25,9 @@ public final class NearestName {
   }
 
   /**
-   * Returns the candidate that {@code written} spells, whether in capitals, in full-width letters,
-   * or with underscores or blanks for dashes: {@code RAFT} is {@code raft}. An exact match is
-   * preferred.
+   * Returns the candidate that equals {@code written} if case and full-width letters are
+   * normalized, and underscores and spaces are read as dashes. For example, {@code RAFT} matches
+   * {@code raft}. An exact match is preferred.
    */
   public static Optional<String> spelled(String written, Collection<String> candidates) {
     return candidates.contains(written)
@@ -50,8 +50,8 @@ public final class NearestName {
   }
 
   /**
-   * Returns what there is, after the nearest candidate if one is near: {@code "; did you mean X?
-   * Available: X, Y"}. Nothing if there is nothing.
+   * Returns a message suffix that lists all candidates, preceded by a suggestion if one is close:
+   * {@code "; did you mean X? Available: X, Y"}. Empty if there are no candidates.
    */
   public static String choice(String written, Collection<String> candidates) {
     if (candidates.isEmpty()) {
@@ -62,7 +62,10 @@ public final class NearestName {
         + String.join(", ", candidates);
   }
 
-  /** Optimal string alignment distance, with three rows of the dynamic programme kept. */
+  /**
+   * Returns the optimal string alignment distance, keeping only three rows of the dynamic
+   * programming table.
+   */
   private static int distance(String a, String b) {
     int[] beforeLast = new int[b.length() + 1];
     int[] last = new int[b.length() + 1];

@@ -1,13 +1,13 @@
 package dev.faultline.nemeses;
 
-/** The condition a node was observed in, from the best to the worst. */
+/** The observed condition of a node, ordered from best to worst. */
 public enum NodeCondition {
   RUNNING,
   PAUSED,
-  /** It was killed on purpose, or not started yet. */
+  /** The node was killed deliberately, or has not been started yet. */
   DOWN,
-  /** It ended without being asked to. */
+  /** The node exited unexpectedly. */
   EXITED,
-  /** The others do not count it as a member, or give it no vote. It may still run. */
+  /** The node is not a voting member of the cluster. It may still be running. */
   ABSENT
 }

@@ -3,31 +3,31 @@ package dev.faultline.nemeses;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a node, as it tells it itself.
+ * The status that a node reports about itself.
  *
- * @param leader the name of the node that it takes for the leader; {@link #UNNAMED} if it follows
- *     one and cannot say which; null if it knows of none
- * @param commitIndex the highest log index that it knows to be committed; 0 if it does not tell
- * @param appliedIndex the highest log index that its state machine has applied, which a number that
- *     grows with every change stands for as well; {@link Long#MAX_VALUE} if it does not tell
+ * @param leader the name of the node that it considers the leader; {@link #UNNAMED} if it follows a
+ *     leader but does not report which; null if it knows of none
+ * @param commitIndex the highest log index that it knows to be committed; 0 if not reported
+ * @param appliedIndex the highest log index that its state machine has applied, or any other number
+ *     that increases with every change; {@link Long#MAX_VALUE} if not reported
  */
 public record NodeStatus(
     String node, @Nullable String leader, long term, long commitIndex, long appliedIndex) {
 
-  /** The leader of a node that follows one and cannot say which. */
+  /** The leader name of a follower that does not report who its leader is. */
   public static final String UNNAMED = "?";
 
-  /** Returns the status of a node that tells no more than whether it leads or follows. */
+  /** Returns the status of a node that reports only whether it is the leader. */
   public static NodeStatus of(String node, boolean leads) {
     return new NodeStatus(node, leads ? node : UNNAMED, 1, 0, Long.MAX_VALUE);
   }
 
-  /** Tells whether the node says what it has applied. */
+  /** Returns whether the node reports its applied index. */
   public boolean tellsApplied() {
     return appliedIndex < Long.MAX_VALUE;
   }
 
-  /** Tells whether the node says that it leads itself. */
+  /** Returns whether the node claims to be the leader. */
   public boolean claimsLeadership() {
     return node.equals(leader);
   }

@@ -1,8 +1,8 @@
 package dev.faultline.nemeses;
 
 /**
- * A fault or a fault plan that cannot be used, found before anything was started. The message says
- * what is wrong and where; {@link #remedy} says what to do about it.
+ * Thrown when a fault or fault plan is invalid, before anything is started. The message describes
+ * the problem and its location, and {@link #remedy} suggests a fix.
  */
 public final class PlanException extends RuntimeException {
 
@@ -13,12 +13,12 @@ public final class PlanException extends RuntimeException {
     this.remedy = remedy;
   }
 
-  /** Returns what the user can do, as a sentence. */
+  /** Returns the suggested fix, as a sentence. */
   public String remedy() {
     return remedy;
   }
 
-  /** Returns what is wrong and what to do about it, in sentences. */
+  /** Returns the problem followed by the suggested fix. */
   public String advice() {
     String problem = String.valueOf(getMessage());
     return problem + (problem.endsWith("?") ? " " : ". ") + remedy;

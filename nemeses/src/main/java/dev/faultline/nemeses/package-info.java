@@ -1,11 +1,11 @@
 /**
- * Faults, plans of faults, and the port that a cluster offers to be broken.
+ * Faults, fault plans, and the interface through which faults are applied to a cluster.
  *
- * <p>The faults that are active at a moment are a set; the state of every link and node follows
- * from the set alone ({@link dev.faultline.nemeses.Cluster} is then told the state, not the
- * change), so that overlapping faults compose and healing one never undoes another.
+ * <p>The state of every link and node is a function of the set of active faults. A {@link
+ * dev.faultline.nemeses.Cluster} is given the resulting state rather than a change, so overlapping
+ * faults compose, and healing one never undoes another.
  *
- * <p>{@code ActiveFaultsTest} holds it.
+ * <p>Tested by {@code ActiveFaultsTest}.
  */
 @NullMarked
 package dev.faultline.nemeses;

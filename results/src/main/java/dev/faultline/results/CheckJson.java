@@ -12,32 +12,39 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The line that {@code check --json} prints for one file: a JSON object with {@code file, checker,
- * model, workload, models, verdict, valid, reason, truncated, operations, keys, statesExplored,
- * readMilliseconds, milliseconds, peakBytes, anomalies, not, alsoNot, details, counterexample}.
+ * Renders the line that {@code check --json} prints for one file. It is a JSON object with the
+ * members {@code file, checker, model, workload, models, verdict, valid, reason, truncated,
+ * operations, keys, statesExplored, readMilliseconds, milliseconds, peakBytes, anomalies, not,
+ * alsoNot, details, counterexample}.
  *
- * <p>{@code valid} is true, false or {@code "unknown"}. {@code operations} is how many were judged:
- * of the keys asked for, without those that tell nothing; checkers that judge none have none.
- * {@code truncated} is there, and true, only if the file ends too early. {@code model}, {@code
- * keys} and {@code statesExplored} are there for linearizability, {@code workload}, {@code models},
- * {@code anomalies} (each with its count and examples), {@code not} and {@code alsoNot} for
- * transactions, {@code readMilliseconds} if the file was read for this check. {@code reason} is
- * there only for UNKNOWN, {@code counterexample} only for INVALID: {@code {claim, key, events,
- * kind, about}}, where {@code events} are the lines of the history, counted from 0. Scripts go by
- * {@code kind}, such as {@code stale-read}: the claim may be worded otherwise tomorrow. A file that
- * cannot be checked has an object with {@code file} and {@code error} alone.
+ * <ul>
+ *   <li>{@code valid} is true, false or {@code "unknown"}.
+ *   <li>{@code operations} counts the checked operations on the requested keys, excluding those
+ *       that carry no information. Checkers that check no operations omit it.
+ *   <li>{@code truncated} is present, and true, only if the file ends prematurely.
+ *   <li>{@code model}, {@code keys} and {@code statesExplored} are present for linearizability.
+ *   <li>{@code workload}, {@code models}, {@code anomalies} (each with its count and examples),
+ *       {@code not} and {@code alsoNot} are present for transactions.
+ *   <li>{@code readMilliseconds} is present if the file was read for this check.
+ *   <li>{@code reason} is present only for UNKNOWN.
+ *   <li>{@code counterexample} is present only for INVALID, as {@code {claim, key, events, kind,
+ *       about}}. {@code events} are zero-based line numbers in the history. Scripts should rely on
+ *       {@code kind}, such as {@code stale-read}, because the claim may be reworded.
+ * </ul>
+ *
+ * <p>For a file that cannot be checked, the object has only {@code file} and {@code error}.
  */
 public final class CheckJson {
 
   private CheckJson() {}
 
-  /** Returns the line for a file that cannot be checked, for which {@code error} is the reason. */
+  /** Returns the line for a file that cannot be checked because of {@code error}. */
   public static String error(Path file, String error) {
     return JsonWriter.toString(
         new Json.Obj(Map.of("file", Json.of(file.toString()))).with("error", Json.of(error)));
   }
 
-  /** Returns the line for one file, without a line end. */
+  /** Returns the line for one file, without a line terminator. */
   public static String line(
       Path file, boolean truncated, OptionalLong readNanos, CheckResult result) {
     Map<String, Json> members = new LinkedHashMap<>();
@@ -69,7 +76,7 @@ public final class CheckJson {
     return JsonWriter.toString(new Json.Obj(members));
   }
 
-  /** Moves details to where a script finds them. */
+  /** Moves the named members from {@code details} to the top level of the object. */
   private static void move(Map<String, Json> details, Map<String, Json> members, String... names) {
     for (String name : names) {
       members.computeIfAbsent(name, details::remove);

@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Writes pictures of cycles of transactions, as SVG files, one for each cycle. */
+/** Writes an SVG diagram for each dependency cycle between transactions. */
 public final class CyclePictures {
 
   private CyclePictures() {}
 
   /**
-   * Writes the pictures in {@code results} to {@code directory}, which is created if there are any.
+   * Writes the diagrams in {@code results} to {@code directory}, which is created if there are any.
    *
-   * @return the files, those of violations first
+   * @return the files written, with those of violations first
    */
   public static List<Path> write(Path directory, String prefix, Collection<CheckResult> results)
       throws IOException {
@@ -33,7 +33,7 @@ public final class CyclePictures {
     return List.copyOf(written);
   }
 
-  /** Writes those of a run, in place of the ones that an earlier check has left. */
+  /** Writes a run's diagrams, after deleting those of any earlier check. */
   public static void replace(Path directory, Collection<CheckResult> results) throws IOException {
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> old = Files.newDirectoryStream(directory, "*.svg")) {

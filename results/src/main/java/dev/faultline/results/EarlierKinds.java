@@ -18,37 +18,46 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What findings were called before they had a kind: by the sentence that told them, with a {@code
- * #} for what differs from run to run. Campaigns and hunts of earlier releases are kept with such
- * names, and so is what their users have accepted. The file {@code earlier-kinds.txt} has the
- * sentences of each kind.
+ * Translates the legacy names of findings. Before findings had kinds, they were identified by their
+ * message, with {@code #} in place of the parts that vary between runs. Stored campaigns and hunts
+ * of earlier releases use such names, as do their users' accepted findings. The resource {@code
+ * earlier-kinds.txt} lists the legacy messages of each kind.
  *
- * <p>Checkers of users that have no kinds are still called so.
+ * <p>Findings of custom checkers that define no kinds are still named in this way.
  */
 final class EarlierKinds {
 
-  /** A node that ended, or that failed a request by a mistake of its own, and what it said. */
+  /**
+   * Matches a message about a node's crash, invariant violation or internal error, and captures the
+   * node's reason.
+   */
   private static final Pattern WORD_OF_A_NODE =
       Pattern.compile(
           "(exited unasked|a promise was broken|answered a request with an internal error)"
               + " at [^:]*(?:: (.*))?",
           Pattern.DOTALL);
 
-  /** A list of three or more that differ, which is longer in one run than in another. */
+  /** Matches three or more placeholders in a row, a list whose length varies between runs. */
   private static final Pattern LIST = Pattern.compile("#(?:,? ?#){2,}+");
 
   private static final Pattern CHOICE = Pattern.compile("\\{([^{}]*)}");
 
-  /** A wrong answer, and the rule that it breaks: all rules with one condition had one name. */
+  /**
+   * Matches a wrong answer followed by the rule's name. Legacy names omitted the rule, so rules
+   * with the same condition shared one name.
+   */
   private static final Pattern OF_A_RULE = Pattern.compile("(wrong-answer: .*) \\([^()]*\\)");
 
-  /** Stands for words that differed a lot; in a kind, for the last of those in its sentence. */
+  /**
+   * The wildcard for arbitrary text in a legacy message. In a kind, it refers to the text that the
+   * message's last wildcard matched.
+   */
   private static final String ANYTHING = "…";
 
-  /** Today's kinds by sentence, each with its checker before it. */
+  /** Maps legacy messages to current kinds. Both are prefixed with the checker's name. */
   private static final Map<String, String> SENTENCES = new LinkedHashMap<>();
 
-  /** A sentence of which only a part is known, and what it is called today. */
+  /** A legacy message that contains wildcards, and its current kind. */
   private record Shape(String sentence, Pattern pattern, String kind) {
     static Shape of(String sentence, String kind) {
       String pattern = Pattern.quote(sentence).replace(ANYTHING, "\\E(.*)\\Q");
@@ -95,7 +104,9 @@ final class EarlierKinds {
     }
   }
 
-  /** Returns every sentence that {@code pattern} stands for: {@code {a|b}} is either. */
+  /**
+   * Expands the alternatives in {@code pattern}, written as {@code {a|b}}, into all combinations.
+   */
   private static List<String> choices(String pattern) {
     Matcher choice = CHOICE.matcher(pattern);
     if (!choice.find()) {
@@ -109,7 +120,10 @@ final class EarlierKinds {
     return all;
   }
 
-  /** Returns what is called {@code violation} today, if an earlier release has called it so. */
+  /**
+   * Returns the current kind for the legacy name {@code violation}. Any other name is not
+   * translated.
+   */
   static String today(String checker, String violation) {
     String whole = checker + ": " + LIST.matcher(violation).replaceAll("#");
     String kind = SENTENCES.getOrDefault(whole, whole);
@@ -125,7 +139,7 @@ final class EarlierKinds {
     return kind.substring(checker.length() + 2);
   }
 
-  /** Returns what earlier releases called {@code violation}, as far as that can be listed. */
+  /** Returns the legacy names of {@code violation}, as far as they can be enumerated. */
   static List<String> namesOf(String checker, String violation) {
     String withoutNumbers = FindingKind.withoutParticulars(violation);
     if (FindingKind.isNamedByUsers(checker) && !withoutNumbers.equals(violation)) {
@@ -157,7 +171,7 @@ final class EarlierKinds {
     return text.substring(0, text.length() - 1);
   }
 
-  /** Returns the name of a finding without a kind. */
+  /** Derives a name from the message of a finding that has no kind. */
   static String of(CheckResult result, Finding finding) {
     String claim = finding.claim();
     String key = finding.key() + ": ";
@@ -165,14 +179,14 @@ final class EarlierKinds {
         .orElseGet(() -> of(claim.startsWith(key) ? claim.substring(key.length()) : claim));
   }
 
-  /** Transactions told their anomaly first. */
+  /** Returns the anomaly name with which the message of a transactional finding starts, if any. */
   private static Optional<String> anomaly(CheckResult result, String claim) {
     return result.details().members().get("anomalies") instanceof Json.Obj(var anomalies)
         ? anomalies.keySet().stream().filter(name -> claim.startsWith(name + ": ")).findFirst()
         : Optional.empty();
   }
 
-  /** Returns the name of what {@code sentence} tells. */
+  /** Derives a name from {@code sentence} by removing the details that vary between runs. */
   static String of(String sentence) {
     Matcher node = WORD_OF_A_NODE.matcher(sentence);
     String told =

@@ -6,27 +6,26 @@ import java.util.Collection;
 import java.util.Comparator;
 
 /**
- * The exit status by which a command tells the shell how it ended. The constants stand in the order
- * in which they outrank each other when one command covers several files or runs: the first one
- * counts.
+ * The exit status of a command. The constants are in order of precedence: when a command covers
+ * several files or runs, the first applicable one is used.
  *
- * <p>A defect of Faultline itself comes before a violation, because after it nothing that was said
- * can be trusted. An interruption and an environment that is not ready leave something unproved, so
- * they come just before {@link #UNKNOWN}.
+ * <p>An internal error takes precedence over a violation, because it makes all results
+ * untrustworthy. An interruption and an environment that is not ready both leave something
+ * unverified, so they come just before {@link #UNKNOWN}.
  */
 public enum ExitCode {
   INTERNAL_ERROR(255),
-  /** A promise was broken, the system did not recover, or a node exited unasked. */
+  /** A guarantee was violated, the system did not recover, or a node exited unexpectedly. */
   INVALID(1),
-  /** An argument, a scenario, a plan or a history could not be understood. */
+  /** An argument, a scenario, a plan or a history is invalid. */
   BAD_INPUT(254),
-  /** The user, or the system, asked it to stop. */
+  /** The user or the operating system interrupted the command. */
   INTERRUPTED(130),
-  /** The environment lacked something, before anything was started. */
+  /** The environment lacks a prerequisite, so nothing was started. */
   NOT_READY(4),
-  /** Neither proved nor refuted; also a cluster or a disk that was lost in mid-run. */
+  /** The result is inconclusive. This includes a cluster or disk that was lost during the run. */
   UNKNOWN(2),
-  /** Every promise was kept, but a declared limit was missed. */
+  /** No guarantee was violated, but a declared limit was missed. */
   LIMIT_MISSED(3),
   VALID(0);
 
@@ -40,7 +39,7 @@ public enum ExitCode {
     return status;
   }
 
-  /** Returns the word by which screens and pages say it, such as {@code LIMIT MISSED}. */
+  /** Returns the name shown on screens and pages, such as {@code LIMIT MISSED}. */
   public String word() {
     return name().replace('_', ' ');
   }
@@ -61,7 +60,7 @@ public enum ExitCode {
         .orElse(INTERNAL_ERROR);
   }
 
-  /** Returns the one of {@code codes} that counts; {@link #VALID} if there is none. */
+  /** Returns the code with the highest precedence, or {@link #VALID} if {@code codes} is empty. */
   public static ExitCode worst(Collection<ExitCode> codes) {
     return codes.stream().min(Comparator.naturalOrder()).orElse(VALID);
   }

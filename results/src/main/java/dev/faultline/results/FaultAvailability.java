@@ -10,10 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the faults of one kind did.
+ * Statistics for the faults of one kind: how many took effect, and how quickly operations succeeded
+ * afterwards.
  *
- * @param firstSuccessMedianNanos the median time from the end of a fault to the first operation
- *     that was invoked and succeeded after it; null if none did
+ * @param firstSuccessMedianNanos the median time from the end of a fault to the first successful
+ *     operation that was invoked after it; null if there was none
  */
 public record FaultAvailability(
     String fault,
@@ -23,7 +24,7 @@ public record FaultAvailability(
     @Nullable Long firstSuccessMedianNanos,
     @Nullable Long firstSuccessMaxNanos) {
 
-  /** Returns what each kind of fault did, in the order of each kind's first fault. */
+  /** Returns the statistics for each kind of fault, in order of first occurrence. */
   public static List<FaultAvailability> of(List<Availability> faults) {
     return faults.stream()
         .collect(groupingBy(seen -> seen.window().fault(), LinkedHashMap::new, toList()))
@@ -34,7 +35,7 @@ public record FaultAvailability(
   }
 
   private static FaultAvailability of(String kind, List<Availability> faults) {
-    // Only a fault that had an effect tells how long it takes to get over one.
+    // Only effective faults count towards the recovery times.
     List<Long> nanos =
         faults.stream()
             .filter(seen -> seen.window().effect() == FaultWindow.Effect.EFFECTIVE)

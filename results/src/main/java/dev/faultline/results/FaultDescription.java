@@ -5,13 +5,14 @@ import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 
 /**
- * Words a fault and the nodes that it hit: {@code n1 paused}, {@code n4 cut off from the others}.
+ * Describes a fault and its target nodes, as in {@code n1 paused} or {@code n4 cut off from the
+ * others}.
  */
 public final class FaultDescription {
 
   private FaultDescription() {}
 
-  /** Returns {@code number} of faults of one kind: {@code 1 kill}, {@code 3 slow links}. */
+  /** Formats a count of faults of one kind: {@code 1 kill}, {@code 3 slow links}. */
   static String counted(long number, String kind) {
     String noun =
         switch (kind) {
@@ -23,18 +24,18 @@ public final class FaultDescription {
           case "clock" -> "clock fault";
           case "member" -> "membership change";
           case "disk" -> "disk fault";
-          // One of a user's own may be named by its class, with the package.
+          // A custom fault may be named by its fully qualified class name.
           default -> kind.substring(kind.lastIndexOf('.') + 1);
         };
     return NumberText.count(number, noun);
   }
 
-  /** Returns what was done and since when: {@code n1 paused from 54.2 s}. */
+  /** Describes a fault and its start time: {@code n1 paused from 54.2 s}. */
   public static String since(FaultWindow fault) {
     return what(fault) + " from " + NumberText.roundedSeconds(fault.startNanos());
   }
 
-  /** Returns what was done to which nodes: {@code n1 paused}. */
+  /** Describes a fault and its targets: {@code n1 paused}. */
   public static String what(FaultWindow fault) {
     if (fault.targets().isEmpty()) {
       return inItsOwnWords(fault);
@@ -53,7 +54,7 @@ public final class FaultDescription {
       case "clock" -> "clocks of " + nodes + " " + fault.detail().replaceFirst("^.*: ", "");
       case "disk" -> disk(fault, nodes);
       case "partition" -> partition(fault, nodes);
-      // A fault of a user's own says no more than its nodes.
+      // The detail of a custom fault may only list its nodes.
       default ->
           fault.detail().equals(shape(fault) + " " + String.join(", ", fault.targets()))
               ? fault.fault() + " at " + nodes
@@ -75,8 +76,8 @@ public final class FaultDescription {
   }
 
   /**
-   * Returns which of its kind a fault is, such as {@code isolate-leader}: what a user types after
-   * the kind and a colon. The detail begins with it; may be empty.
+   * Returns the variant of a fault, such as {@code isolate-leader}, which users write after the
+   * kind and a colon. It is the first word of the fault's detail, and may be empty.
    */
   public static String shape(FaultWindow fault) {
     return fault.detail().split(" ", 2)[0];
@@ -107,7 +108,10 @@ public final class FaultDescription {
     };
   }
 
-  /** Other harnesses have words of their own for what they do. */
+  /**
+   * Describes an unrecognized fault, such as one from another test harness, by its recorded detail
+   * or name.
+   */
   private static String inItsOwnWords(FaultWindow fault) {
     String words = fault.fault() + " " + String.join(", ", fault.targets());
     return fault.detail().isEmpty() ? words.strip() : fault.detail();

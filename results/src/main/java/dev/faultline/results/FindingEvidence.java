@@ -20,18 +20,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations that prove a finding, one line each, in columns, with the faults that were active
- * then on the node that each spoke to.
+ * Renders the evidence for a finding: a table with one line per operation, annotated with the
+ * faults that were active on the operation's node.
  */
 public final class FindingEvidence {
 
-  /** More operations than this do not help on a screen; the results file has them all. */
+  /** The maximum number of operations on a screen. The results file has all of them. */
   private static final int MAX_OPERATIONS = 9;
 
-  /** How many faults are named that came and went between the operations. */
+  /** The maximum number of faults listed that started and ended between the operations. */
   private static final int MAX_BETWEEN = 3;
 
-  /** How long a value may be before it is cut. */
+  /** The length at which values are truncated. */
   private static final int MAX_VALUE = 36;
 
   private static final Set<FaultWindow.Effect> WITHOUT_EFFECT =
@@ -47,7 +47,7 @@ public final class FindingEvidence {
   public FindingEvidence(History history) {
     this.history = history;
     this.text = new OperationText(history, MAX_VALUE);
-    this.timed = history.hasTimes(); // Otherwise places in the history have to do.
+    this.timed = history.hasTimes(); // Without timestamps, positions in the history are shown.
     FaultWindows nemesis = FaultWindows.of(history);
     this.faults =
         nemesis.windows().stream()
@@ -62,8 +62,9 @@ public final class FindingEvidence {
   }
 
   /**
-   * Returns the lines that show {@code finding}, of up to {@code width} columns; none if it is
-   * about no operations. {@code elsewhere} says where those are that are too many for a screen.
+   * Returns the evidence for {@code finding}, laid out for {@code width} columns. If the finding
+   * involves no operations, there are no operation lines. {@code elsewhere} says where to find the
+   * operations that do not fit on a screen.
    */
   public List<String> lines(Finding finding, String elsewhere, int width) {
     List<Integer> shown = invocations(finding).stream().limit(MAX_OPERATIONS).toList();
@@ -112,7 +113,10 @@ public final class FindingEvidence {
     return lines;
   }
 
-  /** Returns when what {@code finding} shows began, by the run's clock; empty if it has no time. */
+  /**
+   * Returns the time of the finding's earliest event, on the run's clock, or empty if it has no
+   * timestamps.
+   */
   OptionalLong beginNanos(Finding finding) {
     LongSummaryStatistics times = times(finding);
     return times.getCount() == 0 ? OptionalLong.empty() : OptionalLong.of(times.getMin());
@@ -126,7 +130,10 @@ public final class FindingEvidence {
         .summaryStatistics();
   }
 
-  /** Returns a line for each operation, in the order of {@code places}, where it was invoked. */
+  /**
+   * Returns one line per operation, given the positions of their invocations in the history, in
+   * that order.
+   */
   public List<String> inOrder(List<Integer> places) {
     return ScreenText.align(
         "  ", places.stream().map(place -> row(history.indexOf(place))).toList());
@@ -148,16 +155,20 @@ public final class FindingEvidence {
 
   private List<FaultWindow> active(int invocation) {
     int completion = history.counterpart(invocation);
-    // What is indeterminate may have happened any time later; what was known then is shown.
+    // An indeterminate operation may take effect at any later time; show only the faults until its
+    // last event.
     int last = completion < 0 ? invocation : completion;
     return faults.stream()
         .filter(fault -> fault.isActiveBetween(invocation, last))
-        // It was begun before it was in place, and until then nodes answer.
+        // A fault's event is recorded before the fault takes effect, and nodes respond until then.
         .filter(fault -> !timed || fault.startNanos() <= history.timeNanos(last))
         .toList();
   }
 
-  /** Tells whether {@code fault} hit {@code node}, or a link {@code n1->n2} to or from it. */
+  /**
+   * Reports whether {@code fault} targets {@code node}, or a link (such as {@code n1->n2}) to or
+   * from it.
+   */
   public static boolean strikes(FaultWindow fault, @Nullable String node) {
     return node != null
         && fault.targets().stream()
@@ -167,7 +178,9 @@ public final class FindingEvidence {
                     || target.endsWith("->" + node));
   }
 
-  /** Returns where the operations that {@code finding} needs were invoked. */
+  /**
+   * Returns the history indexes of the invocations of the operations that {@code finding} involves.
+   */
   public Set<Integer> invocations(Finding finding) {
     Set<Integer> invocations = new LinkedHashSet<>();
     for (int place : finding.events()) {

@@ -87,7 +87,10 @@ public record FindingKind(String checker, String violation) {
     return new FindingKind(result.checker(), kind);
   }
 
-  /** A name stays as it is; a rule has it in brackets, after a condition whose values differ. */
+  /**
+   * Normalizes a finding's subject, but preserves names that users chose. A rule's name follows its
+   * condition in parentheses; only the condition is normalized.
+   */
   private static String named(String checker, String which) {
     if (!isNamedByUsers(checker)) {
       return withoutParticulars(which);
@@ -96,14 +99,14 @@ public record FindingKind(String checker, String violation) {
     return withoutParticulars(which.substring(0, name)) + which.substring(name);
   }
 
-  /** Tells whether findings of {@code checker} have names that users gave. */
+  /** Reports whether the findings of {@code checker} contain names that users chose. */
   static boolean isNamedByUsers(String checker) {
     return NAMED_BY_USERS.contains(checker);
   }
 
   /**
-   * Returns what a node or a system said without what differs from run to run; a {@code #} stands
-   * for that.
+   * Normalizes a message by replacing numbers, node and key names, and nulls with {@code #}, and by
+   * dropping everything from ", but " onwards.
    */
   public static String withoutParticulars(String words) {
     Matcher numbers = NUMBER.matcher(PARTICULARS.matcher(words).replaceAll(""));
@@ -111,16 +114,20 @@ public record FindingKind(String checker, String violation) {
   }
 
   /**
-   * Tells whether {@code other} may well show the same bug, though it is of another kind. What
-   * clients see of one bug differs a lot, such as a value that is read too late or never; what a
-   * node says of its own end, or of an assertion that it broke, does not.
+   * Reports whether {@code other} may be the same bug, even if its kind differs. One bug can appear
+   * to clients in many ways, such as a stale read or a lost write, so any two kinds of one checker
+   * resemble each other. Crashes, assertions and test commands are more specific, and must match
+   * exactly.
    */
   public boolean resembles(FindingKind other) {
     return checker.equals(other.checker)
         && (!SAID_BY_NODES.contains(checker) || violation.equals(other.violation));
   }
 
-  /** Tells whether {@code results} may well show the same bug; see {@link #resembles}. */
+  /**
+   * Reports whether {@code results} contain a finding that may be the same bug; see {@link
+   * #resembles}.
+   */
   public boolean isIn(List<CheckResult> results) {
     return allIn(results).stream().anyMatch(this::resembles);
   }

@@ -21,20 +21,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A run that is over, with all that screens and reports need of it. */
+/** A completed run, with all the data that screens and reports need. */
 public record FinishedRun(
     RunSummary summary, History history, List<CheckResult> results, Path directory) {
 
-  /** Checkers that ask whether the run was a test at all; others can be given more time. */
+  /** Checkers that assess the run itself. Only the others can be helped by more checking time. */
   private static final List<String> ABOUT_THE_RUN =
       List.of("stats", "recovery", "logs", CommandsChecker.NAME);
 
   /**
-   * Reads the run in {@code directory}, with the verdict that it was given; empty if it was never
-   * judged, as one whose harness was killed.
+   * Reads the run in {@code directory}, with its stored verdict. Returns empty if the run was never
+   * checked, for example because the harness was killed.
    *
-   * @throws StoredResultsException if a file cannot be understood
-   * @throws IOException if one cannot be read
+   * @throws StoredResultsException if a file is malformed
+   * @throws IOException if a file cannot be read
    */
   public static Optional<FinishedRun> read(RunDirectory directory) throws IOException {
     if (!Files.exists(directory.runJson()) || !Files.exists(directory.resultsJson())) {
@@ -50,7 +50,7 @@ public record FinishedRun(
             directory.path()));
   }
 
-  /** Simulated nodes log only if they are servers as they are released. */
+  /** Reports whether the nodes wrote log files. In a simulation, only unmodified servers do. */
   boolean hasNodeLogs() {
     return !summary.isSimulated() || Files.isDirectory(new RunDirectory(directory).logs("n1"));
   }
@@ -63,7 +63,7 @@ public record FinishedRun(
     return new FinalScreen(this, style).render();
   }
 
-  /** Returns the last screen in GitHub's Markdown, for a job's summary page. */
+  /** Returns the final screen as GitHub Markdown, for a CI job's summary page. */
   public String markdown() {
     MarkdownDocument document =
         new MarkdownDocument("Faultline: " + summary.verdict() + " " + testName());
@@ -71,7 +71,10 @@ public record FinishedRun(
     return document + ControlCharacters.escape(story());
   }
 
-  /** Returns what led to a finding that was made small, under a heading; else nothing. */
+  /**
+   * Returns the annotated trace of a minimized finding as a Markdown section, or an empty string if
+   * there is none.
+   */
   private String story() {
     Path story = new RunDirectory(directory).story();
     try {
@@ -81,13 +84,13 @@ public record FinishedRun(
               + "~~~~~~\n"
           : "";
     } catch (IOException unused) {
-      return ""; // The finding is told all the same.
+      return ""; // The finding is still reported without it.
     }
   }
 
   /**
-   * Returns a name under which the same scenario is found again every night: its own, or, if it has
-   * none, what it does. The seed is no part of it.
+   * Returns a stable test name for the scenario, which does not include the seed. It is the
+   * scenario's own name or, if there is none, a description of its workload and faults.
    */
   String testName() {
     List<String> faults = summary.faults();
@@ -98,7 +101,9 @@ public record FinishedRun(
         : summary.name();
   }
 
-  /** Says what to do about a run that proved nothing, by what is known of it; else nothing. */
+  /**
+   * Returns suggested next steps for an inconclusive run, or an empty list for any other verdict.
+   */
   public List<String> advice() {
     if (!summary.verdict().equals("UNKNOWN")) {
       return List.of();

@@ -44,17 +44,17 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Writes records to JSON files, and reads them strictly: unknown, missing, doubled and null members
- * are errors, and so is what follows the value. Only members that a later release added may be
- * missing; their components are marked {@code @JsonProperty(isRequired = OptBoolean.FALSE)}, and
- * read as null.
+ * Writes records to JSON files, and reads them strictly. Unknown, missing, duplicate and
+ * unexpectedly null members are errors, as is trailing content. Only members that a later release
+ * added may be missing. Their components are annotated with {@code @JsonProperty(isRequired =
+ * OptBoolean.FALSE)}, and are read as null.
  */
 public final class JsonFiles {
 
-  /** Just enough of a file to tell whether it can be read at all. */
+  /** The version member alone, which is read first to check compatibility. */
   private record Versioned(int version) {}
 
-  /** Takes every component of a record for required and not null, unless it is marked so. */
+  /** Makes every record component required and non-null, unless it is annotated otherwise. */
   private static final class AllRequired extends JacksonAnnotationIntrospector {
 
     private static final long serialVersionUID = 1L;
@@ -65,7 +65,10 @@ public final class JsonFiles {
       return marked != null ? marked : Boolean.valueOf(member instanceof AnnotatedParameter);
     }
 
-    /** Refuses null for a component that is not marked as {@link Nullable}, or says otherwise. */
+    /**
+     * Rejects null for a component, unless it is {@link Nullable} or specifies its own null
+     * handling.
+     */
     @Override
     public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
       JsonSetter.Value marked = super.findSetterInfo(config, member);
@@ -79,7 +82,7 @@ public final class JsonFiles {
     }
   }
 
-  /** The values of {@code Json}, each number with all of its digits. */
+  /** The mapper for {@code Json} values, which preserves the full precision of numbers. */
   private static final JsonMapper TREES =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -135,7 +138,7 @@ public final class JsonFiles {
     @Nullable Integer impossibleEvent();
   }
 
-  /** How severities are called in files. */
+  /** A mix-in that stores severities in lower camel case. */
   @EnumNaming(EnumNamingStrategies.LowerCamelCaseStrategy.class)
   private interface SeverityNames {}
 
@@ -173,7 +176,10 @@ public final class JsonFiles {
     return STRICT.writeValueAsString(value) + "\n";
   }
 
-  /** Writes {@code value} to {@code file}, in one step: a reader sees the old file or the new. */
+  /**
+   * Writes {@code value} to {@code file} through a temporary file, so that readers never see
+   * partial content.
+   */
   public static void write(Path file, Object value) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + ".tmp");
     Files.writeString(fresh, text(value), StandardCharsets.UTF_8);
@@ -205,8 +211,8 @@ public final class JsonFiles {
   }
 
   /**
-   * Returns where the member that {@code e} is about stands. Members of records are buffered while
-   * they are read, so that the exception's own place may be that of the buffer.
+   * Returns the location of the member that {@code e} refers to. Jackson buffers the members of a
+   * record while reading, so the exception's own location may refer to the buffer.
    */
   private static TokenStreamLocation locate(byte[] bytes, JacksonException e) {
     String member = e.getPath().stream().map(step -> "/" + name(step)).collect(joining());
@@ -218,7 +224,7 @@ public final class JsonFiles {
         }
       }
     } catch (JacksonException broken) {
-      // The text ends, or is no JSON, before the member comes: that is what there is to tell.
+      // The text is truncated or malformed before the member, so report that location.
       return known(broken.getLocation());
     }
     return known(e.getLocation());

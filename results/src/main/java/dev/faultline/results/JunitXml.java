@@ -6,12 +6,12 @@ import dev.faultline.results.text.NumberText;
 import java.util.List;
 
 /**
- * Reports runs to CI servers, in the XML that they know from JUnit.
+ * Renders runs as JUnit XML for CI servers.
  *
- * <p>A violation is a {@code failure}, and so is a missed limit; what could not be judged is an
- * {@code error} whose message says so first, because many readers show the two alike. What was not
- * run is {@code skipped}. Properties of a case stand in its text again, because many readers ignore
- * them.
+ * <p>A violation or a missed limit is a {@code failure}. An inconclusive run is an {@code error},
+ * and its message starts by saying so, because many viewers display both alike. A run that did not
+ * start is {@code skipped}. A test case's properties are repeated in its text, because many viewers
+ * ignore them.
  */
 public final class JunitXml {
   private final MarkupWriter xml = new MarkupWriter("<?xml version=\"1.0\" encoding=\"UTF-8\"?>");

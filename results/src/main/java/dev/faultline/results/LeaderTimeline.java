@@ -11,20 +11,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** The leaders of a cluster one after another, as the harness saw them. */
+/** The sequence of a cluster's leaders, as observed by the harness. */
 public record LeaderTimeline(List<Term> terms) {
 
-  /** More than this many in a row are no help to a reader. */
+  /** The maximum number of terms in a description. */
   private static final int MOST_TOLD = 4;
 
   /**
-   * One term of office.
+   * One node's term as leader.
    *
-   * @param fromNanos when the node was first seen to lead in it, by the run's clock
+   * @param fromNanos when the node was first seen as leader of this term, on the run's clock
    * @param killedNanos when a fault killed the node, which ends its term; {@link Long#MAX_VALUE} if
    *     none did
-   * @param deposedNanos when the node was first seen not to lead in it any more; {@link
-   *     Long#MAX_VALUE} if it was not, as in runs of older releases
+   * @param deposedNanos when the node was first seen to be no longer leader of this term; {@link
+   *     Long#MAX_VALUE} if that was not observed, as in runs of older releases
    */
   public record Term(
       String node, long number, long fromNanos, long killedNanos, long deposedNanos) {}
@@ -54,9 +54,9 @@ public record LeaderTimeline(List<Term> terms) {
   }
 
   /**
-   * Returns when the term at {@code index} of {@link #terms} was over, by what was seen: when its
-   * node no longer claimed to lead, or was killed. If neither was seen, when another node led;
-   * {@link Long#MAX_VALUE} if none did.
+   * Returns when the term at {@code index} of {@link #terms} ended: when its node stepped down or
+   * was killed. If neither was observed, returns the start of the next term, or {@link
+   * Long#MAX_VALUE} if there is none.
    */
   public long untilNanos(int index) {
     long seen = Math.min(terms.get(index).killedNanos(), terms.get(index).deposedNanos());
@@ -75,8 +75,9 @@ public record LeaderTimeline(List<Term> terms) {
   }
 
   /**
-   * Tells who led between two moments, and who took over next: {@code n2, term 20; n5, term 21,
-   * seen from 56.3 s}. Empty if no node was seen to lead by then.
+   * Describes the leaders between two times, and the next leader after that: {@code n2, term 20;
+   * n5, term 21, seen from 56.3 s}. Returns an empty string if no leader had been observed by
+   * {@code toNanos}.
    */
   public String between(long fromNanos, long toNanos) {
     List<Term> begun = terms.stream().filter(term -> term.fromNanos() <= toNanos).toList();

@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Words operations of a history: {@code read 713}, {@code cas 1 → 2}.
+ * Formats the operations of a history for display: {@code read 713}, {@code cas 1 → 2}.
  *
- * @param longest how many characters a value has at most
+ * @param longest the length, in characters, at which values are truncated
  */
 public record OperationText(History history, int longest) {
 
-  /** Functions whose answer is that they took place. */
+  /** Functions that have no result other than success. */
   private static final List<String> ACTS = List.of("acquire", "release", "lock", "unlock");
 
-  /** Functions of which people want to know what was changed, not what the server said to it. */
+  /** Functions for which the argument is shown instead of the server's reply. */
   private static final List<String> CHANGES =
       List.of(
           "write", "put", "set", "append", "add", "remove", "delete", "enqueue", "push", "publish");
 
-  /** Returns how an operation ended; {@code info} if that is not known. */
+  /** Returns an operation's outcome, which is {@code info} if it never completed. */
   public EventType outcome(int invocation) {
     int completion = history.counterpart(invocation);
     return completion < 0 ? EventType.INFO : history.type(completion);
@@ -37,7 +37,10 @@ public record OperationText(History history, int longest) {
     };
   }
 
-  /** Returns what was learnt, or else what was asked for: {@code 713}, {@code 1 → 2}. */
+  /**
+   * Formats an operation's result or, if that is not informative, its argument: {@code 713}, {@code
+   * 1 → 2}.
+   */
   public String value(int invocation) {
     EventType type = outcome(invocation);
     Json asked = history.value(invocation);
@@ -51,16 +54,16 @@ public record OperationText(History history, int longest) {
     }
     if (asked instanceof Json.Null) {
       boolean nothingToTell = told instanceof Json.Null && ACTS.contains(history.f(invocation));
-      return type != EventType.OK || nothingToTell ? "" : show(told); // Of a read, what was there.
+      return type != EventType.OK || nothingToTell ? "" : show(told); // For a read, the value read.
     }
     if (told instanceof Json.Null || told.equals(asked) || (isPlain && isReply(invocation))) {
       return show(asked);
     }
-    // An answer says more than the question, such as what a transaction read.
+    // The result adds to the argument, such as the values that a transaction read.
     return isPlain ? show(asked) + " → " + show(told) : show(told);
   }
 
-  /** Tells whether the answer is only that it was done, such as the {@code OK} of Redis. */
+  /** Reports whether the result is a mere acknowledgment, such as the {@code OK} of Redis. */
   private boolean isReply(int invocation) {
     return CHANGES.contains(history.f(invocation).toLowerCase(Locale.ROOT));
   }

@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A moment at which a simulated world, not the plan, took the power of released servers.
+ * A power failure of unmodified servers that the simulator injected as a background fault, outside
+ * the fault plan.
  *
- * @param timeNanos when, by the run's clock
- * @param nodes those that began anew at once, with what they had synced
+ * @param timeNanos when it happened, on the run's clock
+ * @param nodes the nodes that restarted immediately, with the data that they had synced
  */
 public record PowerFailure(long timeNanos, List<String> nodes) {
 
   private static final int MOST_TOLD = 3;
 
-  /** Returns those of a run, in order. */
+  /** Returns a run's power failures in chronological order. */
   public static List<PowerFailure> allIn(FaultWindows nemesis) {
     return nemesis.phases().stream()
         .filter(phase -> phase.name().equals(Phase.POWER_FAILED))
@@ -33,7 +34,10 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
         .toList();
   }
 
-  /** Tells of a few: of those that struck most nodes, and of these the last. */
+  /**
+   * Describes up to three power failures, preferring those that affected the most nodes, and then
+   * the latest.
+   */
   static String describe(List<PowerFailure> all) {
     String told =
         all.reversed().stream()

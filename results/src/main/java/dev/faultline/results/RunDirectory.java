@@ -19,9 +19,9 @@ import java.util.Locale;
 /**
  * The directory of one run: {@code <base>/<time>-<name>/}, with the time in UTC.
  *
- * <p>{@code <base>/latest} points at the newest that has something to show: a relative symbolic
- * link, replaced in one step, or a text file with the directory's name where the file system knows
- * no such links. Immutable and safe for use by several threads and processes.
+ * <p>{@code <base>/latest} points to the newest run that has started. It is a relative symbolic
+ * link that is replaced atomically or, on file systems without symbolic links, a text file that
+ * contains the directory's name. Immutable and safe for use by several threads and processes.
  */
 public record RunDirectory(Path path) {
 
@@ -32,22 +32,24 @@ public record RunDirectory(Path path) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** What the JVM writes the names of files in. */
+  /** The charset in which the JVM encodes file names. */
   private static final Charset FILE_NAMES =
       Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
 
-  /** A file system takes 255 bytes for a name, and the time is part of it. */
+  /**
+   * The maximum length of a name. File systems allow 255 bytes, which must include the timestamp.
+   */
   private static final int MOST_BYTES = 200;
 
   /**
-   * Creates the directory of a run that started at {@code started}. It is never one that existed
-   * before: of two runs that start in the same second, the second gets {@code -2} at its end.
+   * Creates the directory of a run that started at {@code started}. An existing directory is never
+   * reused: if two runs start in the same second, the second gets the suffix {@code -2}.
    *
-   * <p>It leaves {@code latest} as it is: a run that never begins has nothing to look at. {@link
-   * #makeLatest} is for one that does.
+   * <p>This does not update {@code latest}, because the run may never start. Call {@link
+   * #makeLatest} once it has.
    *
-   * @param name the scenario's name; what a path cannot hold is replaced by {@code -}
-   * @throws IOException if it cannot be created
+   * @param name the scenario's name; characters that are unsafe in a path are replaced by {@code -}
+   * @throws IOException if the directory cannot be created
    */
   public static RunDirectory prepare(Path base, String name, Instant started) throws IOException {
     Path directory = unused(base, name, started);
@@ -56,10 +58,10 @@ public record RunDirectory(Path path) {
   }
 
   /**
-   * Creates a directory as {@link #prepare} does, for something else that was begun at {@code
-   * started}, such as a comparison of runs. {@code latest} points at it.
+   * Creates a uniquely named directory, like {@link #prepare}, for something other than a run, such
+   * as a comparison. Points {@code latest} to it.
    *
-   * @throws IOException if it cannot be created
+   * @throws IOException if the directory cannot be created
    */
   public static Path createUnused(Path base, String name, Instant started) throws IOException {
     Path directory = unused(base, name, started);
@@ -76,17 +78,17 @@ public record RunDirectory(Path path) {
         Files.createDirectory(candidate);
         return candidate;
       } catch (FileAlreadyExistsException unused) {
-        // Another run has taken this name; the next one is tried.
+        // Another run has taken this name; try the next.
       }
     }
   }
 
   /**
-   * Opens the directory of a run that was recorded before, or that a pointer such as {@code latest}
-   * points at. It needs a history; a run that was killed has left nothing else.
+   * Opens the directory of a recorded run, following a pointer such as {@code latest}. Only the
+   * history is required, because a killed run may have left nothing else.
    *
-   * @throws StoredResultsException if there is none; the message says what is missing and what to
-   *     do
+   * @throws StoredResultsException if there is no such run; the message says what is missing and
+   *     what to do
    */
   public static RunDirectory open(Path path) {
     Path directory = follow(path);
@@ -111,7 +113,7 @@ public record RunDirectory(Path path) {
     return path.resolve("run.json");
   }
 
-  /** Returns {@code scenario.yaml}, the scenario as it was resolved. */
+  /** Returns the path of {@code scenario.yaml}, which holds the resolved scenario. */
   public Path scenarioYaml() {
     return path.resolve("scenario.yaml");
   }
@@ -136,7 +138,7 @@ public record RunDirectory(Path path) {
     return path.resolve("summary.md");
   }
 
-  /** Returns the file that tells what led to a finding, step by step; {@code shrink} writes it. */
+  /** Returns the path of the step-by-step trace of a finding, which {@code shrink} writes. */
   public Path story() {
     return path.resolve("story.txt");
   }
@@ -157,7 +159,10 @@ public record RunDirectory(Path path) {
     return logs().resolve(plain(node));
   }
 
-  /** Letters of any script stay, unless this file system or locale knows none of them. */
+  /**
+   * Sanitizes a file name. Non-ASCII letters are kept if the file name charset can encode all of
+   * them.
+   */
   private static String plain(String name) {
     String plain = name.replaceAll("[^\\p{L}\\p{M}\\p{N}._-]+", "-");
     if (!FILE_NAMES.newEncoder().canEncode(plain)) {
@@ -171,8 +176,8 @@ public record RunDirectory(Path path) {
   }
 
   /**
-   * Returns what a pointer such as {@code latest} points at; any other path as it is. What is
-   * written of a run must name its own directory: the pointer will point at another.
+   * Resolves a pointer such as {@code latest}, and returns any other path unchanged. Output about a
+   * run must name its own directory, because the pointer will later point elsewhere.
    */
   public static Path follow(Path pointer) {
     try {
@@ -190,10 +195,10 @@ public record RunDirectory(Path path) {
   }
 
   /**
-   * Makes {@code latest}, beside this directory, point at it. A file of the user's that has this
-   * name is left alone.
+   * Points {@code latest}, in the parent directory, to this directory. Does nothing if a file with
+   * that name exists that Faultline did not create.
    *
-   * @throws IOException if that cannot be written
+   * @throws IOException if the pointer cannot be written
    */
   public void makeLatest() throws IOException {
     Path directoryName = path.getFileName();
@@ -202,7 +207,7 @@ public record RunDirectory(Path path) {
     if (Files.exists(place, LinkOption.NOFOLLOW_LINKS) && !isPointer(place)) {
       return;
     }
-    // Made under a name of its own and moved into place, so that a reader never finds it missing.
+    // Create it under a temporary name and rename it, so that readers never find it missing.
     Path fresh = base.resolve("." + LATEST + "-" + directoryName);
     Files.deleteIfExists(fresh);
     try {
@@ -215,7 +220,7 @@ public record RunDirectory(Path path) {
     } catch (AtomicMoveNotSupportedException unused) {
       Files.move(fresh, place, StandardCopyOption.REPLACE_EXISTING);
     } catch (NoSuchFileException unused) {
-      // Someone cleaned up in between; the pointer is a convenience and not worth a run.
+      // It was deleted concurrently. The pointer is only a convenience, so the run continues.
     }
   }
 

@@ -11,18 +11,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the checkers found in a run, and the table by which its errors were judged: the content
- * of {@code results.json}. Immutable.
+ * The content of {@code results.json}: the results of a run's checkers, and the table that
+ * classified its errors. Immutable.
  *
- * @param errorTable the rules that told definite errors from others, in the order in which they
- *     were tried
+ * @param errorTable the rules that classified errors as definite or indefinite, in matching order
  */
 public record RunResults(int version, List<Check> checks, List<ErrorRow> errorTable) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
 
-  /** What one checker found. */
+  /** The stored result of one checker. */
   public record Check(
       String checker,
       String verdict,
@@ -33,7 +32,7 @@ public record RunResults(int version, List<Check> checks, List<ErrorRow> errorTa
       Json.Obj details,
       List<Finding> findings) {
 
-    /** Returns what the checker found, as it was when this was stored. */
+    /** Converts this stored form back to a checker's result. */
     public CheckResult result() {
       Verdict known =
           switch (verdict) {
@@ -59,11 +58,11 @@ public record RunResults(int version, List<Check> checks, List<ErrorRow> errorTa
   }
 
   /**
-   * One rule of the table that tells definite errors from others.
+   * One rule of the table that classifies errors as definite or indefinite.
    *
    * @param status the system's own code for the error, or {@code *}
-   * @param unsentOnly whether it is only about requests that were never sent
-   * @param definite whether it proves that the operation had no effect
+   * @param unsentOnly whether the rule matches only requests that were never sent
+   * @param definite whether the error proves that the operation had no effect
    */
   public record ErrorRow(
       String status, String text, boolean unsentOnly, String code, boolean definite, String why) {}

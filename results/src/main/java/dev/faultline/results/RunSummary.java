@@ -17,28 +17,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums a run up for programs that do not read its history: the content of {@code run.json}.
+ * The content of {@code run.json}: a summary of a run for programs that do not read its history.
  *
- * <p>Immutable. Durations are nanoseconds. In the file every member is present; what is not known
- * is null. Files of older releases lack {@code systemVersion}, {@code cluster}, {@code links},
- * {@code clock} and {@code data}; they are read as not known.
+ * <p>Immutable. Durations are in nanoseconds. The file contains every member, with null for unknown
+ * values. Files of older releases lack {@code systemVersion}, {@code cluster}, {@code links},
+ * {@code clock} and {@code data}, which are then read as null.
  *
- * @param seed the run's seed, as the command line takes it, such as {@code 0x2a}
- * @param durationNanos how long it took, checking included
+ * @param seed the run's seed in command-line form, such as {@code 0x2a}
+ * @param durationNanos the run's duration, including checking
  * @param system the system under test
- * @param systemVersion its version, such as {@code 3.5.16}; null if it is not known
- * @param cluster what its nodes ran in, {@code process} or {@code docker}; null if it is not known
- * @param links how the links between them were broken, {@code proxies} or {@code packets}; null if
- *     it is not known
+ * @param systemVersion its version, such as {@code 3.5.16}; null if unknown
+ * @param cluster the kind of cluster, such as {@code process} or {@code docker}; null if unknown
+ * @param links how network faults were injected, such as {@code proxies} or {@code packets}; null
+ *     if unknown
  * @param verdict {@code VALID}, {@code INVALID} or {@code UNKNOWN}
- * @param reason why it is UNKNOWN or, for INVALID, what happened; null for VALID
- * @param keys how many keys its operations were about
- * @param leaderChanges how often the leader changed; null if no node could be asked
- * @param recoveryNanos from the last heal to the observed recovery; null if there was none
- * @param availability what each kind of fault did, in the order of {@code faults}
- * @param clock what two clocks showed at one instant, by which the times of the history are found
- *     in the nodes' logs; null if it was not recorded
- * @param data what was kept of the nodes' data; null if none of it was to be kept
+ * @param reason why the run is UNKNOWN or, for INVALID, what happened; null for VALID
+ * @param keys the number of keys that its operations accessed
+ * @param leaderChanges the number of leader changes; null if no node could be queried
+ * @param recoveryNanos the time from healing the last fault to the observed recovery; null if none
+ *     was observed
+ * @param availability statistics for each kind of fault, in the order of {@code faults}
+ * @param clock a simultaneous reading of the wall clock and the run's clock, which relates the
+ *     history to the nodes' logs; null if it was not recorded
+ * @param data how much of the nodes' data was kept; null if none was to be kept
  */
 public record RunSummary(
     int version,
@@ -73,19 +74,22 @@ public record RunSummary(
   public static final int VERSION = 1;
 
   /**
-   * How well the harness itself ran: a starved harness must not be taken for a slow system.
+   * Measures how responsive the harness itself was, so that an overloaded harness is not mistaken
+   * for a slow system.
    *
-   * @param loopLatenessP99Nanos the 99th percentile of how late the event loop ran its tasks
+   * @param loopLatenessP99Nanos the 99th percentile of the event loop's scheduling lag
    */
   public record HarnessHealth(
       long loopLatenessP99Nanos, long loopLatenessMaxNanos, long gcPauseMaxNanos) {
 
-    /** A client gives up after as long, and a cluster looks for another leader. */
+    /**
+     * A lag this long is enough for a client to time out, and for a cluster to start an election.
+     */
     private static final long TOO_LATE_NANOS = 1_000_000_000;
 
     /**
-     * Tells whether the machine had so little time for the harness that what clients and probes saw
-     * may be the machine's doing.
+     * Reports whether the harness was so starved of CPU time that the machine may have caused what
+     * clients and probes observed.
      */
     public boolean starved() {
       return loopLatenessMaxNanos >= TOO_LATE_NANOS;
@@ -93,9 +97,9 @@ public record RunSummary(
   }
 
   /**
-   * What was kept of the nodes' data directories.
+   * How much of the nodes' data directories was kept.
    *
-   * @param leftOutBytes how much was deleted, because it was more than is kept unasked
+   * @param leftOutBytes how much was deleted because it exceeded the default size limit
    */
   public record KeptData(long keptBytes, long leftOutBytes) {}
 
@@ -106,7 +110,9 @@ public record RunSummary(
     availability = List.copyOf(availability);
   }
 
-  /** Returns what can be said of a history that no run of ours recorded. */
+  /**
+   * Returns a summary for a history that Faultline did not record. Most of its fields are empty.
+   */
   public static RunSummary ofForeignHistory(
       String name, List<String> nodes, History history, Verdict verdict, String recheck) {
     return new RunSummary(
@@ -139,25 +145,25 @@ public record RunSummary(
         null);
   }
 
-  /** Tells whether the nodes lived in a simulated world, where a seed does the same again. */
-  @JsonIgnore // It follows from what is stored.
+  /**
+   * Reports whether the run used the deterministic simulator, in which a seed reproduces the run.
+   */
+  @JsonIgnore // Derived from the stored members.
   public boolean isSimulated() {
     return "simulated".equals(cluster);
   }
 
-  /**
-   * Returns the system with all that is known of how it ran: {@code etcd 3.5.16, docker, packets}.
-   */
+  /** Describes the system, its version and how it ran: {@code etcd 3.5.16, docker, packets}. */
   public String describeSystem() {
     return describeSystemAs(system);
   }
 
-  /** Returns what {@link #describeSystem} does, with another name for the system. */
+  /** Like {@link #describeSystem}, but with a different name for the system. */
   public String describeSystemAs(String name) {
     String named = systemVersion == null ? name : name + " " + systemVersion;
     return Stream.of(named, cluster, links)
         .filter(Objects::nonNull)
-        .distinct() // The links of simulated nodes are simulated.
+        .distinct() // In a simulation, both the cluster and the links are "simulated".
         .collect(joining(", "));
   }
 

@@ -1,8 +1,8 @@
 package dev.faultline.results;
 
 /**
- * The error that what Faultline once stored is not there, or cannot be understood. The message is
- * meant for the user: it names the place, and says what to do.
+ * Thrown when stored results are missing or malformed. The message is for the user: it names the
+ * location and says what to do.
  */
 public final class StoredResultsException extends RuntimeException {
 

@@ -8,10 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A run as CI servers see it.
+ * A run, represented as a test case for CI servers.
  *
- * @param className where servers sort it in, with dots between the levels
- * @param name its name, the same every night; the seed is no part of it
+ * @param className the dot-separated name under which CI servers group the test
+ * @param name the test's stable name, which does not include the seed
  */
 public record TestCase(
     String className,
@@ -24,18 +24,18 @@ public record TestCase(
     String text,
     Map<String, String> properties) {
 
-  /** How a case ended. */
+  /** The result of a test case. */
   public enum Result {
-    /** Every promise was kept. */
+    /** No guarantee was violated. */
     PASSED,
-    /** A promise was broken, or a limit missed. */
+    /** A guarantee was violated, or a limit was missed. */
     FAILED,
-    /** Neither passed nor failed. */
+    /** The run was inconclusive. */
     UNDECIDED,
     /** It was not run. */
     SKIPPED;
 
-    /** Returns how a run ended that has this verdict and would make a command exit so. */
+    /** Returns the result for a run with the given verdict and exit code. */
     public static Result of(String verdict, int exitCode) {
       return exitCode == ExitCode.VALID.status()
           ? PASSED

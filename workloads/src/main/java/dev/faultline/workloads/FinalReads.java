@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** The last reads of a run, which every node has to answer. */
+/** Generators for the final reads of a run, which are sent through every node. */
 public final class FinalReads {
 
   private static final int TRIES = 5;
@@ -17,20 +17,22 @@ public final class FinalReads {
   private FinalReads() {}
 
   /**
-   * Returns {@code reads} through every node that has a thread, each again after a failure.
+   * Returns a generator that performs {@code reads} through every node that has a client thread.
+   * Each read is tried up to five times, and the phase is limited to 30 seconds.
    *
-   * @param nodes how many nodes there are; thread t speaks to node t modulo this
+   * @param nodes the number of nodes; thread {@code t} is connected to node {@code t % nodes}
    */
   public static Generator throughEach(int nodes, List<? extends Operation> reads) {
     return throughEach(nodes, reads, TRIES, LIMIT);
   }
 
   /**
-   * Returns {@code operations} through every node that has a thread, each again after a failure.
+   * Returns a generator that performs {@code operations} through every node that has a client
+   * thread, retrying those that do not succeed.
    *
-   * @param nodes how many nodes there are; thread t speaks to node t modulo this
-   * @param tries how often each is tried at most
-   * @param limit how long all of that may take
+   * @param nodes the number of nodes; thread {@code t} is connected to node {@code t % nodes}
+   * @param tries the maximum number of attempts per operation
+   * @param limit the time limit for the whole phase
    */
   public static Generator throughEach(
       int nodes, List<? extends Operation> operations, int tries, Duration limit) {
@@ -38,10 +40,11 @@ public final class FinalReads {
   }
 
   /**
-   * Has every node that has a thread answer {@code each}.
+   * Returns a generator that runs a copy of {@code each} against every node that has a client
+   * thread.
    *
-   * @param nodes how many nodes there are; thread t speaks to node t modulo this
-   * @param limit how long all of that may take
+   * @param nodes the number of nodes; thread {@code t} is connected to node {@code t % nodes}
+   * @param limit the time limit for the whole phase
    */
   public static Generator throughEach(int nodes, Generator each, Duration limit) {
     Generator[] perNode = new Generator[nodes];

@@ -3,17 +3,16 @@ package dev.faultline.workloads;
 import java.util.function.Function;
 
 /**
- * An option that users set: its name, what help texts say of it, and how its value is read and
- * written.
+ * A user-configurable workload option, with its help text, parser and formatter.
  *
- * @param name the key in a scenario file; with two dashes before it, the option of a command
- * @param argument what stands for the value in help texts
- * @param standard the value, as text, that holds when none is given
- * @param description what it means, in a clause
- * @param unused why it changes nothing for workloads that do not have it
- * @param reader understands a value, or throws an {@link IllegalArgumentException} that says why
- *     not
- * @param writer writes a value so that {@code reader} understands it
+ * @param name the key in a scenario file; prefixed with two dashes, the command-line option
+ * @param argument the placeholder for the value in help texts
+ * @param standard the default value, as text
+ * @param description a short description for help texts
+ * @param unused the explanation given when the option is set for a workload that does not have it
+ * @param reader parses a value, or throws an {@link IllegalArgumentException} that explains why it
+ *     is invalid
+ * @param writer formats a value so that {@code reader} can parse it
  */
 public record Option<T>(
     String name,
@@ -24,11 +23,11 @@ public record Option<T>(
     Function<String, T> reader,
     Function<T, String> writer) {
 
-  /** How many keys a workload uses at a time. */
+  /** The number of keys that a workload uses at a time. */
   public static final Option<Integer> KEYS =
       number("keys", "4", "Number of keys in use at a time.", "the workload has no keys", 1, 1_000);
 
-  /** How many operations a key gets. */
+  /** The number of operations on a key before clients move to a new one. */
   public static final Option<Integer> OPERATIONS_PER_KEY =
       number(
           "ops-per-key",
@@ -38,7 +37,7 @@ public record Option<T>(
           1,
           1_000_000);
 
-  /** Whether a message may be in a log twice, or come out of a queue twice. */
+  /** Whether a log may contain a message twice, or a queue may deliver one twice. */
   public static final Option<Boolean> DUPLICATES =
       new Option<>(
           "duplicates",
@@ -59,7 +58,10 @@ public record Option<T>(
     };
   }
 
-  /** Returns an option that is a number between {@code least} and {@code most}. */
+  /**
+   * Returns an integer option whose value lies between {@code least} and {@code most}, inclusive.
+   * Its default is {@code standard}.
+   */
   public static Option<Integer> number(
       String name, String standard, String description, String unused, int least, int most) {
     return new Option<>(
@@ -73,9 +75,10 @@ public record Option<T>(
   }
 
   /**
-   * Reads a number.
+   * Parses a non-negative integer and checks its range.
    *
-   * @throws IllegalArgumentException if {@code text} is none between {@code least} and {@code most}
+   * @throws IllegalArgumentException if {@code text} is not an integer between {@code least} and
+   *     {@code most}, inclusive
    */
   public static int numberBetween(int least, int most, String text) {
     if (!text.matches("\\d{1,9}")
@@ -88,9 +91,9 @@ public record Option<T>(
   }
 
   /**
-   * Checks that there is a thread for each of {@link #KEYS}.
+   * Checks that there is at least one client thread per key (see {@link #KEYS}).
    *
-   * @throws IllegalArgumentException if there is not; says what to change
+   * @throws IllegalArgumentException if there are too few threads; the message says what to change
    */
   public static void requireThreads(int keys, int concurrency) {
     if (keys > concurrency) {
@@ -102,7 +105,7 @@ public record Option<T>(
     }
   }
 
-  /** The values that a user has chosen, or left as they are. */
+  /** The values of a run's options, either set by the user or defaulted. */
   @FunctionalInterface
   public interface Values {
 

@@ -8,10 +8,11 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * A workload that is judged by what its model names, put together from its parts.
+ * A workload assembled from its components, which uses the default checker for its model.
  *
- * @param main makes the main phase, of the nodes and the concurrency
- * @param last makes the final phase, of the nodes and the keys that were used
+ * @param main creates the generator of the main phase from the node names and the concurrency
+ * @param last creates the generator of the final phase from the node names and the keys that were
+ *     used
  */
 public record StandardWorkload(
     String name,
@@ -23,7 +24,7 @@ public record StandardWorkload(
     BiFunction<List<String>, Collection<String>, Generator> last)
     implements Workload {
 
-  /** Returns this workload with another final phase. */
+  /** Returns a copy of this workload with a different final phase. */
   public StandardWorkload endingWith(
       BiFunction<List<String>, Collection<String>, Generator> otherLast) {
     return new StandardWorkload(name, needs, functions, model, trustsClocks, main, otherLast);

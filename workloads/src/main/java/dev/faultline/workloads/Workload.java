@@ -24,27 +24,33 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The operations that clients invoke in a run, and the checker that judges the record of them.
+ * Defines the operations that clients invoke in a run, and the checker for the resulting history.
  * Immutable.
  *
- * <p>A workload knows the vocabulary of {@link Operation}, never a system. How fast and for how
- * long it runs is not its business: the harness wraps {@link #mainPhase} into a rate and a time
- * limit.
+ * <p>A workload is written in terms of {@link Operation} and never depends on a particular system.
+ * It does not control its own rate or duration: the harness applies a rate limit and a time limit
+ * to {@link #mainPhase}.
  */
 public interface Workload {
 
   /** Returns the name by which users choose this workload, such as {@code register}. */
   String name();
 
-  /** Returns the options in use. Nothing asks for them: a run's {@code scenario.yaml} has them. */
+  /**
+   * Returns the options in use. Faultline does not call this method; a run's options are stored in
+   * its {@code scenario.yaml}.
+   */
   default Json.Obj options() {
     return new Json.Obj(Map.of());
   }
 
-  /** Returns the operations without which this workload cannot run. */
+  /** Returns the operation types that a system must support to run this workload. */
   Set<Class<? extends Operation>> needs();
 
-  /** Returns what its operations are called in a history. */
+  /**
+   * Returns the function names (Jepsen's {@code f}) under which this workload's operations appear
+   * in a history.
+   */
   default List<String> functions() {
     String key = "k";
     return Stream.of(
@@ -58,12 +64,15 @@ public interface Workload {
   }
 
   /**
-   * Returns the name of what its histories are judged by, as {@link #checker} finds it: a model of
-   * linearizable objects, such as cas-register; a kind of transactions; or a checker.
+   * Returns the name from which {@link #checker} selects the checker: a linearizability model such
+   * as {@code cas-register}, a kind of transactional workload, or the name of a checker.
    */
   String model();
 
-  /** Returns the checker of what it expects from a system: that which {@link #model} names. */
+  /**
+   * Returns the checker for this workload's histories. By default it is the one that {@link #model}
+   * names.
+   */
   default Checker checker() {
     String model = model();
     return switch (model) {
@@ -85,36 +94,37 @@ public interface Workload {
   }
 
   /**
-   * Returns an operation that any node answers which serves, if the system may know neither reads
-   * nor writes of one key.
+   * Returns an operation that any serving node can answer, for probing systems that may support
+   * neither single-key reads nor writes. Empty by default.
    */
   default Optional<Operation> probe() {
     return Optional.empty();
   }
 
   /**
-   * Tells whether a system can keep its promise only where its nodes' clocks go about as fast as
-   * others, as is so of everything that a lease holds. It is not run then where faults make them go
-   * at another rate, and clocks of simulated worlds do not leap.
+   * Reports whether the checked guarantee holds only if the nodes' clocks advance at about the same
+   * rate, as is true of anything based on leases. Such a workload is not run with faults that
+   * change a clock's rate, and simulated clocks do not jump during it.
    */
   default boolean trustsClocks() {
     return false;
   }
 
   /**
-   * Returns what clients do while the system is being broken; endless.
+   * Returns the generator for the main phase, during which faults are injected. It never finishes.
    *
-   * @param nodes the nodes' names; thread {@code t} speaks to node {@code t % nodes.size()}
-   * @param concurrency how many threads there are
-   * @throws IllegalArgumentException if the options do not fit these numbers; says what to change
+   * @param nodes the node names; thread {@code t} is connected to node {@code t % nodes.size()}
+   * @param concurrency the number of client threads
+   * @throws IllegalArgumentException if the options are incompatible with these numbers; the
+   *     message says what to change
    */
   Generator mainPhase(List<String> nodes, int concurrency);
 
   /**
-   * Returns what clients do once everything is healed and has recovered. It ends by itself: within
-   * bounded tries and time.
+   * Returns the generator for the final phase, which runs after all faults are healed and the
+   * cluster has recovered. It must finish within a bounded number of attempts and a bounded time.
    *
-   * @param nodes the nodes' names; thread {@code t} speaks to node {@code t % nodes.size()}
+   * @param nodes the node names; thread {@code t} is connected to node {@code t % nodes.size()}
    * @param keys every key that the main phase used
    */
   Generator finalPhase(List<String> nodes, Collection<String> keys);

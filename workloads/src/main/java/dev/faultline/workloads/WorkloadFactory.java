@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A workload that users choose by name, before its options have values.
+ * Describes a workload that users can select by name, and creates it from option values.
  *
- * @param name the name
- * @param description what clients do, and what that is judged by, in a clause
- * @param options what users can set
- * @param constructor makes the workload; throws an {@link IllegalArgumentException} if values do
- *     not go together
+ * @param name the name by which users select the workload
+ * @param description a short description of what clients do and what is checked
+ * @param options the options that users can set
+ * @param constructor creates the workload; throws an {@link IllegalArgumentException} if the values
+ *     are incompatible
  */
 public record WorkloadFactory(
     String name,

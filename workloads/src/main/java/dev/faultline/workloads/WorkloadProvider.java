@@ -3,14 +3,14 @@ package dev.faultline.workloads;
 import java.util.List;
 
 /**
- * Brings workloads of a user's own.
+ * The service provider interface for custom workloads.
  *
- * <p>An implementation is public, has a public constructor without parameters, and is named in
- * {@code META-INF/services/dev.faultline.workloads.WorkloadProvider}, of a jar that {@code
- * --plugin} names or on the class path.
+ * <p>An implementation must be public, have a public no-argument constructor, and be listed in
+ * {@code META-INF/services/dev.faultline.workloads.WorkloadProvider}, either on the class path or
+ * in a jar passed to {@code --plugin}.
  */
 public interface WorkloadProvider {
 
-  /** Returns the workloads. Each has a name of its own, by which users choose it. */
+  /** Returns the provided workloads. Each must have a unique name, by which users select it. */
   List<WorkloadFactory> workloads();
 }

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A fault whose targets are known. Immutable; everything that it lists has a fixed order, so that
- * the same plan makes the same calls in every JVM.
+ * A fault whose targets have been resolved. Immutable. All its collections have a fixed order, so
+ * that the same plan makes the same calls in every JVM.
  *
- * @param targets the nodes that it is about, the leader found among them
- * @param mayEndThem whether its targets may end by it, at a time that is not known
+ * @param targets the targeted nodes, with the leader resolved to its node name
+ * @param mayEndThem whether the fault may make its targets exit, at an unknown time
  */
 public record ActiveFault(
     String id, Fault fault, List<String> targets, Map<Link, LinkState> links, boolean mayEndThem) {
@@ -26,17 +26,20 @@ public record ActiveFault(
     links = Collections.unmodifiableMap(new LinkedHashMap<>(links));
   }
 
-  /** Returns this fault with none but these targets, where it missed some. */
+  /**
+   * Returns a copy with only the targets {@code hit}, for a fault that failed to affect some of
+   * them.
+   */
   public ActiveFault hitting(List<String> hit) {
     return new ActiveFault(id, fault, hit, links, mayEndThem);
   }
 
-  /** Returns this fault as one by which its targets may end. */
+  /** Returns a copy that records whether the fault may make its targets exit. */
   public ActiveFault mayEndThem(boolean may) {
     return new ActiveFault(id, fault, targets, links, may);
   }
 
-  /** Returns the condition that it keeps its targets in. */
+  /** Returns the condition in which this fault keeps its targets. */
   public NodeCondition condition() {
     return switch (fault.kind()) {
       case StandardFault.KILL -> NodeCondition.DOWN;
@@ -53,11 +56,11 @@ public record ActiveFault(
           StandardFault.DISCONNECT,
           StandardFault.CLOCK ->
           NodeCondition.RUNNING;
-      case OwnFault unused -> NodeCondition.RUNNING; // It does by itself what it does to them.
+      case OwnFault unused -> NodeCondition.RUNNING; // A custom fault manages its targets itself.
     };
   }
 
-  /** Returns the nodes that it keeps from being members that run. */
+  /** Returns the nodes that this fault keeps down, paused or out of the membership. */
   public List<String> halted() {
     return condition() == NodeCondition.RUNNING ? List.of() : targets;
   }
@@ -70,7 +73,7 @@ public record ActiveFault(
     return hitBy(StandardFault.CLOCK);
   }
 
-  /** Returns the nodes whose disks it makes fail. */
+  /** Returns the nodes whose disks this fault affects. */
   public List<String> onBadDisks() {
     return hitBy(StandardFault.DISK);
   }
@@ -79,7 +82,10 @@ public record ActiveFault(
     return fault.kind().equals(kind) ? targets : List.of();
   }
 
-  /** Returns the links on which it shows: those that it shapes, and those of unplugged nodes. */
+  /**
+   * Returns the links on which this fault is observable: those that it cuts or degrades, and those
+   * of disconnected nodes.
+   */
   public Set<Link> observedLinks(List<String> cluster) {
     Set<Link> observed = new LinkedHashSet<>(links.keySet());
     Fault.allLinks(cluster).stream()

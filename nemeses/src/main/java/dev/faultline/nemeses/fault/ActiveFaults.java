@@ -15,40 +15,41 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The faults that are active at a moment, as a set, and the state of links and nodes that follows
- * from it.
+ * The set of currently active faults, from which the state of all links and nodes is computed.
  *
- * <p>The rules of composition, from which it follows that healing one fault never undoes another
- * and that the order of starts and stops does not matter:
+ * <p>Faults compose by the following rules. As a result, healing one fault never undoes another,
+ * and the order in which faults start and end does not matter.
  *
  * <ul>
- *   <li>a link suffers the worst of everything that touches it ({@link LinkState#and}): a cut wins
- *       over slowness, of two delays the longer one counts;
- *   <li>a node that any fault keeps out of the cluster is {@link NodeCondition#ABSENT}; else, if
- *       any keeps it down, {@link NodeCondition#DOWN}; else, if any keeps it stopped, {@link
- *       NodeCondition#PAUSED}; else {@link NodeCondition#RUNNING};
- *   <li>the clocks of a node suffer the worst of everything that touches them ({@link
- *       ClockState#and});
- *   <li>so does its disk ({@link DiskState#and});
- *   <li>a user's own fault is in force at a node as long as any step has it there;
- *   <li>a node is off its network as long as any fault keeps it off, whether it runs or not.
+ *   <li>A link gets the worst of all faults that affect it ({@link LinkState#and}): a cut overrides
+ *       a delay, and the longer of two delays applies.
+ *   <li>A node is {@link NodeCondition#ABSENT} if any fault removes it from the membership.
+ *       Otherwise it is {@link NodeCondition#DOWN} if any fault kills it, {@link
+ *       NodeCondition#PAUSED} if any fault pauses it, and {@link NodeCondition#RUNNING} if none
+ *       does.
+ *   <li>A node's clocks get the worst of all faults that affect them ({@link ClockState#and}).
+ *   <li>So does its disk ({@link DiskState#and}).
+ *   <li>A custom fault is active on a node as long as any step applies it to that node.
+ *   <li>A node is disconnected as long as any fault disconnects it, whether or not it is running.
  * </ul>
  *
  * <p>Immutable.
  */
 public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
 
-  /** No fault at all. */
+  /** The empty set. */
   public static final ActiveFaults NONE = new ActiveFaults(Collections.emptySortedMap());
 
-  /** Returns this set with {@code fault}, in place of any other with the same id. */
+  /** Returns this set with {@code fault} added, replacing any fault with the same id. */
   public ActiveFaults with(ActiveFault fault) {
     SortedMap<String, ActiveFault> more = new TreeMap<>(byId);
     more.put(fault.id(), fault);
     return new ActiveFaults(more);
   }
 
-  /** Returns this set without the fault of that id; itself if there is none. */
+  /**
+   * Returns this set without the fault that has the given id, or this set itself if there is none.
+   */
   public ActiveFaults without(String id) {
     if (!byId.containsKey(id)) {
       return this;
@@ -86,17 +87,17 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
     return byId.values().stream().filter(fault -> fault.targets().contains(node));
   }
 
-  /** Tells whether any fault keeps {@code node}, running or not, off its network. */
+  /** Returns whether any fault keeps {@code node} disconnected, whether or not it is running. */
   public boolean unplugged(String node) {
     return byId.values().stream().anyMatch(fault -> fault.unplugged().contains(node));
   }
 
-  /** Tells whether {@code node} may have ended by a fault that is active. */
+  /** Returns whether an active fault may have made {@code node} exit. */
   public boolean mayHaveEnded(String node) {
     return on(node).anyMatch(ActiveFault::mayEndThem);
   }
 
-  /** Returns the nodes at which a user's own fault is to be in force, in order. */
+  /** Returns the sorted nodes on which the custom fault {@code own} should be active. */
   public Set<String> nodesOf(OwnFault own) {
     Set<String> nodes = new TreeSet<>();
     byId.values().stream()
@@ -106,8 +107,8 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
   }
 
   /**
-   * Tells whether {@code node} ought to run, to be plugged in and to have a disk that takes what it
-   * writes, so that it should answer.
+   * Returns whether {@code node} is expected to respond: it should be running and connected, with a
+   * disk that returns no errors.
    */
   public boolean answers(String node) {
     return condition(node) == NodeCondition.RUNNING

@@ -16,21 +16,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing to break, every random choice made: which node, which group, how slow.
+ * A fully specified fault, in which every random choice has been made: its target nodes and its
+ * severity.
  *
- * <p>Only "the leader" is left open until the fault begins; {@link #resolve} then gives the {@link
- * ActiveFault} whose links and nodes are known. What {@code state} and {@code clock} say that does
- * not concern the kind is dropped.
+ * <p>Only the identity of the leader stays open until the fault begins. {@link #resolve} then
+ * produces an {@link ActiveFault} with concrete links and nodes. Properties of {@code state} and
+ * {@code clock} that do not apply to the fault's kind are discarded.
  *
- * @param nodes the nodes that were drawn; what they mean depends on the variant
- * @param state what becomes of links that get worse without being cut; of a disk that gets slow,
- *     the latency of its syncs
+ * @param nodes the chosen nodes; their meaning depends on the variant
+ * @param state the state of links that are degraded but not cut; for a slow disk, its latency is
+ *     the fsync delay
  */
 public record Fault(
     FaultKind kind, Variant variant, List<String> nodes, LinkState state, ClockState clock) {
 
   /**
-   * Puts a fault together.
+   * Creates a fault and validates its parameters.
    *
    * @throws dev.faultline.nemeses.PlanException if a number is out of its range
    */
@@ -41,7 +42,7 @@ public record Fault(
         variant instanceof ClockShape shape ? FaultChecks.checked(shape, clock) : ClockState.RIGHT;
   }
 
-  /** Puts together a fault that knows no degrees. */
+  /** Creates a fault that has no severity parameters. */
   public Fault(FaultKind kind, Variant variant, List<String> nodes) {
     this(kind, variant, nodes, LinkState.HEALTHY, ClockState.RIGHT);
   }
@@ -50,7 +51,7 @@ public record Fault(
     return variant.needsLeader();
   }
 
-  /** Returns what a user asks for to get such a fault. */
+  /** Returns this fault's kind and variant, as a user would request it. */
   public FaultSpec spec() {
     return new FaultSpec(kind, variant);
   }
@@ -60,12 +61,15 @@ public record Fault(
     return spec().toString();
   }
 
-  /** Returns what becomes of the disks that it hits. */
+  /** Returns the state of the disks that this fault affects. */
   public DiskState disk() {
     return variant instanceof DiskShape shape ? shape.of(state.latency()) : DiskState.GOOD;
   }
 
-  /** Returns how bad it is, in a few words, where that is worth telling; else nothing. */
+  /**
+   * Returns a short description of the severity of a clock fault or a slow disk; empty for other
+   * faults.
+   */
   public String degree() {
     if (variant == DiskShape.SLOW) {
       return "each sync takes " + words(state.latency());
@@ -107,12 +111,12 @@ public record Fault(
       }
       case StandardFault.LOSSY -> new Symptom.Disturbance(state.stall());
       case StandardFault.RESET -> new Symptom.Disturbance(Duration.ZERO);
-      // A payload that takes a fifth of a second; half of it may be sent before the limit bites.
+      // The payload takes 200 ms at this rate, but half of it may be sent before the limit takes
+      // effect.
       case StandardFault.BANDWIDTH ->
           new Symptom.Delay(Math.toIntExact(state.bytesPerSecond() / 5), Duration.ofMillis(100));
-      // As many pieces as take a fifth of a second if they have the average size, and two more for
-      // the last one's pause, which no reader sees. Pieces of half again the size leave half the
-      // time.
+      // Send enough average-sized pieces to take 200 ms, plus two because no reader observes the
+      // pause after the last one. Pieces may be 50% larger, so expect only half of that time.
       case StandardFault.SLICE -> {
         int pieces = Math.toIntExact(Math.ceilDiv(200_000_000L, state.pieceDelay().toNanos()));
         yield new Symptom.Delay(
@@ -122,9 +126,9 @@ public record Fault(
   }
 
   /**
-   * Returns what this fault does to the cluster.
+   * Resolves this fault's target nodes and links in a cluster.
    *
-   * @param leader the leader found; must not be null if {@link #needsLeader}
+   * @param leader the current leader; must not be null if {@link #needsLeader}
    * @throws IllegalArgumentException if the leader is needed and null
    */
   public ActiveFault resolve(String id, List<String> cluster, @Nullable String leader) {
@@ -146,7 +150,7 @@ public record Fault(
   }
 
   /**
-   * Checks that the fault fits a cluster.
+   * Checks that this fault is valid for a cluster with the given nodes.
    *
    * @throws dev.faultline.nemeses.PlanException if a node does not exist, or if too few or too many
    *     are named
@@ -168,39 +172,39 @@ public record Fault(
     return links;
   }
 
-  /** How a fault looks from outside, to a harness that probes the cluster. */
+  /** The observable effect by which the harness verifies a fault when it probes the cluster. */
   public sealed interface Symptom {
 
-    /** Probes over every link that the fault touches get no answer. */
+    /** Probes get no response on any link that the fault affects. */
     record Silence() implements Symptom {}
 
     /**
-     * A probe over every link takes at least {@code least}.
+     * A probe takes at least {@code least} on every affected link.
      *
-     * @param payloadBytes what the probe must carry to show it
+     * @param payloadBytes the payload size that the probe needs to show the delay
      */
     record Delay(int payloadBytes, Duration least) implements Symptom {}
 
     /**
-     * A probe over some link fails, or takes at least half of {@code stall}.
+     * A probe on some link fails, or takes at least half of {@code stall}.
      *
-     * @param stall how long streams stall; zero if they only break
+     * @param stall the duration of a stall; zero if connections are only reset
      */
     record Disturbance(Duration stall) implements Symptom {}
 
     /** Every target's process is in this condition. */
     record Condition(NodeCondition condition) implements Symptom {}
 
-    /** The clocks of every target, read back, are wrong in this way. */
+    /** Reading back the clocks of every target shows this state. */
     record WrongTime(ClockState clock) implements Symptom {}
 
-    /** The disk of every target, written to, is as bad as that. */
+    /** A write to the disk of every target shows this state. */
     record BadDisk(DiskState disk) implements Symptom {}
 
-    /** The fault's own probe shows it at every target. */
+    /** The custom fault's probe confirms it on every target. */
     record Own(OwnFault fault) implements Symptom {}
 
-    /** No target says how it stands, and probes over links from and to it get no answer. */
+    /** No target responds to status queries, and probes on links from and to it get no response. */
     record Absence() implements Symptom {}
   }
 }

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Checks of a fault's numbers against their ranges, and of its nodes against a cluster. */
+/** Validates a fault's parameters against their ranges, and its nodes against a cluster. */
 final class FaultChecks {
 
   private static final double SLOWEST = 0.1;
@@ -21,7 +21,7 @@ final class FaultChecks {
 
   private FaultChecks() {}
 
-  /** Returns what of {@code state} concerns the kind, after a look at its numbers. */
+  /** Validates and returns the properties of {@code state} that apply to the fault's kind. */
   static LinkState checked(FaultKind kind, Variant variant, LinkState state) {
     return switch (kind) {
       case StandardFault.SLOW -> {
@@ -49,7 +49,8 @@ final class FaultChecks {
         positive("resetEvery", state.resetEvery());
         yield LinkState.resetting(state.resetEvery());
       }
-      // The finest that proxies can be set to, and more than which no probe could tell from none.
+      // The minimum is the lowest rate that proxies support. Above the maximum, a probe cannot
+      // detect the limit.
       case StandardFault.BANDWIDTH -> {
         within("bytesPerSecond", state.bytesPerSecond(), 1_000, 5_000_000);
         yield LinkState.narrow(state.bytesPerSecond());
@@ -111,7 +112,10 @@ final class FaultChecks {
     }
   }
 
-  /** Checks that a cluster is large enough and that the fault names as many of its nodes. */
+  /**
+   * Checks that the cluster is large enough, and that the fault names the right number of its
+   * nodes.
+   */
   static void check(Fault fault, List<String> cluster) {
     int n = cluster.size();
     if (fault.kind().isOfLinks() && n < 2) {

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes every random choice that a fault needs: the variant where none was asked for, the nodes,
- * how bad it is. The same random numbers give the same fault.
+ * Generates random faults: it chooses the variant if none was specified, the nodes and the
+ * severity. The same random numbers give the same fault.
  */
 public final class FaultDrawer {
 
-  /** From what keeps time badly to what no machine does that is still in use. */
+  /** Clock rates, from a badly drifting clock to speeds beyond any working machine. */
   private static final List<Double> RATES = List.of(0.5, 0.7, 0.9, 1.1, 1.5, 2.0);
 
-  /** No two have a common measure with how often the harness looks. */
+  /**
+   * Strobe periods, chosen not to resonate with the interval at which the harness reads the clocks.
+   */
   private static final List<Integer> PERIODS_MILLIS = List.of(13, 70, 130, 310, 710);
 
   private final RandomGenerator random;
@@ -24,10 +26,10 @@ public final class FaultDrawer {
   private final SupportedFaults supported;
 
   /**
-   * Creates a drawer.
+   * Creates a generator.
    *
-   * @param supported what the cluster can suffer; where no variant is asked for, only such are
-   *     drawn
+   * @param supported the faults that the cluster supports; an unspecified variant is chosen only
+   *     from these
    */
   public FaultDrawer(RandomGenerator random, List<String> nodes, SupportedFaults supported) {
     this.random = random;
@@ -36,14 +38,15 @@ public final class FaultDrawer {
   }
 
   /**
-   * Draws one fault.
+   * Generates one random fault that matches {@code spec}.
    *
-   * @throws dev.faultline.nemeses.PlanException if the cluster cannot suffer what is asked for
+   * @throws dev.faultline.nemeses.PlanException if the cluster does not support the requested fault
    */
   public Fault draw(FaultSpec spec) {
     supported.require(spec);
     Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
-    // How bad it is first: plans of the same seed have been drawn in this order from the beginning.
+    // Choose the severity before the nodes. Changing this order would change the plans of existing
+    // seeds.
     LinkState state = state(spec.kind());
     ClockState clock = spec.kind() == StandardFault.CLOCK ? clock() : ClockState.RIGHT;
     int count = variant.choice().draw(nodes.size(), random);
@@ -63,12 +66,12 @@ public final class FaultDrawer {
 
   private LinkState state(FaultKind kind) {
     return switch (kind) {
-      // From what a busy network adds to what makes every round of messages late.
+      // From the latency of a busy network to one that delays every round of messages.
       case StandardFault.SLOW -> {
         int millis = 20 * (1 + random.nextInt(15));
         yield LinkState.slow(Duration.ofMillis(millis), Duration.ofMillis(millis / 2));
       }
-      // Linux retransmits after 200 ms at the earliest, and waits twice as long every time.
+      // Linux retransmits after at least 200 ms, and doubles the timeout each time.
       case StandardFault.LOSSY -> {
         Duration stall = Duration.ofMillis(200L * (1 + random.nextInt(5)));
         double probability = (5 + random.nextInt(26)) / 100.0;
@@ -77,11 +80,11 @@ public final class FaultDrawer {
       }
       case StandardFault.RESET ->
           LinkState.resetting(Duration.ofMillis(250L * (3 + random.nextInt(6))));
-      // From what heartbeats alone fill to what a modest load does.
+      // From a bandwidth that heartbeats alone saturate to one that a modest load saturates.
       case StandardFault.BANDWIDTH -> LinkState.narrow(4_000L * (1 + random.nextInt(16)));
       case StandardFault.SLICE ->
           LinkState.sliced(32 << random.nextInt(4), Duration.ofMillis(1L + random.nextInt(10)));
-      // From what a busy disk takes to one that is about to die.
+      // From the latency of a busy disk to that of a failing one.
       case StandardFault.DISK ->
           LinkState.slow(Duration.ofMillis(20L << random.nextInt(7)), Duration.ZERO);
       case StandardFault.PARTITION,
@@ -95,7 +98,10 @@ public final class FaultDrawer {
     };
   }
 
-  /** From 100 ms to four days, forth or back, each magnitude as often as any other. */
+  /**
+   * Returns random clock parameters. The offset is positive or negative, and log-uniform between
+   * 100 ms and almost five days.
+   */
   private ClockState clock() {
     Duration ahead = Duration.ofMillis(Math.round(100 * Math.pow(2, random.nextDouble(22))));
     return new ClockState(

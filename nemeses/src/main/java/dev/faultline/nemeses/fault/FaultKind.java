@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a user names after {@code --faults}: a {@link StandardFault}, or an {@link OwnFault}, which
- * a system or a plugin brings.
+ * A kind of fault, as named in {@code --faults}: a built-in {@link StandardFault}, or a custom
+ * {@link OwnFault} that a system or a plugin provides.
  */
 public sealed interface FaultKind permits StandardFault, OwnFault {
 
   /** Returns its name, as users write it. */
   String word();
 
-  /** Returns the variants that it can have at all; those that a cluster can suffer may be fewer. */
+  /** Returns all variants of this kind. A particular cluster may support fewer. */
   List<Variant> variants();
 
   /** Returns the names of the variants, as a user writes them: {@code kill:leader}. */
@@ -22,16 +22,17 @@ public sealed interface FaultKind permits StandardFault, OwnFault {
   }
 
   /**
-   * Returns what a cluster must be able to do for a variant of this kind.
+   * Returns the capabilities that a cluster needs for a variant of this kind.
    *
-   * @param nodes how many nodes the cluster has: among three, a majorities ring is one-way
+   * @param nodes the cluster size, which matters because a majorities ring of three nodes needs
+   *     one-way links
    */
   Set<Capability> needs(Variant variant, int nodes);
 
-  /** Returns how many nodes a cluster must have for a variant of this kind to mean anything. */
+  /** Returns the minimum cluster size for which a variant of this kind is meaningful. */
   int leastNodes(Variant variant);
 
-  /** Tells whether it makes links worse without cutting them. */
+  /** Returns whether this kind degrades links without cutting them. */
   default boolean isOfLinks() {
     return false;
   }

@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A kind of fault that a user asks for, and perhaps one variant of it ({@code kill}, {@code
- * kill:leader}). Where no variant is given, the plan draws one for every step. The only place where
- * names of faults are read. A name that is none of ours is taken for an {@link OwnFault}; whether
- * there is such a one is known by the cluster, see {@link SupportedFaults#require(FaultSpec)}.
+ * A requested kind of fault with an optional variant, such as {@code kill} or {@code kill:leader}.
+ * Without a variant, the plan chooses one at random for each step.
+ *
+ * <p>This is the only place where fault names are parsed. A name that is not built in is treated as
+ * an {@link OwnFault}. Whether that fault exists depends on the cluster; see {@link
+ * SupportedFaults#require(FaultSpec)}.
  */
 public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
 
@@ -28,7 +30,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
     this(kind, Optional.of(variant));
   }
 
-  /** Returns the names of all faults that Faultline brings: kinds and refined kinds. */
+  /** Returns the names of all built-in faults, both with and without a variant. */
   public static List<String> names() {
     List<String> names = new ArrayList<>();
     for (FaultKind kind : StandardFault.values()) {
@@ -39,9 +41,10 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
   }
 
   /**
-   * Reads one name.
+   * Parses a fault name.
    *
-   * @throws PlanException if no fault can be called that; it names the nearest one
+   * @throws PlanException if the name cannot be that of any fault; the message suggests the closest
+   *     one
    */
   public static FaultSpec parse(String written) {
     String name = NearestName.spelled(written, names()).orElse(written);
@@ -78,7 +81,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
     return variant.map(v -> kind.word() + ":" + v.word()).orElse(kind.word());
   }
 
-  /** Says that no fault is called {@code name}. */
+  /** Returns the error for an unknown fault {@code name}. */
   static PlanException unknown(String name, List<String> names) {
     return new PlanException(
         "unknown fault '" + name + "'" + NearestName.hint(name, names),

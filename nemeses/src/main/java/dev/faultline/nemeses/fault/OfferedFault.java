@@ -3,11 +3,11 @@ package dev.faultline.nemeses.fault;
 import java.util.Optional;
 
 /**
- * A fault of a user's own, as a cluster offers it.
+ * A custom fault as a particular cluster provides it.
  *
- * @param description what it does, in a line
- * @param endsNodes whether nodes may end by it; they are started anew when it is over
- * @param refusal why this cluster cannot suffer it, in a clause; empty if it can
+ * @param description a one-line description
+ * @param endsNodes whether it may make nodes exit; they are restarted when it ends
+ * @param refusal a clause that explains why this cluster does not support it; empty if it does
  */
 public record OfferedFault(
     OwnFault fault, String description, Reach reach, boolean endsNodes, Optional<String> refusal) {}

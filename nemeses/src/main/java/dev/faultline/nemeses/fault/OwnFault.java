@@ -9,21 +9,25 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A fault of a user's own. A plan knows its name and its nodes, so that it can be read where the
- * fault is not known. What it does is up to the cluster that {@linkplain OfferedFault offers} it.
+ * A custom fault, identified only by its name. A plan stores just that name and the target nodes,
+ * so it can be read without the fault's implementation. The behavior is defined by the cluster that
+ * {@linkplain OfferedFault offers} it.
  */
 public record OwnFault(String word) implements FaultKind {
 
-  /** Small letters, digits and dashes; or a class in a package, by the usual convention. */
+  /** Lowercase letters, digits and dashes, or a conventional fully qualified class name. */
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*|(\\w+\\.)+[A-Z][\\w$]*");
 
-  /** Tells whether a fault of a user's own can have this name, which is none of ours. */
+  /**
+   * Returns whether {@code word} is a valid name for a custom fault, which excludes the built-in
+   * names.
+   */
   public static boolean isName(String word) {
     return NAME.matcher(word).matches()
         && Arrays.stream(StandardFault.values()).noneMatch(ours -> ours.word().equals(word));
   }
 
-  /** Tells whether it is named by the class that implements it. */
+  /** Returns whether this fault is named by its implementing class. */
   public boolean isClass() {
     return word.contains(".");
   }

@@ -11,54 +11,59 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The shapes that a partition can have.
+ * The topologies of a network partition.
  *
- * <p>A shape is laid out over an <em>order</em> of nodes that the plan has drawn; each constant
- * says what the order means to it. The leader shapes take the leader found when the fault begins.
+ * <p>Each shape is applied to an <em>ordered list</em> of nodes that the plan has chosen, and each
+ * constant describes how it uses that list. The leader shapes use the node that is the leader when
+ * the fault begins.
  */
 public enum PartitionShape implements Variant {
-  /** The node named is cut off from all others, both ways. */
+  /** The chosen node is partitioned from all others, in both directions. */
   ISOLATE_ONE(NodeChoice.ONE),
   ISOLATE_LEADER(NodeChoice.LEADER),
-  /** The nodes named, half of all (rounded down), are cut off from the rest. */
+  /** The chosen nodes, half of the cluster rounded down, are partitioned from the rest. */
   HALVES(NodeChoice.HALF),
-  /** The nodes named, a strict minority of any size, are cut off from the rest. */
+  /** The chosen nodes, a strict minority of any size, are partitioned from the rest. */
   MAJORITY_MINORITY(NodeChoice.MINORITY),
   /**
-   * Every node hears a majority, and no two nodes the same one (after Jepsen's {@code
-   * majorities-ring}). The order is that of the ring. From four nodes on a node is joined both ways
-   * with its nearest neighbours, as few as make a majority; among three, where any two joined both
-   * ways would share their majority, messages pass in one direction around the ring.
+   * Every node sees a majority, but no two nodes see the same one (after Jepsen's {@code
+   * majorities-ring}). The list gives the order of the ring. With four or more nodes, each is
+   * connected in both directions to just enough of its nearest neighbors to form a majority. With
+   * three nodes, two that were connected in both directions would share a majority, so messages
+   * flow one way around the ring.
    */
   MAJORITIES_RING(NodeChoice.ORDER),
-  /** Two halves that only the first node of the order can still speak with, both ways. */
+  /**
+   * Two halves are partitioned from each other, while the first node in the list stays connected to
+   * both.
+   */
   BRIDGE(NodeChoice.ORDER),
-  /** The messages that the node named sends are lost; it still hears. */
+  /** Messages from the chosen node are dropped, but it still receives. */
   MUTE(NodeChoice.ONE),
   MUTE_LEADER(NodeChoice.LEADER),
-  /** The node named hears nothing; it still speaks. */
+  /** Messages to the chosen node are dropped, but it can still send. */
   DEAF(NodeChoice.ONE),
   DEAF_LEADER(NodeChoice.LEADER),
   /**
-   * The packets that the node named sends to its peers are dropped. Unlike {@link #MUTE} this takes
-   * TCP's acknowledgements too: what the peers send arrives once and is never confirmed, so that
-   * after a window's worth, and at once on new connections, nothing passes either way.
+   * Packets from the chosen node to its peers are dropped. Unlike {@link #MUTE}, this includes TCP
+   * acknowledgements. Data from the peers arrives but is never acknowledged, so both directions
+   * stall once the TCP window is full, and new connections fail from the start.
    */
   DROP_OUT(NodeChoice.ONE),
   /**
-   * The packets that the node named should receive from its peers are dropped, acknowledgements
-   * included: the mirror image of {@link #DROP_OUT}, and no more {@link #DEAF} than that is mute.
+   * Packets from its peers to the chosen node are dropped, including acknowledgements. This mirrors
+   * {@link #DROP_OUT}, and differs from {@link #DEAF} in that it also stalls the other direction.
    */
   DROP_IN(NodeChoice.ONE),
   /**
-   * Messages to the leader are late, those from it are in time. So it goes on leading, and learns
-   * too late what the others do.
+   * Messages to the leader are delayed, while messages from it are not. It therefore stays the
+   * leader, but learns late what the others do.
    */
   LAGGING_LEADER(NodeChoice.LEADER);
 
   /**
-   * How late a lagging leader hears. Less than the usual least election timeout of a second: a
-   * leader that hears nothing for longer steps down.
+   * The delay of messages to a lagging leader. It is below the usual minimum election timeout of
+   * one second, because a leader that hears nothing for longer steps down.
    */
   private static final Duration LAG = Duration.ofMillis(700);
 
@@ -73,7 +78,7 @@ public enum PartitionShape implements Variant {
     return choice;
   }
 
-  /** Returns what a cluster of so many nodes must be able to do for this shape's links. */
+  /** Returns the capability that a cluster of {@code nodes} nodes needs for this shape. */
   Capability needs(int nodes) {
     return switch (this) {
       case MUTE, MUTE_LEADER, DEAF, DEAF_LEADER -> Capability.ONE_WAY;
@@ -88,7 +93,9 @@ public enum PartitionShape implements Variant {
     return this == LAGGING_LEADER ? LinkState.slow(LAG, Duration.ZERO) : LinkState.CUT;
   }
 
-  /** Returns the links that this shape touches: all but one shape cut them. */
+  /**
+   * Returns the links that this shape affects. Every shape except {@code LAGGING_LEADER} cuts them.
+   */
   Set<Link> touches(List<String> nodes, List<String> chosen) {
     return switch (this) {
       case ISOLATE_ONE, ISOLATE_LEADER, HALVES, MAJORITY_MINORITY ->
@@ -106,7 +113,7 @@ public enum PartitionShape implements Variant {
 
   private static Set<Link> ring(List<String> order) {
     int n = order.size();
-    int neighboursNeeded = n / 2; // with itself, a majority
+    int neighboursNeeded = n / 2; // Together with the node itself, a majority.
     int before = n == 3 ? 1 : (neighboursNeeded + 1) / 2;
     int after = n == 3 ? 0 : before;
     Set<Link> cuts = new LinkedHashSet<>();

@@ -4,14 +4,14 @@ import dev.faultline.nemeses.fault.Variant.Target;
 import java.util.List;
 import java.util.Locale;
 
-/** The nodes that a fault of a user's own can hit at a time. */
+/** The scope of a custom fault: how many nodes it can affect at a time. */
 @SuppressWarnings("ImmutableEnumChecker") // The list is constant.
 public enum Reach {
   /** One node. */
   NODE("one node at a time", Target.ONE, Target.LEADER),
-  /** Any number of nodes, at each of which it begins. */
+  /** Any number of nodes. The fault is injected on each of them. */
   NODES("any number of nodes", Target.values()),
-  /** The cluster as a whole: it begins once, through any node that takes it. */
+  /** The whole cluster. The fault is injected once, through any node that accepts it. */
   CLUSTER("the whole cluster", Target.ALL);
 
   private final String description;
@@ -22,12 +22,12 @@ public enum Reach {
     this.variants = List.of(variants);
   }
 
-  /** Returns the word that users write for it. */
+  /** Returns the lowercase name that users write for this scope. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns what it hits, to be read after "a fault of". */
+  /** Returns a description of this scope that completes the phrase "a fault of". */
   public String description() {
     return description;
   }

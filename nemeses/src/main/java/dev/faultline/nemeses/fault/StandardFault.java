@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The kinds of fault that Faultline brings. */
+/** The built-in kinds of fault. */
 @SuppressWarnings("ImmutableEnumChecker") // The list is constant.
 public enum StandardFault implements FaultKind {
   PARTITION(

@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The faults that a cluster can suffer.
+ * The faults that a cluster supports.
  *
- * @param nodes how many nodes it has
- * @param capabilities what can be done to it
- * @param own what it says of the faults that its system and plugins bring
+ * @param nodes the number of nodes
+ * @param capabilities the cluster's capabilities
+ * @param own the custom faults that its system and plugins provide
  */
 public record SupportedFaults(int nodes, Set<Capability> capabilities, List<OfferedFault> own) {
 
@@ -25,7 +25,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
     own = List.copyOf(own);
   }
 
-  /** Describes a cluster that knows no faults but ours. */
+  /** Describes a cluster without custom faults. */
   public SupportedFaults(int nodes, Set<Capability> capabilities) {
     this(nodes, capabilities, List.of());
   }
@@ -34,7 +34,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
     return own.stream().filter(offer -> offer.fault().equals(fault)).findFirst();
   }
 
-  /** Returns the variants of a kind that this cluster can suffer and that mean something in it. */
+  /** Returns the variants of a kind that this cluster supports and has enough nodes for. */
   public List<Variant> variants(FaultKind kind) {
     List<Variant> all =
         switch (kind) {
@@ -51,24 +51,29 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
         .toList();
   }
 
-  /** Tells whether the cluster can suffer what is asked for: the variant, or any if none is. */
+  /**
+   * Returns whether the cluster supports the variant of {@code spec}, or at least one variant if
+   * none is specified.
+   */
   public boolean includes(FaultSpec spec) {
     List<Variant> possible = variants(spec.kind());
     return spec.variant().map(possible::contains).orElse(!possible.isEmpty());
   }
 
   /**
-   * Checks that the cluster can suffer what is asked for: the variant, or any variant if none is
-   * asked for.
+   * Checks that the cluster supports the variant of {@code spec}, or at least one variant if none
+   * is specified.
    *
-   * @throws PlanException if it cannot; it names the fault, what it needs and what there is instead
+   * @throws PlanException if it does not; the exception names the fault, its requirements and the
+   *     supported alternatives
    */
   public void require(FaultSpec spec) {
     FaultKind kind = spec.kind();
     if (spec.variant().isPresent()) {
       require(spec, kind.needs(spec.variant().get(), nodes));
     } else if (variants(kind).isEmpty()) {
-      // Every variant of a kind needs what the first one does, if it fits at all.
+      // All variants of a kind share the first variant's requirements, so report those if they are
+      // missing.
       require(spec, kind.needs(kind.variants().getFirst(), nodes));
       throw new PlanException(
           spec + " is not possible in a cluster of " + nodes + (nodes == 1 ? " node" : " nodes"),
@@ -77,9 +82,9 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
   }
 
   /**
-   * Checks that the cluster can suffer {@code spec}, and do all of {@code needed} for it.
+   * Checks that the cluster supports {@code spec} and has all the {@code needed} capabilities.
    *
-   * @throws PlanException if it cannot
+   * @throws PlanException if it does not
    */
   public void require(FaultSpec spec, Set<Capability> needed) {
     if (spec.kind() instanceof OwnFault fault) {
@@ -122,8 +127,8 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
   }
 
   /**
-   * Returns the names of the faults that the cluster can suffer: a kind of which it can suffer
-   * every variant by its kind alone, another by its variants.
+   * Returns the names of the supported faults. A kind is listed by its name if all its variants are
+   * supported, and otherwise by its supported variants.
    */
   public List<String> names() {
     List<String> names = new ArrayList<>();

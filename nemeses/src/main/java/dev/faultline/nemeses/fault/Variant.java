@@ -9,18 +9,20 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The refinement of a {@link FaultKind}: the shape of a partition, or which nodes it hits. */
+/**
+ * A variant of a {@link FaultKind}, such as the shape of a partition or the nodes that it targets.
+ */
 public sealed interface Variant
     permits PartitionShape, Variant.Target, Variant.ClockShape, Variant.DiskShape {
 
   String name();
 
-  /** Returns how the nodes that the fault is laid around are found. */
+  /** Returns how the fault's target nodes are selected. */
   default NodeChoice choice() {
     return NodeChoice.SOME;
   }
 
-  /** Returns how many nodes a cluster must have for this variant to mean anything. */
+  /** Returns the minimum cluster size for which this variant is meaningful. */
   default int leastNodes() {
     return switch (choice()) {
       case MINORITY, ALL_BUT_ONE, ORDER -> 3;
@@ -28,27 +30,29 @@ public sealed interface Variant
     };
   }
 
-  /** Returns the word that a user writes for it: {@code isolate-leader}. */
+  /** Returns the name that users write for this variant, such as {@code isolate-leader}. */
   default String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Tells whether it is laid around the node that leads when the fault begins. */
+  /** Returns whether this variant targets the node that is the leader when the fault begins. */
   default boolean needsLeader() {
     return choice() == NodeChoice.LEADER;
   }
 
-  /** The nodes that a fault hits, all of them at once; of a fault of links, those at their ends. */
+  /**
+   * The nodes that a fault affects simultaneously. A link fault affects all links from and to them.
+   */
   enum Target implements Variant {
     ONE(NodeChoice.ONE),
     MINORITY(NodeChoice.MINORITY),
-    /** More than half of the nodes, as few as that takes. */
+    /** The smallest possible majority. */
     MAJORITY(NodeChoice.MAJORITY),
     ALL_BUT_ONE(NodeChoice.ALL_BUT_ONE),
     LEADER(NodeChoice.LEADER),
     ALL(NodeChoice.ALL);
 
-    /** The variants of faults that make links worse without cutting them. */
+    /** The variants of faults that degrade links without cutting them. */
     static final List<Variant> OF_LINKS = List.of(ONE, LEADER, ALL);
 
     private final NodeChoice choice;
@@ -63,13 +67,13 @@ public sealed interface Variant
     }
   }
 
-  /** A way in which clocks are wrong. */
+  /** The variants of a clock fault. */
   enum ClockShape implements Variant {
-    /** The wall clock jumps away, stays there, and jumps back when the fault ends. */
+    /** The wall clock jumps to an offset, and jumps back when the fault ends. */
     OFFSET,
-    /** The wall clock jumps forth and back, again and again: what Jepsen calls a strobe. */
+    /** The wall clock jumps back and forth repeatedly, like Jepsen's strobe. */
     JUMP,
-    /** Both clocks go too fast or too slowly. */
+    /** Both clocks run too fast or too slowly. */
     RATE;
 
     Capability needs() {
@@ -85,17 +89,17 @@ public sealed interface Variant
     }
   }
 
-  /** A way in which disks fail. */
+  /** The variants of a disk fault. */
   enum DiskShape implements Variant {
-    /** Each sync takes its time. */
+    /** Each fsync is delayed. */
     SLOW,
-    /** There is no room for anything more; the node may stop, and is started again later. */
+    /** The disk is full. The node may exit, and is restarted later. */
     FULL,
-    /** Each sync ends with an error; the node may stop, and is started again later. */
+    /** Each fsync fails. The node may exit, and is restarted later. */
     ERROR,
-    /** The power fails: the node is down, and what it had not synced is gone. */
+    /** A power failure: the node goes down and loses its unsynced writes. */
     LOST_WRITES,
-    /** No sync of the leader ends before the fault does. */
+    /** Every fsync on the leader blocks until the fault ends. */
     STALL_LEADER;
 
     @Override
@@ -118,11 +122,11 @@ public sealed interface Variant
     }
   }
 
-  /** The way in which the nodes of a fault are found; its plan names those that are not known. */
+  /** How a fault's target nodes are selected. The plan lists them unless they are implied. */
   enum NodeChoice {
-    /** The node that leads when the fault begins; the plan names none. */
+    /** The leader at the time the fault begins; the plan lists no nodes. */
     LEADER,
-    /** Every node; the plan names none. */
+    /** Every node; the plan lists no nodes. */
     ALL,
     ONE,
     /** Half of the nodes, rounded down. */
@@ -132,10 +136,12 @@ public sealed interface Variant
     MINORITY,
     MAJORITY,
     ALL_BUT_ONE,
-    /** Every node, in an order that means something. */
+    /** Every node, in an order that is significant. */
     ORDER;
 
-    /** Returns how many of {@code nodes} nodes a plan names at least. */
+    /**
+     * Returns the minimum number of nodes that a plan lists for a cluster of size {@code nodes}.
+     */
     int least(int nodes) {
       return switch (this) {
         case LEADER, ALL -> 0;
@@ -147,7 +153,9 @@ public sealed interface Variant
       };
     }
 
-    /** Returns how many of {@code nodes} nodes a plan names at most. */
+    /**
+     * Returns the maximum number of nodes that a plan lists for a cluster of size {@code nodes}.
+     */
     int most(int nodes) {
       return switch (this) {
         case MINORITY -> (nodes - 1) / 2;
@@ -156,7 +164,10 @@ public sealed interface Variant
       };
     }
 
-    /** Draws how many of {@code nodes} nodes to name: any number that will do, else the least. */
+    /**
+     * Chooses how many of {@code nodes} nodes to list: a random valid number for {@code SOME} and
+     * {@code MINORITY}, and otherwise the minimum.
+     */
     int draw(int nodes, RandomGenerator random) {
       return this == SOME || this == MINORITY
           ? 1 + random.nextInt(Math.max(1, most(nodes)))
@@ -164,9 +175,9 @@ public sealed interface Variant
     }
 
     /**
-     * Returns the nodes that are meant.
+     * Returns the target nodes.
      *
-     * @throws IllegalArgumentException if the leader is meant and null
+     * @throws IllegalArgumentException if the target is the leader and that is null
      */
     List<String> resolve(List<String> named, List<String> cluster, @Nullable String leader) {
       if (this == LEADER && leader == null) {

@@ -12,17 +12,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A plan of what is broken, when and for how long, complete before a run starts. Immutable. */
+/**
+ * A schedule of which faults are injected, when and for how long. It is complete before a run
+ * starts. Immutable.
+ */
 public record FaultPlan(List<FaultStep> steps) {
 
-  /** A plan that breaks nothing. */
+  /** A plan without faults. */
   public static final FaultPlan EMPTY = new FaultPlan(List.of());
 
   public FaultPlan {
     steps = List.copyOf(steps);
   }
 
-  /** Returns the kinds of its faults: ours in their order, then a user's own as they come. */
+  /**
+   * Returns the kinds of fault in this plan: built-in kinds in declaration order, then custom kinds
+   * in order of appearance.
+   */
   public Set<FaultKind> kinds() {
     Set<FaultKind> planned = new LinkedHashSet<>();
     steps.forEach(step -> planned.add(step.fault().kind()));
@@ -32,7 +38,7 @@ public record FaultPlan(List<FaultStep> steps) {
     return kinds;
   }
 
-  /** Returns what a cluster must be able to do so that the plan can be carried out. */
+  /** Returns the capabilities that a cluster of size {@code nodes} needs to execute this plan. */
   public Set<Capability> needs(int nodes) {
     Set<Capability> needed = EnumSet.noneOf(Capability.class);
     steps.forEach(step -> needed.addAll(needs(step, nodes)));
@@ -57,9 +63,9 @@ public record FaultPlan(List<FaultStep> steps) {
   }
 
   /**
-   * Checks that the plan can be carried out on a cluster, before anything is started.
+   * Checks that this plan can be executed on a cluster, before anything is started.
    *
-   * @throws PlanException if a step is impossible; it names the step
+   * @throws PlanException if a step is invalid or unsupported; the message names the step
    */
   public void check(List<String> nodes, SupportedFaults supported) {
     Set<String> ids = new LinkedHashSet<>();

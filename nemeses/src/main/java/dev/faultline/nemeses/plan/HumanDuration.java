@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 250ms}, {@code 12s}, {@code 1.5s}, {@code 2m}. */
+/**
+ * Parses and formats human-readable durations, such as {@code 250ms}, {@code 12s}, {@code 1.5s} and
+ * {@code 2m}.
+ */
 public final class HumanDuration {
 
   private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ns|us|ms|s|m|h)");
@@ -13,9 +16,9 @@ public final class HumanDuration {
   private HumanDuration() {}
 
   /**
-   * Reads a duration: a number that is not negative and one of the units ns, us, ms, s, m, h.
+   * Parses a duration: a non-negative number followed by one of the units ns, us, ms, s, m or h.
    *
-   * @throws PlanException if {@code text} is nothing like that
+   * @throws PlanException if {@code text} does not have that format
    */
   public static Duration parse(String text) {
     Matcher matcher = FORM.matcher(text.strip());
@@ -36,7 +39,10 @@ public final class HumanDuration {
     return Duration.ofNanos(Math.round(nanos));
   }
 
-  /** Writes a duration in the largest unit that takes no fraction; {@link #parse} reads it back. */
+  /**
+   * Formats a duration in the largest unit, up to seconds, that needs no fraction. {@link #parse}
+   * reads it back.
+   */
   public static String format(Duration duration) {
     long nanos = duration.toNanos();
     if (nanos == 0) {

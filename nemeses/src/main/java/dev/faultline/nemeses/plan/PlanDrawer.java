@@ -12,43 +12,47 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws a plan: when, for how long, what.
+ * Generates a random fault plan: which faults start when, and how long they last.
  *
- * <p>The main phase begins and ends with quiet, so that a run shows what the system does when
- * nothing is wrong and that it comes back. Where the user leaves open how nodes are partitioned,
- * killed or paused, the plan opens with the {@link Situation}s that are known to break systems: the
- * leader cut off, deaf or stopped, the cluster halved. Everything after that is chance: a fault of
- * each kind begins {@code every} so often, but not so often that more than one is active most of
- * the time, jittered by a quarter to either side so that no rhythm of the system's can hide behind
- * ours, and stays for about {@code duration}.
+ * <p>The main phase begins and ends without faults, so that a run shows the system's normal
+ * behavior and its recovery. If the user does not specify the variants of partitions, kills or
+ * pauses, the plan begins with an <em>opening</em> of {@link Situation}s that are known to expose
+ * bugs, such as an isolated or paused leader, a leader that receives nothing, or a cluster split in
+ * half.
  *
- * <p>The kinds asked for are dealt like cards: each one once before any comes again. Where there is
- * no opening, the first of each kind comes alone, because a fault that others hide cannot be seen
- * to work, and a run in which a kind was never seen to work proves nothing of it. From then on
- * every third fault gets a companion of another kind that begins while it is active, and stays may
- * overlap: many bugs need two faults at once. If the phase is too short for every kind at that
- * pace, the pace is quickened before a kind is left out.
+ * <p>The rest is random. A fault of each kind starts about once per {@code every} and lasts about
+ * {@code duration}, but the rate is limited so that usually at most one is active. Start times are
+ * jittered by a quarter of the interval, so that faults do not synchronize with the system's own
+ * periodic behavior.
+ *
+ * <p>The requested kinds are drawn without replacement, so each occurs once before any repeats.
+ * Without an opening, the first fault of each kind runs alone: a fault that is masked by others
+ * cannot be verified, and a run proves nothing about a kind that was never verified. After that,
+ * faults may overlap, and every third one is joined by a fault of another kind that starts while it
+ * is active, because many bugs need two faults at once. If the phase is too short for every kind,
+ * the interval is shortened before any kind is omitted.
  *
  * <p>The same random numbers give the same plan.
  */
 public final class PlanDrawer {
 
-  /** The shortest distance between two faults at which each of them can still be told apart. */
+  /** The minimum interval between two faults at which their effects can still be distinguished. */
   private static final Duration LEAST_GAP = Duration.ofMillis(500);
 
   private static final Duration LEAST_STAY = Duration.ofMillis(200);
 
   /**
-   * What a plan is drawn for.
+   * The inputs for generating a plan.
    *
-   * @param supported what the cluster can suffer
-   * @param kinds what the user asked to be broken; none gives an empty plan
-   * @param every the mean time between the beginnings of faults of one kind, if {@code duration}
+   * @param supported the faults that the cluster supports
+   * @param kinds the requested faults; an empty list gives an empty plan
+   * @param every the mean interval between the starts of faults of one kind, if {@code duration}
    *     leaves room for that
-   * @param duration how long a fault stays, on average
-   * @param total how long the main phase lasts
-   * @param takingTurns whether a node that was down may have to lead another one that still is; not
-   *     by default, so that seeds written down earlier give the plans that they gave
+   * @param duration the mean duration of a fault
+   * @param total the duration of the main phase
+   * @param takingTurns whether to include the situation in which a node that was down may become
+   *     leader and must update another that is still down. It is off by default, so that existing
+   *     seeds keep their plans
    */
   public record Settings(
       List<String> nodes,
@@ -65,9 +69,9 @@ public final class PlanDrawer {
   }
 
   /**
-   * A plan, and what did not fit into it.
+   * A generated plan, and the faults that did not fit into it.
    *
-   * @param leftOut the kinds asked for that the main phase is too short for; usually none
+   * @param leftOut the requested kinds for which the main phase is too short; usually none
    */
   public record Drawn(FaultPlan plan, List<FaultSpec> leftOut) {}
 
@@ -86,10 +90,10 @@ public final class PlanDrawer {
   }
 
   /**
-   * Draws a plan.
+   * Generates a plan.
    *
-   * @throws PlanException if {@code every}, {@code duration} or {@code total} is not more than
-   *     zero, or if the cluster cannot suffer a kind that was asked for
+   * @throws PlanException if {@code every}, {@code duration} or {@code total} is not positive, or
+   *     if the cluster does not support a requested kind
    */
   public static Drawn draw(RandomGenerator random, Settings settings) {
     requirePositive("--every", settings.every());
@@ -107,7 +111,7 @@ public final class PlanDrawer {
     long total = settings.total().toNanos();
     long leadIn =
         Math.min(Math.min(total / 8, settings.every().toNanos()), Duration.ofSeconds(5).toNanos());
-    long openingNanos = leadIn / 2; // Each of its situations is worth more than a longer quiet.
+    long openingNanos = leadIn / 2; // Another situation is worth more than a longer lead-in.
     List<FaultSpec> missing = new ArrayList<>(kinds);
     List<Situation> opening =
         Situation.opening(
@@ -126,7 +130,9 @@ public final class PlanDrawer {
     return new Drawn(new FaultPlan(numbered()), missing);
   }
 
-  /** Returns how long a situation of the opening takes, at the pace that was asked for. */
+  /**
+   * Returns the time in nanoseconds that a situation of the opening takes at the requested rate.
+   */
   private long slot(Situation situation) {
     return Math.max(
         settings.every().toNanos() / settings.kinds().size(),
@@ -134,7 +140,8 @@ public final class PlanDrawer {
   }
 
   /**
-   * Adds the opening's faults and returns when it is over. What room is left is spread at random.
+   * Adds the opening's faults and returns the time at which it ends. Spare time is distributed at
+   * random.
    */
   private long open(List<Situation> situations, long beginNanos) {
     long spare = endNanos - beginNanos - situations.stream().mapToLong(this::slot).sum();
@@ -154,16 +161,17 @@ public final class PlanDrawer {
   }
 
   /**
-   * Adds faults until the end of the main phase.
+   * Adds random faults until the end of the main phase.
    *
-   * @param missing the faults asked for that have not come yet; those that come are taken out
+   * @param missing the requested faults that have not been scheduled yet; scheduled ones are
+   *     removed from it
    */
   private void goOn(long beginNanos, int firstRound, List<FaultSpec> missing) {
     List<FaultSpec> kinds = settings.kinds();
     long usable = endNanos - LEAST_STAY.toNanos() - beginNanos;
     long gap = paceNanos();
     if (firstRound > 0) {
-      // Jitter moves a fault by at most a quarter of the gap: with that reserve, all kinds fit.
+      // Jitter delays a fault by at most a quarter of the gap, so this margin lets all kinds fit.
       gap = Math.min(gap, usable * 4 / (4L * kinds.size() + 1));
     }
     if (gap < LEAST_GAP.toNanos()) {
@@ -178,7 +186,7 @@ public final class PlanDrawer {
       }
       FaultSpec spec = deal(deck);
       missing.remove(spec);
-      // The next fault begins three quarters of a gap later at the earliest.
+      // The next fault starts at least three quarters of a gap later.
       long stay = alone ? Math.min(stay(), gap * 5 / 8) : stay();
       add(start, stay, faults.draw(spec));
       if (!alone && kinds.size() > 1 && i % 3 == 2) {
@@ -193,8 +201,8 @@ public final class PlanDrawer {
   }
 
   /**
-   * Returns the time between the beginnings of faults: each kind has its turn every so often, but
-   * faults stay apart as long as that does not make them rarer than one kind alone would be.
+   * Returns the interval between fault starts. Ideally each kind starts once per {@code every}. The
+   * interval is lengthened to keep faults apart, but never beyond {@code every}.
    */
   private long paceNanos() {
     long every = settings.every().toNanos();
@@ -202,13 +210,16 @@ public final class PlanDrawer {
     return Math.min(every, Math.max(every / settings.kinds().size(), apart));
   }
 
-  /** A fault that the end of the main phase cuts to less than half may not be seen to work. */
+  /**
+   * Returns whether the end of the main phase would cut a fault to less than half its duration,
+   * which may be too short to verify it.
+   */
   private boolean isTooLate(long startNanos) {
     return endNanos - startNanos
         < Math.max(LEAST_STAY.toNanos(), settings.duration().toNanos() / 2);
   }
 
-  /** Three quarters to five quarters of what was asked for. */
+  /** Returns a random fault duration between 75% and 125% of the requested one. */
   private long stay() {
     long asked = settings.duration().toNanos();
     return asked * 3 / 4 + random.nextLong(Math.max(1, asked / 2));
@@ -232,7 +243,7 @@ public final class PlanDrawer {
     steps.add(new FaultStep("", new Trigger.At(millis(startNanos)), millis(stay), fault));
   }
 
-  /** Ids follow the order in which the steps begin. */
+  /** Returns the steps sorted by start time, with ids assigned in that order. */
   private List<FaultStep> numbered() {
     List<FaultStep> inOrder = new ArrayList<>(steps);
     inOrder.sort(Comparator.comparing(step -> ((Trigger.At) step.trigger()).sinceBegin()));
@@ -245,7 +256,7 @@ public final class PlanDrawer {
     return numbered;
   }
 
-  /** Whole milliseconds are what people can read and retype. */
+  /** Rounds down to whole milliseconds, which are easy to read and retype. */
   private static Duration millis(long nanos) {
     return Duration.ofMillis(nanos / 1_000_000);
   }

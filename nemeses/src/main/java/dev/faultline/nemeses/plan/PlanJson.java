@@ -19,15 +19,15 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes and reads plans as JSON, in the form shown in this package's description.
+ * Writes and reads plans as JSON, in the format shown in this package's description.
  *
- * <p>Reading is strict: an unknown key is an error with its line, its column and the nearest name,
- * because a misspelt duration that is silently ignored makes a run that tests something else.
- * Thread-safe.
+ * <p>Parsing is strict, because a misspelled duration that is silently ignored would make a run
+ * test something else. An unknown key is reported with its line, its column and the closest valid
+ * name. Thread-safe.
  */
 public final class PlanJson {
 
-  /** The version of the form that is written. */
+  /** The version of the format that is written. */
   public static final int VERSION = 1;
 
   private final JsonMapper mapper =
@@ -43,7 +43,7 @@ public final class PlanJson {
               inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
           .build();
 
-  /** A plan as it stands in a file. */
+  /** The JSON representation of a plan. */
   private record PlanForm(@Nullable Integer version, @Nullable List<@Nullable StepForm> steps) {}
 
   public String write(FaultPlan plan) {
@@ -52,7 +52,7 @@ public final class PlanJson {
     return mapper.writeValueAsString(new PlanForm(VERSION, steps)) + "\n";
   }
 
-  /** Writes a plan in one line, for a command. */
+  /** Writes a plan on a single line, for use in a command. */
   public String writeInLine(FaultPlan plan) {
     return write(plan).replaceAll("\\s*\\n\\s*", "").replaceAll("(?<=[\\[,:]) | (?=[\\]:])", "");
   }
@@ -60,7 +60,7 @@ public final class PlanJson {
   /**
    * Reads a plan.
    *
-   * @throws PlanException if it is not a plan, with the line and the column
+   * @throws PlanException if the text is not a valid plan; the message gives the location
    */
   public FaultPlan read(String json, String source) {
     PlanForm form;
@@ -105,8 +105,8 @@ public final class PlanJson {
   }
 
   /**
-   * Finds where an unknown key stands. Jackson knows its path but not its place: it sets aside what
-   * it meets before a record is complete.
+   * Finds the position of an unknown key. Jackson knows its path but not its position, because it
+   * buffers properties until a record is complete.
    */
   private @Nullable TokenStreamLocation location(String json, UnrecognizedPropertyException e) {
     StringBuilder pointer = new StringBuilder();

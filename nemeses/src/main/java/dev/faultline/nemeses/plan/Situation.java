@@ -22,21 +22,21 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * A situation in which replicated systems are known to fail: one fault, or two whose times fit one
- * another.
+ * A fault pattern that is known to expose bugs in replicated systems: a single fault, or several
+ * with coordinated timing.
  */
 record Situation(List<Part> parts) {
 
-  /** The quiet after a situation, in stays. */
+  /** The fault-free time after a situation, as a multiple of the requested fault duration. */
   private static final double REST = 0.15;
 
   private static final double ALONE = 0.9;
 
   /**
-   * A fault of a situation. Times are shares of the stay that the user asked for.
+   * One fault of a situation. Its start and duration are multiples of the requested fault duration.
    *
-   * @param onTheOthers whether it hits those nodes that no part before it named: one of them if the
-   *     fault is of one node, else all
+   * @param onTheOthers whether it targets the nodes that no earlier part named: one of them for a
+   *     single-node fault, and otherwise all
    */
   record Part(FaultSpec fault, double begins, double stays, boolean onTheOthers) {
 
@@ -45,7 +45,7 @@ record Situation(List<Part> parts) {
     }
   }
 
-  /** Returns the situation in which nothing but {@code fault} is the matter. */
+  /** Returns the situation that consists of {@code fault} alone. */
   static Situation of(FaultSpec fault) {
     return new Situation(List.of(new Part(fault, 0, ALONE, false)));
   }
@@ -55,8 +55,8 @@ record Situation(List<Part> parts) {
   }
 
   /**
-   * Returns the situations that a cluster can be brought into by kinds of faults of which the user
-   * has named no variant, the most telling first.
+   * Returns the known situations that the cluster supports and that use only {@code kinds}, the
+   * kinds requested without a variant. The most revealing come first.
    */
   static List<Situation> known(
       Set<FaultKind> kinds, SupportedFaults supported, boolean takingTurns) {
@@ -68,16 +68,17 @@ record Situation(List<Part> parts) {
       known.add(of(StandardFault.PARTITION, PartitionShape.HALVES));
       known.add(of(StandardFault.KILL, Target.ALL));
     }
-    // It goes on promising what it can never commit.
+    // The leader keeps accepting writes that it can never commit.
     known.add(of(StandardFault.PARTITION, PartitionShape.ISOLATE_LEADER));
-    // It comes back and does not know that it was replaced.
+    // The leader resumes without knowing that it was replaced.
     known.add(of(StandardFault.PAUSE, Target.LEADER));
-    // Others commit what it proposed, and it never hears that they had it.
+    // The others commit the leader's proposals, but it never receives their acknowledgements.
     known.add(of(StandardFault.PARTITION, PartitionShape.DEAF_LEADER));
-    // It asks for everything again whose answer it did not hear.
+    // The node repeats every request whose response it missed.
     known.add(of(StandardFault.PARTITION, PartitionShape.DEAF));
     known.add(leaderWhoLearnsLate());
-    if (takingTurns && supported.nodes() >= 5) { // Fewer cannot do without two.
+    // A smaller cluster cannot tolerate two nodes being down.
+    if (takingTurns && supported.nodes() >= 5) {
       known.add(leaderWhoWasAway());
     }
     known.add(
@@ -88,14 +89,16 @@ record Situation(List<Part> parts) {
   }
 
   /**
-   * A majority goes on alone and is then killed as a whole. Those that missed everything wait for
-   * it to come back, and none of them may lead. One of the killed comes back before the others:
-   * with that one, those that know nothing are the majority, and have time for an election.
+   * Returns a situation that tempts stale nodes to elect a leader. A partitioned majority makes
+   * progress and is then killed entirely. The minority has missed all those writes, so it must
+   * wait, and none of its nodes may become leader. One killed node restarts before the others. It
+   * forms a quorum in which the stale nodes are the majority, and they have time to hold an
+   * election.
    */
   private static Situation survivorsWhoMissedAll(int nodes) {
     if (nodes % 2 == 0) {
-      // Half of an even number is no minority: then no majority would go on. And one that comes
-      // back alone would not be enough.
+      // With an even number of nodes, splitting into halves leaves no majority to make progress,
+      // and restarting one node early would not be enough.
       return new Situation(
           List.of(
               new Part(StandardFault.PARTITION, PartitionShape.MAJORITY_MINORITY, 0, 1.25, false),
@@ -109,8 +112,9 @@ record Situation(List<Part> parts) {
   }
 
   /**
-   * Two nodes miss writes. The first that comes back catches up, and may be elected when the leader
-   * is killed; then the second has to learn from it what both had missed.
+   * Returns a situation in which two nodes miss writes. The first to restart catches up, and may be
+   * elected when the leader is killed. It must then send the second node the writes that both had
+   * missed.
    */
   private static Situation leaderWhoWasAway() {
     return new Situation(
@@ -120,7 +124,7 @@ record Situation(List<Part> parts) {
             new Part(StandardFault.KILL, Target.LEADER, 0.9, 0.8, false)));
   }
 
-  /** One node after the other is replaced, until none is left that was there in the beginning. */
+  /** Returns a situation that replaces the nodes one by one, until no original member is left. */
   private static Situation newNodesInPlaceOfAll(int nodes) {
     return new Situation(
         IntStream.range(0, nodes)
@@ -129,8 +133,9 @@ record Situation(List<Part> parts) {
   }
 
   /**
-   * The leader hears late what others say, and then no node hears the leader: the others elect
-   * another one while it still hears old answers and believes to lead.
+   * Returns a situation in which messages to the leader are delayed, and then messages from it are
+   * dropped. The others elect a new leader, while the old one still receives delayed responses and
+   * believes that it is the leader.
    */
   private static Situation leaderWhoLearnsLate() {
     return new Situation(
@@ -140,12 +145,13 @@ record Situation(List<Part> parts) {
   }
 
   /**
-   * Chooses the situations that a plan begins with: those that are known to break systems come
-   * first, each once, because a short run has room for few faults and chance would spend them
-   * elsewhere. Every fault that the user asked for occurs in one, and more of the known ones are
-   * added as long as there is room.
+   * Chooses the situations with which a plan begins. Known situations come first, each once,
+   * because a short run has room for few faults and random choice would rarely hit them. Every
+   * requested fault occurs in at least one situation, and further known ones are added while there
+   * is room.
    *
-   * @return none if no kind was left open, or if not every fault asked for has room
+   * @return an empty list if no known situation applies to the kinds requested without a variant,
+   *     or if not all requested faults fit
    */
   static List<Situation> opening(
       RandomGenerator random,
@@ -184,7 +190,9 @@ record Situation(List<Part> parts) {
     return inOrder(random, chosen);
   }
 
-  /** In any order, but last what the cluster needs seconds to come back from. */
+  /**
+   * Shuffles the situations, but puts last those from which the cluster needs seconds to recover.
+   */
   private static List<Situation> inOrder(RandomGenerator random, List<Situation> chosen) {
     List<Situation> order = new ArrayList<>(chosen);
     Collections.shuffle(order, Random.from(random));
@@ -197,7 +205,7 @@ record Situation(List<Part> parts) {
         .allMatch(part -> kinds.contains(part.fault().kind()) && supported.includes(part.fault()));
   }
 
-  /** Tells whether the situation kills so many nodes that the cluster has to start anew. */
+  /** Returns whether this situation kills so many nodes that the cluster has to start up again. */
   boolean isCostly() {
     return parts.stream()
         .map(Part::fault)
@@ -213,7 +221,10 @@ record Situation(List<Part> parts) {
                 || (asked.variant().isEmpty() && fault.kind().equals(asked.kind())));
   }
 
-  /** Returns how long it takes, the rest after it included, in stays. */
+  /**
+   * Returns this situation's duration, including the rest after it, as a multiple of the requested
+   * fault duration.
+   */
   double length() {
     return REST + parts.stream().mapToDouble(part -> part.begins() + part.stays()).max().orElse(0);
   }

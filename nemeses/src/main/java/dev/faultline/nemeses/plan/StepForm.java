@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A step as it stands in a file; what does not apply to its fault is absent. */
+/** The JSON representation of a step. Properties that do not apply to its fault are absent. */
 record StepForm(
     @Nullable String id,
     @Nullable String at,
@@ -35,7 +35,7 @@ record StepForm(
   private static final List<String> EVENTS =
       List.of("leader-changed", "fault-started", "fault-stopped", "node-restarted");
 
-  /** A trigger on an event as it stands in a file. */
+  /** The JSON representation of an event trigger. */
   record AfterForm(
       @Nullable String event,
       @Nullable String step,
@@ -87,9 +87,9 @@ record StepForm(
   }
 
   /**
-   * Returns the step that this is the form of.
+   * Converts this representation to a step.
    *
-   * @throws PlanException if it makes no sense
+   * @throws PlanException if it is invalid
    */
   FaultStep step(String where) {
     String name = required(id, "id", where);
@@ -138,7 +138,9 @@ record StepForm(
         duration(pieceDelay));
   }
 
-  /** A key that means nothing to the fault of its step is as bad as one that is misspelt. */
+  /**
+   * Rejects keys that do not apply to the step's fault, which are as misleading as misspelled ones.
+   */
   private static void rejectForeign(ClockState written, ClockState taken, FaultSpec spec) {
     same("ahead", written.ahead(), taken.ahead(), spec);
     same("period", written.period(), taken.period(), spec);

@@ -3,30 +3,33 @@ package dev.faultline.nemeses.plan;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The moment at which a step of a plan begins. */
+/** The condition that starts a step of a plan. */
 public sealed interface Trigger {
 
   /**
-   * At a time.
+   * Starts a step at a fixed time.
    *
-   * @param sinceBegin how long after the main phase's begin
+   * @param sinceBegin the time since the start of the main phase
    */
   record At(Duration sinceBegin) implements Trigger {}
 
-  /** After something was observed. The step begins once, after the first such event. */
+  /** Starts a step once, {@code delay} after the first occurrence of {@code event}. */
   record After(Event event, Duration delay) implements Trigger {}
 
-  /** Something that can be observed while a plan runs. */
+  /** An event that can be observed while a plan runs. */
   sealed interface Event {}
 
-  /** A node was seen to lead that did not when the plan began, or in another term. */
+  /**
+   * A leader was observed that differs, in its node or its term, from the leader when the plan
+   * began.
+   */
   record LeaderChanged() implements Event {}
 
   record FaultStarted(String step) implements Event {}
 
-  /** A step's fault was taken away, or skipped. */
+  /** A step's fault was healed or skipped. */
   record FaultStopped(String step) implements Event {}
 
-  /** A node that had been killed was started again; any node if {@code node} is null. */
+  /** A killed node was restarted; any node if {@code node} is null. */
   record NodeRestarted(@Nullable String node) implements Event {}
 }

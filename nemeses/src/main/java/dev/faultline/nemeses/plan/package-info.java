@@ -1,15 +1,16 @@
 /**
- * Fault plans: what breaks when, drawn from a seed before a run starts, kept as a file, and run
- * again from it.
+ * Fault plans: schedules of faults that are generated from a seed before a run starts, stored as a
+ * file, and can be replayed from it.
  *
- * <p><b>Problem.</b> If faults are chosen while a run goes on, their number and order depend on how
- * fast the system answers: a seed repeats nothing, two systems are not compared under the same
- * faults, and a failing run cannot be made smaller by leaving faults out.
+ * <p><b>Problem.</b> If faults are chosen during a run, their number and order depend on how fast
+ * the system responds. A seed then reproduces nothing, two systems cannot be compared under the
+ * same faults, and a failing run cannot be minimized by removing faults.
  *
- * <p><b>Design.</b> {@link dev.faultline.nemeses.plan.PlanDrawer} draws a {@link
- * dev.faultline.nemeses.plan.FaultPlan}; {@link dev.faultline.nemeses.plan.PlanJson} writes and
- * reads it. Steps begin at a time or after something was observed, because rare bugs live in the
- * milliseconds after a change of leader, which no clock can be set for.
+ * <p><b>Design.</b> {@link dev.faultline.nemeses.plan.PlanDrawer} generates a {@link
+ * dev.faultline.nemeses.plan.FaultPlan}, and {@link dev.faultline.nemeses.plan.PlanJson} writes and
+ * reads it. A step begins either at a fixed time or after an observed event. Events are needed
+ * because rare bugs occur in the milliseconds after a leader change, whose time cannot be
+ * predicted.
  *
  * <p><b>Example.</b>
  *
@@ -22,7 +23,7 @@
  *     "fault": "pause:leader"}]}
  * }</pre>
  *
- * <p>Held by {@code PlanDrawerTest}, {@code PlanJsonTest} and {@code RepeatedPlanTest}.
+ * <p>Tested by {@code PlanDrawerTest}, {@code PlanJsonTest} and {@code RepeatedPlanTest}.
  */
 @NullMarked
 package dev.faultline.nemeses.plan;

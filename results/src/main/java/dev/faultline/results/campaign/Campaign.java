@@ -22,15 +22,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A campaign, as planned and as far as it was carried out: the content of {@code campaign.json}.
- * Immutable. Durations are nanoseconds.
+ * The content of {@code campaign.json}: a campaign's planned runs and their outcomes so far.
+ * Immutable. Durations are in nanoseconds.
  *
- * @param name what it is called; campaigns of one name are compared with each other
- * @param seed what the seeds of its cells were drawn from; null if its parts drew their own
- * @param label what was tested, such as a commit, if the user said so; else null
- * @param ended when it was over; null while it goes on, and if it was interrupted or killed
- * @param accepted the findings that its users live with, by their {@linkplain Identity#shortName
- *     short names}, and why; a file without any has no such member
+ * @param name the campaign's name; campaigns with the same name are compared with each other
+ * @param seed the seed from which the cells' seeds were derived; null if each shard chose its own
+ * @param label the user's description of what was tested, such as a commit, or null
+ * @param ended when the campaign finished; null while it is running, and if it was interrupted or
+ *     killed
+ * @param accepted the reason for each accepted finding, by its {@linkplain Identity#shortName short
+ *     name}; omitted from the file if empty
  */
 public record Campaign(
     int version,
@@ -56,7 +57,7 @@ public record Campaign(
     accepted = Collections.unmodifiableMap(new LinkedHashMap<>(accepted));
   }
 
-  /** Returns the cells that are made here, in the order in which they are run. */
+  /** Returns the cells of this shard, in the order in which they are run. */
   public List<Cell> ownCells() {
     if (shard.whole()) {
       return cells;
@@ -79,17 +80,17 @@ public record Campaign(
     return copy(ended, budgetNanos, changed, accepted);
   }
 
-  /** Returns this campaign, which may take so long in all; null if it may take any time. */
+  /** Returns a copy with the given total time budget, or with none if it is null. */
   public Campaign within(@Nullable Long otherBudgetNanos) {
     return copy(ended, otherBudgetNanos, cells, accepted);
   }
 
-  /** Returns this campaign, of which these findings are accepted and no others. */
+  /** Returns a copy whose accepted findings are replaced by {@code others}. */
   public Campaign accepting(Map<String, String> others) {
     return copy(ended, budgetNanos, cells, others);
   }
 
-  /** Returns this campaign, which was over at {@code end}; null if it goes on. */
+  /** Returns a copy that finished at {@code end}, or is unfinished if that is null. */
   public Campaign endedAt(@Nullable Instant end) {
     return copy(end, budgetNanos, cells, accepted);
   }
@@ -107,7 +108,10 @@ public record Campaign(
     return reason(finding) != null;
   }
 
-  /** Returns why {@code finding} is accepted, by whichever name; null if it is not. */
+  /**
+   * Returns the reason why {@code finding} is accepted, under its current or a legacy name, or null
+   * if it is not accepted.
+   */
   @Nullable String reason(Identity finding) {
     return finding.names().stream()
         .map(accepted::get)
@@ -117,8 +121,8 @@ public record Campaign(
   }
 
   /**
-   * Tells whether the run of {@code cell} broke a promise, and showed accepted findings alone. One
-   * other finding is enough to tell of the run.
+   * Reports whether the run of {@code cell} failed with only accepted findings. A single other
+   * finding means that the run must be reported.
    */
   public boolean accepts(Cell cell) {
     RunOutcome outcome = cell.outcome();
@@ -130,8 +134,8 @@ public record Campaign(
   }
 
   /**
-   * Returns what follows from all runs. Those that showed accepted findings alone count as passed.
-   * A campaign that is not over, or that has not made a single run, is UNKNOWN at best.
+   * Returns the combined exit code of all runs. Runs with only accepted findings count as passed. A
+   * campaign that is unfinished, or has completed no runs, is UNKNOWN at best.
    */
   public ExitCode exitCode() {
     List<ExitCode> codes = new ArrayList<>();

@@ -18,12 +18,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A campaign beside those before it: what is new, known and fixed, and how each place of the matrix
- * has fared. Immutable.
+ * Compares a campaign with earlier ones: which findings are new, known or fixed, and the trend of
+ * each configuration. Immutable.
  *
- * <p>A bug that shows in one run of three is not fixed because one night did not show it. It counts
- * as fixed once so many runs have passed in its places that they would have shown it with 95 %
- * probability, going by how often it was seen while it was there.
+ * <p>A bug that appears in one run out of three is not fixed just because one campaign missed it.
+ * It counts as fixed once enough runs of its configurations have passed to have found it with 95%
+ * probability, given how often it appeared before.
  */
 public final class CampaignComparison {
 
@@ -34,7 +34,10 @@ public final class CampaignComparison {
   private final List<PlaceTrend> places;
   private final List<CampaignFinding> findings;
 
-  /** Creates one. */
+  /**
+   * Compares the campaign {@code now} with the {@code earlier} ones, which are ordered oldest
+   * first.
+   */
   public CampaignComparison(Kept now, List<Kept> earlier) {
     this.now = now;
     this.all = Stream.concat(earlier.stream(), Stream.of(now)).toList();
@@ -50,12 +53,12 @@ public final class CampaignComparison {
     return all;
   }
 
-  /** Returns what all runs of each campaign showed, in the order of {@link #campaigns}. */
+  /** Returns the run totals of each campaign, in the order of {@link #campaigns}. */
   public List<Night> nights() {
     return all.stream().map(kept -> Night.of(kept, kept.campaign().cells())).toList();
   }
 
-  /** Returns each place of the matrix that is made here, in the order of the campaign. */
+  /** Returns the trend of each configuration in this shard, in the campaign's order. */
   public List<PlaceTrend> places() {
     return places;
   }
@@ -70,7 +73,10 @@ public final class CampaignComparison {
         .toList();
   }
 
-  /** Returns what each campaign saw in {@code some} cells, without those that did not run any. */
+  /**
+   * Returns each campaign's totals for the cells that match {@code some}. Earlier campaigns that
+   * ran none of them are omitted.
+   */
   private List<Night> nights(Predicate<Cell> some) {
     return all.stream()
         .map(kept -> Night.of(kept, kept.campaign().cells().stream().filter(some).toList()))
@@ -78,7 +84,7 @@ public final class CampaignComparison {
         .toList();
   }
 
-  /** Returns every finding that there is something to say of, the most urgent first. */
+  /** Returns the findings to report, the most urgent first. */
   public List<CampaignFinding> findings() {
     return findings;
   }
@@ -114,7 +120,10 @@ public final class CampaignComparison {
         .toList();
   }
 
-  /** Returns the short names of accepted findings that no campaign has shown, with the reasons. */
+  /**
+   * Returns the short names of accepted findings that appear in no campaign, with the reasons for
+   * accepting them.
+   */
   Map<String, String> acceptedUnseen() {
     Map<String, String> unseen = new LinkedHashMap<>(now.campaign().accepted());
     for (Kept kept : all) {
@@ -125,7 +134,10 @@ public final class CampaignComparison {
     return unseen;
   }
 
-  /** What looks much like a finding that is still there may be the same bug, seen otherwise. */
+  /**
+   * Reports whether the main finding of a current run resembles {@code identity}, and so may be
+   * another symptom of the same bug.
+   */
   private boolean isLikeOneOfNow(Identity identity) {
     return now.campaign().cells().stream()
         .flatMap(cell -> Identity.allIn(cell).stream().limit(1))
@@ -197,8 +209,9 @@ public final class CampaignComparison {
   }
 
   /**
-   * Returns how a finding stands; empty if it was fixed before, or is not looked for any more. One
-   * that is accepted is called fixed as long as it is.
+   * Returns the status of a finding, or empty if it already counted as fixed before this campaign,
+   * or its configurations are no longer run. An accepted finding is reported as fixed for as long
+   * as it remains accepted.
    */
   private Optional<Status> status(Identity identity, List<Seen> seen, List<Night> nights) {
     Kept first = seen.getFirst().kept();
@@ -219,7 +232,7 @@ public final class CampaignComparison {
       since += at > to && at < all.size() - 1 ? decided : 0;
     }
     int today = nights.getLast().tally().decided();
-    // One more than there were: a bug that showed in the only run does not show in every run.
+    // Add one to the denominator: a bug that appeared in its only run need not appear in every run.
     double share = (double) seen.size() / (tried + 1);
     if (today == 0 || (!accepted && Math.pow(1 - share, since) < CHANCE)) {
       return Optional.empty();

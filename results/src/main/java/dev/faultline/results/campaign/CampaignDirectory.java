@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of one campaign, {@code <base>/<time>-<name>/}: its record, its pages, and the
- * directories of its runs in {@code runs}. Immutable.
+ * The directory of one campaign, {@code <base>/<time>-<name>/}. It contains {@code campaign.json},
+ * the reports, and the run directories under {@code runs}. Immutable.
  */
 public record CampaignDirectory(Path path) {
 
@@ -30,7 +30,7 @@ public record CampaignDirectory(Path path) {
   public record Kept(CampaignDirectory directory, Campaign campaign) {}
 
   /**
-   * Creates the directory of {@code campaign} in {@code base}; {@code latest} there points at it.
+   * Creates the directory of {@code campaign} in {@code base}, and points {@code latest} to it.
    *
    * @throws IOException if it cannot be created
    */
@@ -45,11 +45,12 @@ public record CampaignDirectory(Path path) {
   }
 
   /**
-   * Opens a campaign.
+   * Opens a stored campaign.
    *
-   * @param path its directory, the pointer {@code latest}, or a directory in which no other
-   *     campaign lies
-   * @throws StoredResultsException if there is none; says what to give
+   * @param path the campaign's directory, the pointer {@code latest}, or a directory that contains
+   *     exactly one campaign
+   * @throws StoredResultsException if the path does not identify one campaign; the message says
+   *     what to specify
    */
   public static Kept open(Path path) throws IOException {
     Path directory = RunDirectory.follow(path);
@@ -68,8 +69,8 @@ public record CampaignDirectory(Path path) {
   }
 
   /**
-   * Returns the directory of the run that last broke a promise in the campaign in {@code path};
-   * empty if that is no campaign's, or has none.
+   * Returns the directory of the most recent INVALID run of the campaign in {@code path}. Returns
+   * empty if the path is not a campaign, or there is no such run.
    */
   public static Optional<Path> lastFinding(Path path) throws IOException {
     Path directory = RunDirectory.follow(path);
@@ -91,7 +92,7 @@ public record CampaignDirectory(Path path) {
     if (Files.isDirectory(base)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(base)) {
         for (Path entry : entries) {
-          // An archive may have made a copy of what the pointer pointed at.
+          // An archive may have replaced the link with a copy of its target.
           if (!entry.endsWith(RunDirectory.LATEST) && Files.isRegularFile(entry.resolve(JSON))) {
             campaigns.add(read(entry));
           }
@@ -105,14 +106,17 @@ public record CampaignDirectory(Path path) {
   }
 
   /**
-   * Returns the campaigns in {@code base} that {@code campaign} can be compared with, the oldest
-   * first: those of its name that began before it, whole or the same part.
+   * Returns the campaigns in {@code base} that {@code campaign} can be compared with, oldest first.
+   * They have the same name, started earlier, and are either unsharded or the same shard.
    */
   public static List<Kept> before(Campaign campaign, Path base) throws IOException {
     return before(campaign, all(base));
   }
 
-  /** Returns those of {@code all} that {@code campaign} can be compared with, in their order. */
+  /**
+   * Returns the campaigns in {@code all} that {@code campaign} can be compared with, preserving
+   * their order.
+   */
   public static List<Kept> before(Campaign campaign, List<Kept> all) {
     return all.stream()
         .filter(kept -> kept.campaign().name().equals(campaign.name()))
@@ -143,8 +147,8 @@ public record CampaignDirectory(Path path) {
   }
 
   /**
-   * Returns what keeps others from carrying out this campaign until it is closed; empty if it is
-   * carried out already.
+   * Takes a file lock that prevents others from running this campaign until the result is closed.
+   * Returns empty if the lock is already held.
    */
   public Optional<Closeable> hold() throws IOException {
     FileChannel channel =
@@ -153,7 +157,7 @@ public record CampaignDirectory(Path path) {
     try {
       lock = channel.tryLock();
     } catch (OverlappingFileLockException unused) {
-      lock = null; // Another thread of this JVM has it.
+      lock = null; // Another thread of this JVM holds the lock.
     }
     if (lock == null) {
       channel.close();

@@ -12,15 +12,15 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bug, as far as that can be told: all findings of one kind, in one system and one workload.
+ * A probable bug: all findings of one kind, in one system and one workload.
  *
- * @param example the run that shows it, the newest there is
- * @param shownIn the campaign that the example is of
- * @param runs how many runs showed it in that campaign
- * @param tried how many runs that campaign made in {@code places}
- * @param lastGood the last campaign before that in which all runs of these places passed; null if
- *     there is none
- * @param accepted why it is accepted; null if it is not
+ * @param example a run that shows it, from the most recent campaign that has one
+ * @param shownIn the campaign that contains the example
+ * @param runs the number of runs in that campaign that showed it
+ * @param tried the number of runs in that campaign in the configurations {@code places}
+ * @param lastGood the last campaign before {@code firstSeen} in which all runs of these
+ *     configurations passed, or null
+ * @param accepted the reason why it is accepted, or null if it is not
  */
 public record CampaignFinding(
     Status status,
@@ -34,16 +34,16 @@ public record CampaignFinding(
     @Nullable Kept lastGood,
     @Nullable String accepted) {
 
-  /** How a finding stands against earlier campaigns, the most urgent first. */
+  /** The status of a finding relative to earlier campaigns, the most urgent first. */
   public enum Status {
     NEW("new"),
-    /** It was seen before, and is still there. */
+    /** It was seen before, and is still present. */
     KNOWN("known"),
-    /** It is still there, and its users have said that they live with it. */
+    /** It is still present, and users have accepted it. */
     ACCEPTED("accepted"),
     /** It was seen before and not now, but too few runs were made to call it fixed. */
     UNSEEN("not seen"),
-    /** It was seen before, and would have been seen again if it were still there. */
+    /** It was seen before, and enough runs have passed since to consider it fixed. */
     FIXED("fixed");
 
     private final String word;
@@ -56,13 +56,13 @@ public record CampaignFinding(
       return word;
     }
 
-    /** Tells whether it is there, and to be mended. */
+    /** Reports whether the finding is present and not accepted, and so needs to be fixed. */
     public boolean open() {
       return this == NEW || this == KNOWN;
     }
   }
 
-  /** Returns the directory of the run that shows it; empty if it has none, or it is gone. */
+  /** Returns the directory of the example run, or empty if it has none or it was deleted. */
   public Optional<Path> directory() {
     RunOutcome outcome = example.outcome();
     return outcome == null || outcome.directory() == null
@@ -78,10 +78,10 @@ public record CampaignFinding(
         .filter(main -> !main.equals(identity) && !identity.earlier().contains(main));
   }
 
-  /** What a finding is, apart from seeds, times and versions. */
+  /** The identity of a finding, independent of seeds, times and versions. */
   public record Identity(String system, String workload, FindingKind kind) {
 
-    /** Returns what the run of {@code cell} showed, the most telling first. */
+    /** Returns the findings of the run of {@code cell}, the most important first. */
     static List<Identity> allIn(Cell cell) {
       RunOutcome outcome = cell.outcome();
       return outcome == null
@@ -91,19 +91,19 @@ public record CampaignFinding(
               .toList();
     }
 
-    /** Returns a short name that is the same every night, for tickets: {@code F-3f2a91c0}. */
+    /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
     public String shortName() {
       return shortName(kind.violation());
     }
 
-    /** Returns it as campaigns of earlier releases are kept with it. */
+    /** Returns the identities under which earlier releases stored this finding. */
     List<Identity> earlier() {
       return kind.earlierViolations().stream()
           .map(before -> new Identity(system, workload, new FindingKind(kind.checker(), before)))
           .toList();
     }
 
-    /** Returns its short name, and those that earlier releases gave it. */
+    /** Returns the short name, followed by those that earlier releases used. */
     List<String> names() {
       return Stream.concat(Stream.of(kind.violation()), kind.earlierViolations().stream())
           .map(this::shortName)

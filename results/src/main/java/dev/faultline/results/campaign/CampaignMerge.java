@@ -19,17 +19,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the parts of a campaign together that several machines have made. It needs their files and
- * nothing else, and leaves them as they are.
+ * Merges the shards of a campaign that ran on several machines. It needs only their files, and does
+ * not modify them.
  *
- * @param parts in the order of their numbers
+ * @param parts the shards, ordered by number
  */
 public record CampaignMerge(List<Kept> parts) {
 
   /**
-   * Puts the parts in their order.
+   * Sorts the shards by number.
    *
-   * @throws StoredResultsException if they are no parts of one campaign; says which is not, and why
+   * @throws StoredResultsException if they are not shards of one campaign; the message says which
+   *     is not, and why
    */
   public CampaignMerge {
     Map<Path, Kept> places = new LinkedHashMap<>();
@@ -37,7 +38,10 @@ public record CampaignMerge(List<Kept> parts) {
     parts = Shard.inOrder(places, part -> part.campaign().shard(), part -> whole(part.campaign()));
   }
 
-  /** Makes the whole campaign, in {@code base}. */
+  /**
+   * Writes the merged campaign to a new directory in {@code base}, and copies the run directories
+   * into it.
+   */
   public Kept into(Path base) throws IOException {
     Campaign first = parts.getFirst().campaign();
     Campaign campaign =
@@ -63,19 +67,25 @@ public record CampaignMerge(List<Kept> parts) {
     return new Kept(directory, campaign);
   }
 
-  /** Returns which parts are not there, such as {@code 4/8}. */
+  /** Returns the missing shards, such as {@code 4/8}. */
   public List<Shard> missing() {
     return Shard.missing(parts.stream().map(part -> part.campaign().shard()).toList());
   }
 
-  /** What all parts have in common. Seeds are the parts' own, unless they were told one. */
+  /**
+   * Returns what must be equal in all shards. Seeds are excluded, because each shard chooses its
+   * own unless one is given.
+   */
   private static Object whole(Campaign part) {
     return List.of(
         part.name(),
         part.cells().stream().map(cell -> List.of(cell.name(), cell.options())).toList());
   }
 
-  /** Each part has drawn its own seeds, unless it was told the campaign's. */
+  /**
+   * Returns the cell from the shard that ran it, if any. Shards have different seeds unless the
+   * campaign's seed was given.
+   */
   private Cell merged(int index) {
     return parts.stream()
         .map(part -> part.campaign().cells().get(index))
@@ -84,7 +94,7 @@ public record CampaignMerge(List<Kept> parts) {
         .orElse(parts.getFirst().campaign().cells().get(index));
   }
 
-  /** Returns what all parts say, or null if they do not agree. */
+  /** Returns the value that all shards agree on, or null if they differ. */
   private @Nullable String all(Function<Campaign, @Nullable String> what) {
     String said = what.apply(parts.getFirst().campaign());
     return parts.stream().allMatch(part -> Objects.equals(said, what.apply(part.campaign())))
@@ -92,21 +102,21 @@ public record CampaignMerge(List<Kept> parts) {
         : null;
   }
 
-  /** Returns the findings that all parts accept, in case that they were told different ones. */
+  /** Returns the findings that all shards accept, in case their lists differ. */
   private Map<String, String> accepted() {
     Map<String, String> accepted = new LinkedHashMap<>(parts.getFirst().campaign().accepted());
     parts.forEach(part -> accepted.keySet().retainAll(part.campaign().accepted().keySet()));
     return accepted;
   }
 
-  /** Returns when the last part was over; null if one is missing, or was cut short. */
+  /** Returns when the last shard finished, or null if any is missing or unfinished. */
   private @Nullable Instant ended() {
     List<Instant> ends =
         parts.stream().map(part -> part.campaign().ended()).filter(Objects::nonNull).toList();
     return ends.size() == parts.size() && missing().isEmpty() ? Collections.max(ends) : null;
   }
 
-  /** What a colleague has deleted to save room is missing in the merged campaign too. */
+  /** Copies a run's directory. Does nothing if it has been deleted, for example to save space. */
   private static void copy(Path from, @Nullable String run, Path to) throws IOException {
     if (run == null || !Files.isDirectory(from.resolve(run), LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -119,7 +129,7 @@ public record CampaignMerge(List<Kept> parts) {
               .formatted(from, run));
     }
     try (Stream<Path> files = Files.walk(source)) {
-      for (Path file : files.toList()) { // A directory comes before what is in it.
+      for (Path file : files.toList()) { // Directories precede their contents.
         Path copy = target.resolve(source.relativize(file).toString());
         Files.copy(file, copy, LinkOption.NOFOLLOW_LINKS);
       }

@@ -19,15 +19,18 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The page {@code campaign.html}: what is new, known and fixed, how each place of the matrix fares
- * from night to night, and every run with its seed. One file without scripts.
+ * Renders {@code campaign.html}: new, known and fixed findings, the trend of each configuration,
+ * and every run with its seed. The page is a single file without scripts.
  */
 final class CampaignPage {
 
-  /** {@code campaign.json} has those that are left out of longer tables. */
+  /** The maximum number of runs in the table. {@code campaign.json} has all of them. */
   private static final int MOST_RUNS = 2_000;
 
-  /** The mark of a run: a sign and a word, so that nothing hangs on its colour. */
+  /**
+   * The marker of a run's outcome. It has a symbol and a label, so that no information depends on
+   * colour.
+   */
   private enum Mark {
     PASSED("✓", "passed"),
     BROKEN("✕", "failed"),
@@ -167,7 +170,7 @@ final class CampaignPage {
     }
   }
 
-  /** Systems that went through the same, side by side. */
+  /** Renders a table that compares the systems, if there are several. */
   private void systems() {
     Map<String, List<Cell>> systems = new LinkedHashMap<>();
     campaign
@@ -243,7 +246,10 @@ final class CampaignPage {
     page.close();
   }
 
-  /** Returns how many runs passed in all earlier campaigns. */
+  /**
+   * Returns how many of the configuration's runs passed in all earlier campaigns, as in {@code 5 of
+   * 6}.
+   */
   private static String before(PlaceTrend place) {
     List<PlaceTrend.Night> earlier = place.nights().subList(0, place.nights().size() - 1);
     int runs = earlier.stream().mapToInt(night -> night.tally().runs()).sum();

@@ -25,7 +25,10 @@ public final class CampaignReports {
 
   private static final int MAX_ON_SCREEN = 10;
 
-  /** GitHub drops a summary above 1 MiB whole, and longer tables are of no use. */
+  /**
+   * The maximum length of lists and tables. GitHub discards a job summary larger than 1 MiB, and
+   * longer tables are not useful.
+   */
   private static final int MAX_ROWS = 200;
 
   private CampaignReports() {}

@@ -22,10 +22,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Words what a campaign and its findings show, for screens, Markdown and pages alike. */
+/**
+ * The descriptions of a campaign and its findings that terminal, Markdown and HTML reports share.
+ */
 public final class CampaignWords {
 
-  /** The word for a campaign that goes on or was interrupted, as long as no promise is broken. */
+  /**
+   * The verdict of a campaign that is still running or was interrupted, and has found no unaccepted
+   * violation.
+   */
   public static final String UNFINISHED = "UNFINISHED";
 
   private static final DateTimeFormatter MINUTE =
@@ -35,7 +40,7 @@ public final class CampaignWords {
 
   private CampaignWords() {}
 
-  /** Returns the word for what follows from all runs. */
+  /** Returns the overall verdict: INVALID, UNFINISHED, VALID or UNKNOWN. */
   public static String verdict(Campaign campaign) {
     return Tally.of(campaign.cells()).broken() > accepted(campaign)
         ? "INVALID"
@@ -48,7 +53,7 @@ public final class CampaignWords {
     return (int) campaign.cells().stream().filter(campaign::accepts).count();
   }
 
-  /** Returns what there is to know first: {@code 1 new finding, 2 known}. */
+  /** Returns the campaign's headline: {@code 1 new finding, 2 known}. */
   static String sentence(Campaign campaign, List<CampaignFinding> findings) {
     List<String> parts = new ArrayList<>();
     List<Status> all = findings.stream().map(CampaignFinding::status).toList();
@@ -67,7 +72,7 @@ public final class CampaignWords {
     return String.join(", ", parts);
   }
 
-  /** Returns what was found and how the runs ended, for a list of campaigns. */
+  /** Returns a one-line summary of the findings and the runs' outcomes, for a list of campaigns. */
   public static String line(CampaignComparison comparison) {
     Campaign campaign = comparison.now().campaign();
     String sentence = sentence(campaign, comparison.findings());
@@ -96,7 +101,7 @@ public final class CampaignWords {
     return ScreenText.listed(parts);
   }
 
-  /** Returns what of the campaign was not run, and why; empty if all of it was. */
+  /** Describes how many runs did not start, and why. Returns an empty string if all did. */
   static String missing(Campaign campaign) {
     List<Cell> cells = campaign.ownCells();
     long left = cells.stream().filter(cell -> cell.outcome() == null).count();
@@ -108,8 +113,8 @@ public final class CampaignWords {
   }
 
   /**
-   * Names the assertions of the systems' own that should be reached in some run, and were in none;
-   * empty if there are none.
+   * Lists the system's own assertions that should be reached in at least one run but never were.
+   * Returns an empty string if there are none.
    */
   static String neverReached(Campaign campaign) {
     Map<String, Boolean> reached = new TreeMap<>();
@@ -135,8 +140,8 @@ public final class CampaignWords {
   }
 
   /**
-   * Returns why runs could not be judged, and how many each time, in the order of the cells. Of
-   * reasons that differ in numbers and names only, the first is told.
+   * Returns the number of inconclusive runs per reason, in the order of the cells. Reasons that
+   * differ only in numbers and names are grouped under the first.
    */
   static Map<String, Integer> undecided(Campaign campaign) {
     Map<String, String> told = new HashMap<>();
@@ -160,7 +165,10 @@ public final class CampaignWords {
         .orElseGet(() -> outcome(finding).sentence());
   }
 
-  /** Says of an accepted run why it is, and what it showed. */
+  /**
+   * Describes a run with only accepted findings: the reasons for accepting them, and the run's
+   * headline.
+   */
   static String accepted(Campaign campaign, Cell cell) {
     return Identity.allIn(cell).stream()
         .map(finding -> Objects.requireNonNullElse(campaign.reason(finding), ""))
@@ -189,7 +197,10 @@ public final class CampaignWords {
     return Objects.requireNonNull(finding.example().outcome());
   }
 
-  /** Returns where it shows: {@code raft, register workload: 2 of 6 runs in configuration kill}. */
+  /**
+   * Describes where a finding occurs: {@code raft, register workload: 2 of 6 runs in configuration
+   * kill}.
+   */
   static String where(CampaignFinding finding) {
     return "%s, %s workload: %s of %s in %s"
         .formatted(
@@ -208,7 +219,10 @@ public final class CampaignWords {
             : String.join(", ", all.subList(0, MAX_CONFIGURATIONS)) + " and " + more + " others");
   }
 
-  /** Returns since when it shows, and what the last version without it was. */
+  /**
+   * Describes when a finding was first or last seen, and the last campaign that passed before it
+   * appeared.
+   */
   static String since(CampaignFinding finding) {
     String first =
         switch (finding.status()) {
@@ -228,13 +242,13 @@ public final class CampaignWords {
     return good == null ? first : first + "; last passed " + campaign(good);
   }
 
-  /** Returns a campaign as people tell it from others: by its day, and by what was tested. */
+  /** Identifies a campaign for readers, by its start time and what was tested. */
   static String campaign(Kept kept) {
     String tested = tested(kept.campaign());
     return minute(kept.campaign().started()) + (tested.isEmpty() ? "" : " (" + tested + ")");
   }
 
-  /** Returns what was tested: what the user called it, else the systems' versions. */
+  /** Returns what was tested: the user's label, or else the systems' versions. */
   static String tested(Campaign campaign) {
     return campaign.label() != null
         ? campaign.label()

@@ -9,13 +9,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a campaign: a place in its matrix, and one of the seeds that are tried there.
- * Immutable.
+ * One run of a campaign: a configuration in its matrix, with one seed. Immutable.
  *
- * @param place the place, named after what is tried there; it has the same name every night
- * @param repetition which run of the place this is, from 1
- * @param options the scenario that is run, as options without their dashes
- * @param expectedNanos about how long it takes; shards are balanced by it
+ * @param place the configuration's descriptive name, which is stable across campaigns
+ * @param repetition the number of this run within the configuration, from 1
+ * @param options the scenario, as command-line options without the leading dashes
+ * @param expectedNanos the estimated duration, which is used to balance shards
  */
 public record Cell(
     String place,
@@ -36,7 +35,7 @@ public record Cell(
     faults = List.copyOf(faults);
   }
 
-  /** Returns a name that no other cell of the campaign has. */
+  /** Returns a name that is unique within the campaign. */
   public String name() {
     return place + "-" + repetition;
   }
@@ -53,7 +52,7 @@ public record Cell(
     return copy(options, expectedNanos, ended);
   }
 
-  /** Returns this cell with another scenario, not run yet. */
+  /** Returns a copy with a different scenario and no outcome. */
   public Cell with(Map<String, String> otherOptions, long otherExpectedNanos) {
     return copy(otherOptions, otherExpectedNanos, null);
   }
@@ -75,9 +74,9 @@ public record Cell(
   }
 
   /**
-   * Tells whether {@code other}, of this campaign or another, puts the same to the test in the same
-   * way: only its passing says anything of what this one showed. Both have the place's name, which
-   * stays when {@code --system}, {@code --faults} or {@code --cluster} are other ones.
+   * Reports whether {@code other}, from any campaign, tests the same configuration, so that its
+   * passing is evidence about this cell's findings. The configuration's name is not enough, because
+   * it stays the same when {@code --system}, {@code --faults} or {@code --cluster} change.
    */
   boolean triesTheSameAs(Cell other) {
     return place.equals(other.place)
@@ -90,8 +89,8 @@ public record Cell(
   }
 
   /**
-   * Tells whether this run met an older version of the system than {@code other}. Versions that are
-   * not written as numbers have no order.
+   * Reports whether this run tested an older version of the system than {@code other}. Returns
+   * false if either version is unknown or not numeric.
    */
   boolean isOfOlderVersionThan(Cell other) {
     String own = outcome == null ? null : outcome.systemVersion();

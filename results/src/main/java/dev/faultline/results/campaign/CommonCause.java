@@ -12,14 +12,16 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Says what all runs that broke a promise have in common. One bug is seen in many ways, and five
- * findings are read in another light once it is known that only runs with kills have them.
+ * Describes what all failed runs of a campaign have in common. One bug can have many symptoms, and
+ * it helps to know, for example, that five findings occur only in runs with kills.
  */
 final class CommonCause {
 
   private CommonCause() {}
 
-  /** Returns {@link #of} as a sentence of its own; empty if that is. */
+  /**
+   * Returns the result of {@link #of} as a complete sentence, or an empty string if that is empty.
+   */
   static String sentence(Campaign campaign) {
     String cause = of(campaign);
     if (cause.isEmpty()) {
@@ -30,13 +32,14 @@ final class CommonCause {
         : "Common factor: " + cause + ".";
   }
 
-  /** Tells whether a single run broke a promise, which has nothing in common with others. */
+  /** Reports whether exactly one run failed. */
   static boolean isOfOneRun(Campaign campaign) {
     return ended(campaign, true).size() == 1;
   }
 
   /**
-   * Returns what is known that the runs share and others lack, in a clause; empty if nothing is.
+   * Returns a clause that describes what the failed runs have in common, or an empty string if
+   * nothing distinguishes them.
    */
   static String of(Campaign campaign) {
     List<Cell> broken = ended(campaign, true);
@@ -76,7 +79,7 @@ final class CommonCause {
         .toList();
   }
 
-  /** What the runs of a cell can differ in from those of another. */
+  /** Returns the attributes in which configurations can differ. */
   private static List<String> traits(Cell cell) {
     List<String> traits = new ArrayList<>();
     cell.faults().forEach(fault -> traits.add("the fault " + fault));
@@ -87,7 +90,10 @@ final class CommonCause {
     return traits;
   }
 
-  /** Returns why nodes ended, or failed a request, by their own words. */
+  /**
+   * Returns the titles of the run's crashes, invariant violations and internal errors, as the nodes
+   * reported them.
+   */
   private static List<String> wordsOfNodes(Cell cell) {
     return Objects.requireNonNull(cell.outcome()).kinds().stream()
         .filter(kind -> kind.checker().equals("logs"))

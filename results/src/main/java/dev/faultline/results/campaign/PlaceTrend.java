@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a place of the matrix has fared from campaign to campaign.
+ * The results of one configuration across campaigns.
  *
- * @param nights what each campaign saw of it, the oldest first, the shown one last; campaigns
- *     without a run there are left out, but for the last
+ * @param nights its results in each campaign, oldest first and the current one last; earlier
+ *     campaigns that did not run it are omitted
  */
 record PlaceTrend(List<Cell> cells, List<Night> nights) {
 
-  /** What one campaign saw. */
+  /** The results in one campaign. */
   record Night(Kept kept, Tally tally) {
 
     static Night of(Kept kept, List<Cell> cells) {
@@ -28,15 +28,15 @@ record PlaceTrend(List<Cell> cells, List<Night> nights) {
     return nights.getLast();
   }
 
-  /** Returns the last campaign before the shown one in which all runs passed. */
+  /** Returns the last earlier campaign in which all runs passed. */
   Optional<Night> lastGood() {
     return nights.reversed().stream().skip(1).filter(night -> night.tally().good()).findFirst();
   }
 
   /**
-   * How several runs ended.
+   * The number of runs per outcome, and their median recovery time.
    *
-   * @param undecided how many could not be judged, or not be started
+   * @param undecided the number of runs that were inconclusive or could not be started
    */
   record Tally(int passed, int broken, int undecided, @Nullable Long recoveryNanos) {
 

@@ -22,17 +22,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the run of a cell ended. It has all that pages and reports of a campaign need, so that they
- * can be made, and later campaigns compared, after the run's own directory is gone. Immutable.
+ * The outcome of a cell's run. It contains everything that campaign reports and later comparisons
+ * need, so that they still work after the run's directory has been deleted. Immutable.
  *
  * @param verdict {@code VALID}, {@code INVALID}, {@code UNKNOWN}, or {@link #NOT_STARTED}
- * @param exitCode what {@code faultline run} would have exited with
- * @param kinds what it found, the most telling first; empty unless it is INVALID
- * @param durationNanos how long it took, checking included
- * @param directory its directory, seen from the campaign's; null if it has none
- * @param again the command that runs it again; null if there is none but from its own directory
- * @param assertions the system's own assertions that should be reached in some run, and whether
- *     they were in this one
+ * @param exitCode the status with which {@code faultline run} would have exited
+ * @param kinds the kinds of its findings, the most important first; empty unless it is INVALID
+ * @param durationNanos the run's duration, including checking
+ * @param directory the run's directory, relative to the campaign's; null if it has none
+ * @param again the command that reproduces the run; null if it can only be reproduced from its own
+ *     directory
+ * @param assertions for each of the system's own assertions that should be reached in some run,
+ *     whether this run reached it
  */
 public record RunOutcome(
     String verdict,
@@ -52,15 +53,16 @@ public record RunOutcome(
         @JsonInclude(Include.NON_EMPTY)
         Map<String, Boolean> assertions) {
 
-  /** The verdict on a run that could not be started. */
+  /** The verdict of a run that could not be started. */
   public static final String NOT_STARTED = "NOT STARTED";
 
   public RunOutcome {
-    kinds = kinds.stream().distinct().toList(); // Earlier releases told more of them apart.
+    // Several legacy kinds may map to the same current one.
+    kinds = kinds.stream().distinct().toList();
     assertions = Collections.unmodifiableMap(new TreeMap<>(assertions));
   }
 
-  /** Returns the outcome of a run that was judged. */
+  /** Returns the outcome of a run that was checked. */
   public static RunOutcome of(FinishedRun run, Path campaign, @Nullable String again) {
     RunSummary summary = run.summary();
     Map<String, Boolean> assertions = new TreeMap<>();
@@ -81,14 +83,17 @@ public record RunOutcome(
         assertions);
   }
 
-  /** The two are often named in different ways: one from the working directory, one in full. */
+  /**
+   * Returns {@code run} relative to {@code campaign}. Both are made absolute first, because often
+   * only one of them is.
+   */
   private static String seenFrom(Path campaign, Path run) {
     Path from = campaign.toAbsolutePath().normalize();
     return from.relativize(run.toAbsolutePath().normalize()).toString().replace('\\', '/');
   }
 
   /**
-   * Returns the outcome of a run that was never judged.
+   * Returns the outcome of a run that was never checked.
    *
    * @param code {@link ExitCode#NOT_READY} if it could not be started
    */
@@ -120,7 +125,7 @@ public record RunOutcome(
     return verdict.equals("INVALID");
   }
 
-  /** Tells whether it says anything of the system: it passed, or it broke a promise. */
+  /** Reports whether the run was conclusive: it either passed or found a violation. */
   public boolean decided() {
     return passed() || broken();
   }

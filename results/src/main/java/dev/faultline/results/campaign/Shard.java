@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The part of a campaign or of a hunt that one machine makes. Which runs that are follows from the
- * whole alone, so that the machines need not know of each other. Immutable.
+ * The part of a campaign or hunt that one machine runs. The assignment of runs depends only on the
+ * whole job, so the machines need not communicate. Immutable.
  *
- * @param number which part, from 1
+ * @param number the shard's number, from 1
  */
 public record Shard(int number, int of) {
 
@@ -33,15 +33,18 @@ public record Shard(int number, int of) {
   }
 
   /**
-   * Reads {@code 3/8}, the third of eight.
+   * Parses a shard such as {@code 3/8}, the third of eight.
    *
-   * @throws IllegalArgumentException if {@code text} names no part; says what to write
+   * @throws IllegalArgumentException if {@code text} is not a valid shard; the message says what to
+   *     write
    */
   public static Shard parse(String text) {
     return parse(text, 1, "3/8 for the third of eight", "");
   }
 
-  /** Reads a part that is counted from 0, as Kubernetes does: {@code 2/8} is the third of eight. */
+  /**
+   * Parses a shard that is numbered from 0, as in Kubernetes: {@code 2/8} is the third of eight.
+   */
   public static Shard parseIndex(String text) {
     return parse(text, 0, "2/8 for the third of eight, counted from 0", "counted from 0, ");
   }
@@ -69,7 +72,7 @@ public record Shard(int number, int of) {
     return of == 1;
   }
 
-  /** Returns which parts are not in {@code given}, which are parts of one whole. */
+  /** Returns the shards that are missing from {@code given}, which must all belong to one job. */
   public static List<Shard> missing(List<Shard> given) {
     int of = given.getFirst().of();
     return IntStream.rangeClosed(1, of)
@@ -79,12 +82,12 @@ public record Shard(int number, int of) {
   }
 
   /**
-   * Returns the parts of one whole in their order.
+   * Validates that {@code parts} are distinct shards of one job, and sorts them by number.
    *
-   * @param parts what several machines have made, by the place where it lies
-   * @param shard which part it is
-   * @param whole what all parts of one whole have in common
-   * @throws StoredResultsException if one is no part of the same whole, or is there twice
+   * @param parts the results of several machines, by their paths
+   * @param shard returns a part's shard
+   * @param whole returns a value that must be equal for all parts of one job
+   * @throws StoredResultsException if a part belongs to a different job, or a shard occurs twice
    */
   public static <T> List<T> inOrder(
       Map<Path, T> parts, Function<T, Shard> shard, Function<T, Object> whole) {
@@ -112,8 +115,8 @@ public record Shard(int number, int of) {
   }
 
   /**
-   * Returns the names of the cells in this part. The longest cells are dealt out first, each to the
-   * part that has least to do.
+   * Returns the names of the cells in this shard. Cells are assigned greedily, longest first, each
+   * to the least loaded shard.
    */
   Set<String> names(List<Cell> cells) {
     List<Cell> longestFirst = new ArrayList<>(cells);

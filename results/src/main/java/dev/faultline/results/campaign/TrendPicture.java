@@ -7,8 +7,8 @@ import dev.faultline.results.text.NumberText;
 import java.util.List;
 
 /**
- * A picture of the campaigns side by side: how many of their runs passed, and how long clusters
- * took to recover. Each has its numbers in words, too.
+ * Draws an SVG bar chart of successive campaigns, with the share of runs that passed and the median
+ * recovery time. The numbers are also given as text.
  */
 final class TrendPicture {
 
@@ -81,7 +81,7 @@ final class TrendPicture {
     return tally.runs() == 0 ? 0 : BARS * runs / tally.runs();
   }
 
-  /** Draws a bar that stands on {@code bottom}, and returns its top. */
+  /** Draws a bar upwards from {@code bottom}, and returns the y coordinate of its top. */
   private double bar(double x, double bottom, double width, double height, String kind) {
     if (height > 0) {
       page.empty(

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a campaign found, as a table for pages: a line for each system with its version and faults,
- * and a column for each workload.
+ * A Markdown table of a campaign's verdicts. It has a row for each system, with its version and
+ * faults, and a column for each workload.
  */
 public record VerdictTable(Campaign campaign) {
 
@@ -58,7 +58,7 @@ public record VerdictTable(Campaign campaign) {
     return told.isEmpty() ? NOTHING : told;
   }
 
-  /** One broken promise is enough, and one run that proves nothing if none is broken. */
+  /** Returns the worst verdict of the cells' runs: INVALID, then any other that did not pass. */
   private static String verdict(List<Cell> cells) {
     List<RunOutcome> outcomes = Campaign.outcomes(cells);
     return outcomes.isEmpty()

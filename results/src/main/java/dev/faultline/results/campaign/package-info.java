@@ -1,21 +1,23 @@
 /**
- * The record of a campaign: many runs, one for each cell of a matrix, night after night.
+ * The stored results and reports of a campaign, which is a matrix of runs that is repeated
+ * regularly, for example every night.
  *
- * <p><b>The problem.</b> One run says whether a system kept its promises once. A team wants to know
- * what is new since yesterday, where it breaks and since when. The runs may have been made on
- * several machines, and most of what they recorded may be gone by then.
+ * <p><b>The problem.</b> A single run shows whether a system met its guarantees once. A team wants
+ * to know which failures are new, in which configurations they occur, and since when. The runs may
+ * have been spread over several machines, and most of their files may have been deleted since.
  *
- * <p><b>The design.</b> A {@link dev.faultline.results.campaign.Campaign} is one JSON file, written
- * anew after each run: all {@linkplain dev.faultline.results.campaign.Cell cells}, those that were
- * run with their {@linkplain dev.faultline.results.campaign.RunOutcome outcome}. A killed campaign
- * goes on from it, {@link dev.faultline.results.campaign.CampaignMerge} puts the parts of several
- * machines together by it, and everything that people read is made of it and of the files of
- * earlier campaigns beside it.
+ * <p><b>The design.</b> A {@link dev.faultline.results.campaign.Campaign} is one JSON file that is
+ * rewritten after each run. It lists all {@linkplain dev.faultline.results.campaign.Cell cells} of
+ * the matrix, and the {@linkplain dev.faultline.results.campaign.RunOutcome outcome} of each that
+ * has been run. A killed campaign resumes from this file, and {@link
+ * dev.faultline.results.campaign.CampaignMerge} uses it to merge the shards of several machines.
+ * All reports are generated from it and from the files of earlier campaigns in the same base
+ * directory.
  *
- * <p>Findings are told apart by their {@link dev.faultline.results.FindingKind}, their system and
- * their workload, never by seed or version: so a bug keeps its name from night to night.
+ * <p>Findings are identified by their {@link dev.faultline.results.FindingKind}, system and
+ * workload, never by seed or version, so a bug keeps its identifier across campaigns.
  *
- * <p>{@code CampaignFileFormatTest} and {@code CampaignComparisonTest} hold it.
+ * <p>Tested by {@code CampaignFileFormatTest} and {@code CampaignComparisonTest}.
  */
 @NullMarked
 package dev.faultline.results.campaign;

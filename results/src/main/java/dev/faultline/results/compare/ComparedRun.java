@@ -6,25 +6,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** One run of a comparison: of one system, in one round, in which all systems get the same plan. */
+/**
+ * The run of one system in one round of a comparison. Within a round, all systems get the same
+ * fault plan.
+ */
 public sealed interface ComparedRun {
 
-  /** Returns the system, by the name under which it is compared. */
+  /** Returns the system's name in the comparison. */
   String system();
 
   /** Returns the round, from 1. */
   int round();
 
   /**
-   * Returns what the system ran with, by name, in the words in which it is shown: {@code heartbeat}
-   * → {@code 100 ms}. Settings of the same name are compared as text.
+   * Returns the system's settings by name, formatted for display: {@code heartbeat} → {@code 100
+   * ms}. Settings with the same name are compared as text.
    */
   Map<String, String> settings();
 
   /**
-   * A run that was carried out and judged.
+   * A run that was executed and checked.
    *
-   * @param figures how long things took and how many, if the run was simulated
+   * @param figures the durations and counts measured in the simulator, if the run was simulated
    */
   record Judged(
       String system,
@@ -38,7 +41,7 @@ public sealed interface ComparedRun {
       Map<RunFigure, Double> figures)
       implements ComparedRun {}
 
-  /** A run that could not be carried out. */
+  /** A run that could not be started. */
   record NotStarted(String system, int round, String reason, Map<String, String> settings)
       implements ComparedRun {}
 }

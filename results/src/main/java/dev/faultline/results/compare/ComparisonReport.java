@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Says what a comparison shows: sentences, and the figures of all systems beside each other. The
- * last screen, {@code compare.md} and {@code compare.html} are made of it, so that a row that is
- * added here appears on all of them.
+ * The content of a comparison's report: summary sentences, and a table with the statistics of all
+ * systems. The final screen, {@code compare.md} and {@code compare.html} are all rendered from it,
+ * so a row that is added here appears in each.
  */
 public final class ComparisonReport {
 
-  /** The settings that say what the systems were put to. */
+  /** The names of the settings that describe the test: its workload and its faults. */
   public static final String WORKLOAD = "workload";
 
   public static final String FAULTS = "faults";
@@ -64,7 +64,7 @@ public final class ComparisonReport {
     return table;
   }
 
-  /** Returns the last screen, ending in a line end. */
+  /** Returns the final screen, ending in a newline. */
   public String screen(ScreenStyle style, Path directory) {
     ResultScreen screen = new ResultScreen(style, verdict(), headline());
     sentences.stream()
@@ -83,14 +83,17 @@ public final class ComparisonReport {
     return document.toString();
   }
 
-  /** Says what the systems were put to, unless the file is of an older release. */
+  /**
+   * Adds a sentence about the common workload and faults. Files of older releases lack these
+   * settings.
+   */
   private void test() {
     Map<String, String> same = new HashMap<>();
     comparison.settings().stream()
         .filter(Setting::same)
         .forEach(setting -> same.put(setting.name(), setting.values().values().iterator().next()));
     if (same.getOrDefault(FAULTS, "").contains(SystemComparison.OR)) {
-      return; // Each round has others.
+      return; // The faults differ between rounds.
     }
     if (same.containsKey(WORKLOAD) && same.containsKey(FAULTS)) {
       sentences.add(

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lays out the figures of all systems that were compared, side by side. */
+/** Builds the table that shows the statistics of all compared systems side by side. */
 final class ComparisonTable {
 
   private static final String NOTHING = "–";
@@ -64,7 +64,7 @@ final class ComparisonTable {
     return rows.table;
   }
 
-  /** Returns {@code text} without what would fill a page. */
+  /** Truncates a long text. */
   static String cut(String text) {
     return text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + "…" : text;
   }
@@ -87,7 +87,7 @@ final class ComparisonTable {
     }
   }
 
-  /** {@code INVALID 1, VALID 2}: the worst first. */
+  /** Formats verdict counts, worst first: {@code INVALID 1, VALID 2}. */
   private static String verdicts(ToIntFunction<String> runsWith) {
     return WORST_FIRST.stream()
         .filter(verdict -> runsWith.applyAsInt(verdict) > 0)
@@ -95,7 +95,10 @@ final class ComparisonTable {
         .collect(joining(", "));
   }
 
-  /** Returns why the first run that proved nothing, or never was, did so; empty if none. */
+  /**
+   * Returns the reason of the first run that was inconclusive or did not start, or an empty string
+   * if there is none.
+   */
   private static String firstReason(SystemStatistics system) {
     return system.runs().stream()
         .filter(run -> run.verdict().equals("UNKNOWN") || run.verdict().equals(NOT_STARTED))
@@ -119,7 +122,7 @@ final class ComparisonTable {
     return words(system.condition(condition).map(ConditionRow::okPerSecond).orElse(null));
   }
 
-  /** {@code not-leader 12, timeout 3}, cut to the most frequent. */
+  /** Formats the most frequent errors: {@code not-leader 12, timeout 3}. */
   private static String errors(List<ErrorCount> errors, boolean definite) {
     List<ErrorCount> shown = errors.stream().filter(e -> e.definite() == definite).toList();
     int left = shown.size() - MOST_ERRORS;
@@ -203,7 +206,10 @@ final class ComparisonTable {
     }
   }
 
-  /** Rounds down: 100 % means that all were. */
+  /**
+   * Formats the percentage of operations that got a response. It rounds down, so 100% means all of
+   * them.
+   */
   private static String answered(SystemStatistics system, String kind) {
     return system
         .condition(kind)
@@ -233,7 +239,7 @@ final class ComparisonTable {
     };
   }
 
-  /** Adds a figure that systems may not offer. */
+  /** Adds a row for a server metric, if any system reports it. */
   private <F> void metric(
       String label, Function<SystemStatistics, @Nullable F> figure, Function<F, String> words) {
     if (systems.stream().anyMatch(system -> figure.apply(system) != null)) {
@@ -299,7 +305,7 @@ final class ComparisonTable {
         + (run.directory() == null ? "" : ", " + run.directory());
   }
 
-  /** Adds a row that is empty for a system of which no run was carried out. */
+  /** Adds a row, which shows a dash for any system whose runs all failed to start. */
   private void figure(String label, Function<SystemStatistics, String> cell) {
     table.row(
         label,

@@ -32,10 +32,13 @@ record Conclusion(
   private static final Comparator<Slowdown> GREATEST_FIRST =
       Comparator.comparingDouble(Conclusion::either).reversed();
 
-  /** Where a system may be this many times slower unseen, it is not called equally fast. */
+  /**
+   * If a slowdown greater than this factor could go undetected, the systems are not called equally
+   * fast.
+   */
   private static final double HIDDEN = 2;
 
-  /** It is no use to advise more rounds than that. */
+  /** The largest number of rounds worth recommending. */
   private static final int MOST_ROUNDS = 50;
 
   List<String> sentences(
@@ -47,7 +50,7 @@ record Conclusion(
       String recovery = recovery(system);
       if (own.stream().anyMatch(one -> one.rounds() > 0)) {
         String sentence = speed(system.system(), own) + recovery + ".";
-        sentences.remove(sentence); // It may name no system.
+        sentences.remove(sentence); // Avoid duplicates of a sentence that names no system.
         sentences.add(sentence);
       } else if (recovery.contains(" recovers ")) {
         sentences.add(recovery.substring(2) + ".");
@@ -73,7 +76,10 @@ record Conclusion(
     return sentences;
   }
 
-  /** {@code In new, an acknowledged write took 1.5 times as many syncs as in old.} */
+  /**
+   * Describes an increase in a simulated figure: {@code In new, an acknowledged write took 1.5
+   * times as many syncs as in old.}
+   */
   private static String more(Slowdown one) {
     RunFigure figure = RunFigure.of(one.of());
     return "In %s, %s took %s times %s as in %s."
@@ -112,7 +118,10 @@ record Conclusion(
             };
   }
 
-  /** Returns {@code name} as it stands where a system is praised. */
+  /**
+   * Returns {@code name}, with a caveat if the system had violations, for sentences that might
+   * otherwise seem to praise it.
+   */
   private String named(String name) {
     return systems.stream()
             .anyMatch(system -> system.system().equals(name) && system.runsWith("INVALID") > 0)
@@ -120,7 +129,7 @@ record Conclusion(
         : name;
   }
 
-  /** Returns how fast {@code system} was beside the first. */
+  /** Describes the speed of {@code system} relative to the baseline, which is the first system. */
   private String speed(String system, List<Slowdown> own) {
     String baseline = own.getFirst().baseline();
     int rounds = own.stream().mapToInt(Slowdown::rounds).max().orElse(0);
@@ -143,7 +152,10 @@ record Conclusion(
             : slower.formatted(than) + (faster.isEmpty() ? "" : ", and " + faster.formatted("")));
   }
 
-  /** {@code 4.0 times slower%s at writes and 1.6 times in throughput}; %s is for the other one. */
+  /**
+   * Returns a format string such as {@code 4.0 times slower%s at writes and 1.6 times in
+   * throughput}. The placeholder is for the baseline.
+   */
   private static String times(List<Slowdown> all, String word) {
     List<String> parts = new ArrayList<>();
     for (Slowdown one : all.stream().sorted(GREATEST_FIRST).toList()) {
@@ -153,13 +165,13 @@ record Conclusion(
     return ScreenText.listed(parts);
   }
 
-  /** Returns how many times slower or faster it was, whichever is above 1. */
+  /** Returns the slowdown factor or its reciprocal, whichever is at least 1. */
   private static double either(Slowdown one) {
     double factor = Objects.requireNonNull(one.factor());
     return Math.max(factor, 1 / factor);
   }
 
-  /** What was slower: {@code at writes}, {@code in throughput}. */
+  /** Names what a factor measures: {@code at writes}, {@code in throughput}. */
   private static String at(String of) {
     return switch (of) {
       case Slowdown.THROUGHPUT -> "in throughput";
@@ -170,7 +182,10 @@ record Conclusion(
     };
   }
 
-  /** Returns how {@code system} recovered beside the first; empty if faults hit only one. */
+  /**
+   * Returns a clause that compares the recovery of {@code system} with the baseline's, or an empty
+   * string if no kind of fault affected both.
+   */
   private String recovery(SystemStatistics system) {
     SystemStatistics first = systems.getFirst();
     List<RecoveryRow> rows =
@@ -211,7 +226,10 @@ record Conclusion(
         + (faster.isEmpty() ? "" : "faster from " + ScreenText.listed(List.copyOf(faster)));
   }
 
-  /** A shorter difference than the time between two invocations is not one of the systems. */
+  /**
+   * Returns the mean time between invocations. Smaller differences in recovery time cannot be
+   * measured.
+   */
   private long betweenInvocationsNanos() {
     return systems.stream()
         .flatMap(system -> system.condition(MAIN_PHASE).stream())
@@ -221,7 +239,10 @@ record Conclusion(
         .orElse(0);
   }
 
-  /** Returns which differences these rounds could not show; empty if that goes without saying. */
+  /**
+   * Returns a sentence about the differences that these rounds were too noisy to detect, if any are
+   * large enough to matter.
+   */
   private List<String> hidden() {
     boolean several = systems.size() > 2;
     List<Slowdown> alike =
@@ -262,7 +283,10 @@ record Conclusion(
     return sentences;
   }
 
-  /** Says how many rounds would tell, if that can be known. */
+  /**
+   * Advises how to decide the undecided limits, with the number of rounds needed if it can be
+   * estimated.
+   */
   private String remedy(List<SlowdownLimits.Row> undecided) {
     int rounds = SlowdownLimits.roundsToSettle(undecided, slowdowns).orElse(0);
     return rounds == 0
@@ -291,24 +315,26 @@ record Conclusion(
   }
 
   /**
-   * Tells whether one system was back sooner than another, where chance is no explanation.
+   * A significance test for whether one system recovered faster than another.
    *
-   * <p>Its times count as shorter if its slowest occasion was shorter than the other's fastest, if
-   * there were enough occasions that such a complete separation is unlikely without a cause, and if
-   * the medians differ by more than can be measured. Of <i>n</i> and <i>m</i> occasions that are
-   * all alike, a complete separation one way or the other comes up with probability 2 / C(n+m, n):
-   * the exact two-sided permutation test, at its smallest value. It has to be below 5 % divided by
-   * the number of questions asked (Bonferroni), so that many kinds of fault do not make a winner by
-   * luck. The test takes occasions for independent, which those of one run are only roughly: that
-   * is why it is asked of complete separation and nothing less.
+   * <p>A system's times count as shorter if three conditions hold. Its slowest sample is shorter
+   * than the other's fastest. There are enough samples for such a complete separation to be
+   * unlikely by chance. And the medians differ by more than the measurement resolution.
    *
-   * @param resolutionNanos differences up to this cannot be measured
+   * <p>For <i>n</i> and <i>m</i> samples from the same distribution, a complete separation in
+   * either direction has probability 2 / C(n+m, n), the smallest p-value of the exact two-sided
+   * permutation test. This must be below 5% divided by the number of comparisons (Bonferroni
+   * correction), so that testing many kinds of fault does not produce a winner by luck. The test
+   * assumes independent samples, and those of one run are only roughly independent. That is why it
+   * requires complete separation.
+   *
+   * @param resolutionNanos the measurement resolution; differences up to this are ignored
    */
   record ShorterTimes(int questions, long resolutionNanos) {
 
     private static final double SIGNIFICANCE = 0.05;
 
-    /** Tells whether there were enough occasions for any difference to be named. */
+    /** Reports whether there are enough samples for any difference to be significant. */
     boolean canTell(TimeSpread a, TimeSpread b) {
       double arrangements = 1;
       for (int i = 1; i <= a.occasions(); i++) {
@@ -317,7 +343,7 @@ record Conclusion(
       return 2 / arrangements <= SIGNIFICANCE / questions;
     }
 
-    /** Tells whether {@code a} was shorter than {@code b}. */
+    /** Reports whether the times of {@code a} are significantly shorter than those of {@code b}. */
     boolean isShorter(TimeSpread a, TimeSpread b) {
       Long slowest = a.maxNanos();
       Long median = a.medianNanos();

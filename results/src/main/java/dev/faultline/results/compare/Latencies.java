@@ -8,36 +8,35 @@ import java.util.Collection;
 import org.HdrHistogram.Histogram;
 
 /**
- * Latencies of operations that succeeded, as they were seen and corrected for coordinated omission.
+ * The latencies of successful operations, both raw and corrected for coordinated omission.
  *
- * <p><b>Coordinated omission</b> (Gil Tene, <i>How NOT to Measure Latency</i>, 2013) is what
- * happens to a measurement whose load waits for the system that is measured. A client that is stuck
- * for one second records a single slow operation and leaves out the many that it would have sent in
- * that second, each of which would have been slow too; so the worst moments weigh least in the
- * percentiles. The correction puts them back, as {@link
- * org.HdrHistogram.AbstractHistogram#recordValueWithExpectedInterval} does: beside a latency
- * <i>v</i> it records <i>v - i</i>, <i>v - 2i</i>… down to <i>i</i>, where <i>i</i> is the time in
- * which the client would have sent its next operation.
+ * <p><b>Coordinated omission</b> (Gil Tene, <i>How NOT to Measure Latency</i>, 2013) occurs when
+ * the load generator waits for the system that it measures. A client that is blocked for one second
+ * records a single slow operation. It omits the many that it would have sent during that second,
+ * which would all have been slow too, so the worst periods are underrepresented in the percentiles.
+ * The correction adds them back, as {@link
+ * org.HdrHistogram.AbstractHistogram#recordValueWithExpectedInterval} does: with a latency <i>v</i>
+ * it also records <i>v - i</i>, <i>v - 2i</i>… down to <i>i</i>, where <i>i</i> is the expected
+ * interval between the client's operations.
  *
- * <p>Here a rate of operations is dealt to {@code concurrency} processes, so one process is
- * expected to invoke every {@code concurrency / rate} seconds. While a process is stuck, others
- * take its turns as long as any is free, and those are recorded as they were. The corrected figures
- * are therefore an upper estimate and the raw ones a lower; the truth for a client that arrives on
- * schedule lies between. (Of few latencies a corrected percentile may lie a little below the raw
- * one, because what is put in is shorter than what it is put in for.) Only successes are in either:
- * a system that refuses everything has no bad latency, and its availability has to be read beside
- * this.
+ * <p>Here the operation rate is shared among {@code concurrency} processes, so each is expected to
+ * invoke an operation every {@code concurrency / rate} seconds. While one process is blocked, free
+ * processes take over its operations, and those are recorded normally. The corrected values are
+ * therefore an upper estimate and the raw ones a lower estimate of what a client on a fixed
+ * schedule would see. (With few samples, a corrected percentile may be slightly below the raw one,
+ * because the added values are smaller than the latency that caused them.) Both distributions
+ * contain only successes. A system that rejects every request has no slow operations, so latency
+ * must be read together with availability.
  *
- * <p>Values keep three significant digits. Not safe for use by several threads while it is recorded
- * into.
+ * <p>Values have three significant digits. Not thread-safe while values are being recorded.
  */
 public final class Latencies {
 
   /**
-   * The percentiles of a distribution of latencies, each to three significant digits; of no
-   * latencies at all everything is 0.
+   * The percentiles of a latency distribution, to three significant digits. All are 0 if the
+   * distribution is empty.
    *
-   * @param count how many there are; in a corrected distribution, with those that were put in
+   * @param count the number of samples; in a corrected distribution this includes the added ones
    */
   public record Quantiles(long count, long p50Nanos, long p90Nanos, long p99Nanos, long maxNanos) {}
 
@@ -47,7 +46,7 @@ public final class Latencies {
   private final Histogram raw = empty();
   private final Histogram corrected = empty();
 
-  /** Returns the latencies of all of {@code parts} together, as if recorded in one place. */
+  /** Returns the combined distribution of all {@code parts}. */
   public static Latencies merged(Collection<Latencies> parts) {
     Latencies sum = new Latencies();
     for (Latencies part : parts) {
@@ -67,21 +66,24 @@ public final class Latencies {
    * Records one latency.
    *
    * @param nanos how long the operation took
-   * @param expectedInterval after what time its client was expected to invoke again; zero if there
-   *     was no schedule, and nothing is corrected then
+   * @param expectedInterval the expected interval between the client's operations; zero if there
+   *     was no schedule, which disables the correction
    */
   void record(long nanos, Duration expectedInterval) {
     raw.recordValue(nanos);
-    // An interval of 0 means to the histogram that there is nothing to put in.
+    // With an interval of 0, the histogram adds no values.
     corrected.recordValueWithExpectedInterval(nanos, expectedInterval.toNanos());
   }
 
-  /** Returns what clients saw. */
+  /** Returns the percentiles of the latencies that clients observed. */
   public Quantiles raw() {
     return quantiles(raw);
   }
 
-  /** Returns what clients on a schedule of their own would have seen, at most. */
+  /**
+   * Returns the percentiles corrected for coordinated omission, an upper estimate for clients on a
+   * fixed schedule.
+   */
   public Quantiles corrected() {
     return quantiles(corrected);
   }
@@ -96,8 +98,8 @@ public final class Latencies {
   }
 
   /**
-   * Returns the raw latencies whole, in nanoseconds, in HdrHistogram's own compressed encoding and
-   * Base64, which {@link Histogram#fromString} and HdrHistogram's plotter read.
+   * Returns the full histogram of raw latencies, in nanoseconds, in HdrHistogram's compressed
+   * Base64 encoding. {@link Histogram#fromString} and HdrHistogram's plotter can read it.
    */
   public String encoded() {
     ByteBuffer buffer = ByteBuffer.allocate(raw.getNeededByteBufferCapacity());

@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the nodes of a cluster answer at {@code /metrics} while a run goes on, in
- * Prometheus' text format under the names that etcd gives.
+ * Collects the nodes' {@code /metrics} responses during a run. They must be in the Prometheus text
+ * format and use etcd's metric names.
  *
- * <p>As Prometheus does it, what a node tells first is where its counters start, and a counter that
- * dropped was restarted at 0. Safe for use by several threads.
+ * <p>As in Prometheus, a counter's first sample is its baseline, and a decrease means that it was
+ * reset to 0. Thread-safe.
  */
 public final class MetricsCollector {
 
@@ -26,7 +26,7 @@ public final class MetricsCollector {
   private static final String PROCESSOR = "process_cpu_seconds_total";
   private static final String MEMORY = "process_resident_memory_bytes";
 
-  /** A line with a series that is looked at: {@code name{le="0.001"} 5}. */
+  /** Matches a sample of one of the collected series: {@code name{le="0.001"} 5}. */
   private static final Pattern SAMPLE =
       Pattern.compile(
           "^((?:"
@@ -34,14 +34,14 @@ public final class MetricsCollector {
               + ")(?:\\{le=\"(?:\\+Inf|[\\d.e-]+)\"})?)\\s+(\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)(?=\\s|$)",
           Pattern.MULTILINE);
 
-  /** What each node answered, by the time when it came: the value of each series. */
+  /** The value of each series, by node and time of the response. */
   private final Map<String, SortedMap<Long, Map<String, Double>>> answers = new TreeMap<>();
 
   /**
-   * Takes an answer.
+   * Records a node's response.
    *
-   * @param timeNanos when it came, in nanoseconds since the run began
-   * @param text the body; what cannot be read of it is passed over
+   * @param timeNanos when it arrived, in nanoseconds since the run began
+   * @param text the response body; lines that cannot be parsed are ignored
    */
   public void answered(long timeNanos, String node, String text) {
     Map<String, Double> values = new LinkedHashMap<>();
@@ -54,10 +54,10 @@ public final class MetricsCollector {
     }
   }
 
-  /** Returns what follows from everything that was answered so far. */
+  /** Returns a summary of all responses so far. */
   public ServerMetrics summarize() {
     synchronized (answers) {
-      // The node that saw most changes of leaders tells how many there were.
+      // Take the number of leader changes from the node that saw the most.
       return ServerMetrics.of(
           answers.values().stream().map(MetricsCollector::ofNode).toList(), Math::max);
     }
@@ -85,12 +85,14 @@ public final class MetricsCollector {
         memory > 0 ? Math.round(memory) : null);
   }
 
-  /** A counter that a node does not offer stays null. */
+  /**
+   * Scales and rounds a counter's increase. Returns null if the node does not export the counter.
+   */
   private static @Nullable Long scaled(@Nullable Double grown, double unit) {
     return grown == null ? null : Math.round(grown * unit);
   }
 
-  /** Returns the 99th percentile of the time of an fsync; null if there was none. */
+  /** Returns the 99th percentile of the fsync latency, or null if there were no fsyncs. */
   private static @Nullable Quantile fsyncP99(Map<String, Double> growth) {
     SortedMap<Double, Double> upTo = new TreeMap<>();
     growth.forEach((series, count) -> {

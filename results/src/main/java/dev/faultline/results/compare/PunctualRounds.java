@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds the rounds that tell anything of speed: those in which the harness itself was on time in
- * the runs of all systems. Where it was late by a second or more, the machine had no time for its
- * clients, and what they measured is not the system's. A round is left out for all, so that the
- * faults that the systems are compared by stay the same. Where fewer than two rounds would be left,
- * all count: they can still show a difference that is greater than what a busy machine does, but
- * not that there is none.
+ * Selects the rounds that are valid for comparing speed: those in which the harness ran on time for
+ * every system. A scheduling lag of a second or more means that the machine was overloaded, so the
+ * clients' measurements do not reflect the system. Such a round is excluded for all systems, so
+ * that they are still compared under the same faults. If fewer than two rounds would remain, all
+ * are used. They can then reveal a difference that exceeds the effect of the overload, but cannot
+ * show that there is none.
  */
 final class PunctualRounds {
 
-  /** By how much the harness was late, by round. */
+  /** The maximum scheduling lag of each overloaded round, in nanoseconds. */
   private final Map<Integer, Long> late = new TreeMap<>();
 
   private final int rounds;
@@ -36,12 +36,15 @@ final class PunctualRounds {
     }
   }
 
-  /** Tells whether the machine was too busy, nearly always, to show that there is no difference. */
+  /**
+   * Reports whether overload left fewer than two valid rounds, so that only large differences can
+   * be detected.
+   */
   boolean onlyGreatDifferencesShow() {
     return !late.isEmpty() && rounds - late.size() < 2;
   }
 
-  /** Returns those of {@code runs} that are evidence of speed. */
+  /** Returns those of {@code runs} that are used to compare speed. */
   List<Judged> evidence(List<ComparedRun> runs) {
     return runs.stream()
         .filter(run -> onlyGreatDifferencesShow() || !late.containsKey(run.round()))
@@ -50,7 +53,10 @@ final class PunctualRounds {
         .toList();
   }
 
-  /** Returns which rounds are left out, in a sentence; empty if none is. */
+  /**
+   * Returns a sentence about how overload affected the comparison, or empty if no round was
+   * overloaded.
+   */
   Optional<String> sentence() {
     if (late.isEmpty()) {
       return Optional.empty();

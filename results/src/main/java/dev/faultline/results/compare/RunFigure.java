@@ -4,8 +4,8 @@ import dev.faultline.results.text.NumberText;
 import java.util.Locale;
 
 /**
- * How long something took in a simulated run, or how many it took. Virtual time and counts depend
- * on no machine, so that they tell when a system has become slower or does more than before.
+ * A duration or count that is measured in a simulated run. Virtual time and counts do not depend on
+ * the machine, so they reveal when a system has become slower or does more work than before.
  */
 public enum RunFigure {
   ELECTION_TERMS("an election", "terms"),
@@ -26,29 +26,29 @@ public enum RunFigure {
     return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
-  /** Returns what takes it, for people: {@code an election}. */
+  /** Returns a description of what is measured: {@code an election}. */
   public String subject() {
     return subject;
   }
 
-  /** Returns what stands before its row in a table: {@code write syncs}. */
+  /** Returns the row label for tables: {@code write syncs}. */
   String label() {
     return toString().replace('-', ' ').replace("nanos", "time");
   }
 
-  /** Returns what it takes too much of: {@code as many syncs}, {@code as long}. */
+  /** Returns the comparative phrase for this figure: {@code as many syncs}, {@code as long}. */
   String asMuch() {
     return unit.isEmpty() ? "as long" : "as many " + unit;
   }
 
-  /** Returns a value in words: {@code 3.1 syncs}, {@code 250 ms}. */
+  /** Formats a value with its unit: {@code 3.1 syncs}, {@code 250 ms}. */
   public String words(double value) {
     return unit.isEmpty()
         ? NumberText.duration(Math.round(value))
         : NumberText.rounded(value) + " " + unit;
   }
 
-  /** Returns the word for it in files: {@code write-syncs}. */
+  /** Returns the name used in files: {@code write-syncs}. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -13,19 +13,20 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throughput, availability, latencies and recovery of one run, worked out from its history alone.
+ * The throughput, availability, latency and recovery times of one run, computed from its history
+ * alone.
  *
- * <p>Conditions cover the main phase, in which clients and faults run side by side. The windows of
- * faults come from the history: one that was skipped never was; one whose effect was not seen
- * counts neither as a fault nor as time without faults; one that was never removed lasts until the
- * main phase ends. The time outside of faults includes the time after a fault in which the system
- * still recovers; how long that takes is told by {@link #faults}.
+ * <p>The statistics are grouped by <em>condition</em>, a part of the main phase, in which clients
+ * and faults run concurrently. Fault windows come from the history. A skipped fault is ignored. A
+ * fault with no observed effect counts neither as a fault nor as fault-free time. A fault that was
+ * never removed lasts until the end of the main phase. Fault-free time includes the recovery after
+ * a fault, whose duration is reported by {@link #faults}.
  *
- * @param conditions what clients got in the {@linkplain SystemStatistics#MAIN_PHASE main phase},
- *     {@linkplain SystemStatistics#OUTSIDE_FAULTS outside of faults}, and during each kind of fault
- *     that had an effect
- * @param faults the times around each fault that had an effect, by their start
- * @param leaderChanges null if the history names no leader
+ * @param conditions the statistics for the whole {@linkplain SystemStatistics#MAIN_PHASE main
+ *     phase}, for the time {@linkplain SystemStatistics#OUTSIDE_FAULTS outside of faults}, and for
+ *     each kind of effective fault
+ * @param faults the recovery times of each effective fault, ordered by start time
+ * @param leaderChanges the number of leader changes; null if the history records no leader
  */
 public record RunStatistics(
     Map<String, OutcomeCounts> operations,
@@ -36,36 +37,40 @@ public record RunStatistics(
     List<ErrorCount> errors) {
 
   /**
-   * What clients got while one condition held: during one kind of fault, say, or outside of all.
+   * The statistics of the operations under one condition, such as during one kind of fault, or
+   * without any.
    *
-   * <p>An operation belongs to a condition if the condition held at any moment at which the
-   * operation was in flight. So it can belong to several kinds of fault, but never to a kind and to
-   * the time outside of all; and to one kind once, however many windows of the kind it met.
-   * Throughput counts by the moment of completion instead, because it is divided by time.
+   * <p>An operation counts towards a kind of fault if such a fault was active at any time while the
+   * operation was in flight. It can therefore count towards several kinds, but only once for each,
+   * and never towards both a fault and the fault-free time. Throughput instead counts operations by
+   * their completion time, because it is divided by the condition's duration.
    *
-   * @param answered operations in flight in it that the system answered: {@code ok}, or a refused
-   *     compare-and-set
+   * @param answered the number of operations that got a response: {@code ok}, or a compare-and-set
+   *     that did not match
    */
   public record ConditionStatistics(
       long nanos, long okCompleted, long answered, long total, Latencies latencies) {
 
-    /** Returns the throughput in {@code ok} operations a second; 0 if the condition never held. */
+    /**
+     * Returns the throughput in {@code ok} operations per second, or 0 if the condition never held.
+     */
     public double okPerSecond() {
       return nanos == 0 ? 0 : okCompleted / (nanos / 1e9);
     }
   }
 
   /**
-   * The times that clients went without the system around one fault that had an effect. Where
-   * faults overlap, each is told with what the others did at that time.
+   * How long the system was unavailable around one effective fault. If faults overlap, each one's
+   * times include the effects of the others.
    *
-   * @param firstOkAfterStart from its start to the first success of an operation that was invoked
-   *     after it, in nanoseconds; empty if there was none
-   * @param firstOkAfterEnd the same from its end; empty too if it was never removed
-   * @param outageNanos the longest time without any success while clients were at work: what a
-   *     system that fails only after a while cannot hide. It began between the fault's start and
-   *     the first success after its end, or in the aftermath: a node that comes back may cost an
-   *     election
+   * @param firstOkAfterStart the time from the fault's start to the first success of an operation
+   *     invoked after it, in nanoseconds; empty if there was none
+   * @param firstOkAfterEnd the same, from the fault's end; also empty if the fault was never
+   *     removed
+   * @param outageNanos the longest gap between successes while clients were active, which also
+   *     exposes a system that fails only after a delay. The gap must begin between the fault's
+   *     start and the first success after its end, or shortly after the end, because a returning
+   *     node may trigger an election
    */
   public record FaultRecovery(
       String fault,
@@ -74,16 +79,17 @@ public record RunStatistics(
       long outageNanos) {}
 
   /**
-   * The number of times that clients met one error. A refused compare-and-set is an answer, not an
-   * error.
+   * The number of occurrences of one error. A compare-and-set that did not match is a normal
+   * response, not an error.
    *
-   * @param code the word for it in the history; {@code unspecified} where none was given
-   * @param definite whether the error proves that the operation had no effect. What is not definite
-   *     is mostly {@code info}; a read that got no answer is {@code fail} although its error is not
+   * @param code the error's code in the history; {@code unspecified} if it has none
+   * @param definite whether the error proves that the operation had no effect. Indefinite errors
+   *     are usually {@code info}, but an unanswered read is {@code fail} even though its error is
+   *     indefinite
    */
   public record ErrorCount(String code, boolean definite, long count) {
 
-    /** Returns {@code errors} with those that are alike added up, the most frequent first. */
+    /** Merges the counts of equal errors, and returns them with the most frequent first. */
     static List<ErrorCount> sum(Collection<ErrorCount> errors) {
       Map<List<Object>, ErrorCount> sums = new LinkedHashMap<>();
       for (ErrorCount error : errors) {
@@ -99,19 +105,19 @@ public record RunStatistics(
   }
 
   /**
-   * Works out the figures of {@code history}.
+   * Computes the statistics of {@code history}.
    *
-   * @param history a run; one without phases is taken for one main phase
-   * @param expectedInterval after what time a process was expected to invoke again, for the
-   *     correction that {@link Latencies} explains; see {@link #expectedInterval}
+   * @param history a run's history; one without phases is treated as a single main phase
+   * @param expectedInterval the expected interval between a process's operations, for the
+   *     correction described in {@link Latencies}; see {@link #expectedInterval}
    */
   public static RunStatistics of(History history, Duration expectedInterval) {
     return new RunStatisticsReader(history, expectedInterval).read();
   }
 
   /**
-   * Returns after what time each of {@code concurrency} processes is expected to invoke again, when
-   * {@code perSecond} operations a second are dealt to them.
+   * Returns the expected interval between one process's operations, when {@code concurrency}
+   * processes share a rate of {@code perSecond} operations per second.
    */
   public static Duration expectedInterval(int concurrency, double perSecond) {
     if (concurrency < 1 || !(perSecond > 0)) {

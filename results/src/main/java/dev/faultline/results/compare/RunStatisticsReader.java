@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Works out {@link RunStatistics} from a history. */
+/** Computes {@link RunStatistics} from a history. */
 final class RunStatisticsReader {
 
   private static final List<String> FAMILIAR = List.of("read", "write", "cas", "txn");
@@ -41,22 +41,25 @@ final class RunStatisticsReader {
               (String f) -> FAMILIAR.contains(f) ? FAMILIAR.indexOf(f) : FAMILIAR.size())
           .thenComparing(Comparator.naturalOrder());
 
-  /** Two elections at etcd's standard timeout: a first one may be split. */
+  /**
+   * How long after a fault an outage is still attributed to it: two elections at etcd's default
+   * timeout, since the first may be a split vote.
+   */
   private static final long AFTERMATH_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final History history;
   private final Duration expectedInterval;
   private final FaultWindows faults;
 
-  /** The first event of the main phase, and the one after its last. */
+  /** The start of the main phase. {@code heal} marks its exclusive end. */
   private final Phase main;
 
   private final Phase heal;
 
-  /** When any fault was in place, whether or not its effect was seen. */
+  /** The intervals in which any fault was applied, whether or not it was effective. */
   private final IntervalSet applied = new IntervalSet();
 
-  /** When a fault of each kind was in place that had an effect, by first start. */
+  /** The intervals of effective faults by kind, in order of first occurrence. */
   private final SequencedMap<String, IntervalSet> effective = new LinkedHashMap<>();
 
   private final NavigableSet<Long> starts = new TreeSet<>();
@@ -81,7 +84,10 @@ final class RunStatisticsReader {
     }
   }
 
-  /** Returns a phase, which began with these unless the history tells. */
+  /**
+   * Returns the named phase, or a default that starts at {@code nanos} and {@code event} if the
+   * history has none.
+   */
   private Phase phase(String name, long nanos, int event) {
     return faults.phase(name).orElse(new Phase(name, nanos, event, new Json.Obj(Map.of())));
   }
@@ -120,7 +126,10 @@ final class RunStatisticsReader {
     return conditions;
   }
 
-  /** Counts the operations that touch {@code spans}, or those that do not. */
+  /**
+   * Computes the statistics of the operations that overlap {@code spans} or, if {@code within} is
+   * false, of those that do not.
+   */
   private ConditionStatistics count(List<Integer> invocations, IntervalSet spans, boolean within) {
     Latencies latencies = new Latencies();
     long okCompleted = 0;
@@ -130,7 +139,7 @@ final class RunStatisticsReader {
       int completion = history.counterpart(invocation);
       boolean ok = completion >= 0 && history.type(completion) == EventType.OK;
       long from = history.timeNanos(invocation);
-      // An operation without any answer counts as in flight until the phase ends.
+      // An operation that never completed counts as in flight until the phase ends.
       long to = completion < 0 ? heal.timeNanos() : history.timeNanos(completion);
       if (ok && isInMainPhase(completion) && spans.overlaps(to, to) == within) {
         okCompleted++;
@@ -170,7 +179,7 @@ final class RunStatisticsReader {
     return Optional.of(new ErrorCount(error == null ? "unspecified" : error.code(), definite, 1));
   }
 
-  /** Returns the times that clients went without the system around one fault. */
+  /** Computes the recovery and outage times of one fault. */
   private FaultRecovery recovery(Availability seen) {
     FaultWindow window = seen.window();
     return new FaultRecovery(
@@ -185,7 +194,7 @@ final class RunStatisticsReader {
         afterEnd.isPresent()
             ? Math.max(window.stopNanos() + afterEnd.getAsLong(), aftermathEnd(window))
             : Long.MAX_VALUE;
-    // Clients that work at a rate stop then; final operations begin only after the recovery.
+    // The regular load ends at the final phase, whose operations start only after recovery.
     int loadEnd = phase(Phase.FINAL, 0, history.size()).event();
     long lastNanos = heal.timeNanos();
     long outage = 0;
@@ -206,8 +215,8 @@ final class RunStatisticsReader {
   }
 
   /**
-   * Returns until when an outage that begins is put down to {@code fault}, which was removed: for
-   * the time of two elections, unless another fault begins before.
+   * Returns the time until which a new outage is attributed to the removed {@code fault}: two
+   * elections after its end, or the start of the next fault if that is earlier.
    */
   private long aftermathEnd(FaultWindow fault) {
     Long next = starts.higher(fault.stopNanos());
@@ -215,13 +224,10 @@ final class RunStatisticsReader {
     return next == null ? end : Math.min(next, end);
   }
 
-  /**
-   * The time that is covered by any of several stretches of a run, both ends included, in
-   * nanoseconds since the run began.
-   */
+  /** A union of closed time intervals, in nanoseconds since the run began. */
   static final class IntervalSet {
 
-    /** Beginning to end of stretches of which none touches another. */
+    /** Maps the start of each disjoint interval to its end. */
     private final NavigableMap<Long, Long> ends = new TreeMap<>();
 
     void add(long fromNanos, long toNanos) {
@@ -237,7 +243,7 @@ final class RunStatisticsReader {
       ends.put(from, to);
     }
 
-    /** Tells whether any moment between {@code fromNanos} and {@code toNanos} is covered. */
+    /** Reports whether any time between {@code fromNanos} and {@code toNanos} is covered. */
     boolean overlaps(long fromNanos, long toNanos) {
       Map.Entry<Long, Long> candidate = ends.floorEntry(toNanos);
       return candidate != null && candidate.getValue() >= fromNanos;

@@ -17,14 +17,15 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of a cluster said at {@code /metrics} of the memory, processor time and disk that
- * they took. A figure that no node offers is null, never 0.
+ * The memory, CPU and disk usage that a cluster's nodes reported at {@code /metrics}. A metric that
+ * no node exports is null, never 0.
  *
- * @param answers how many times a node answered; 0 if metrics were not asked for at all
- * @param leaderChanges how often the leader changed, as the node tells that saw most
- * @param walFsyncP99 the 99th percentile of the time of an fsync of the log, on the slowest node
- * @param memoryBytes the most memory that one node had at a time
- * @param former members of {@code compare.json} that earlier releases filled
+ * @param answers the number of responses; 0 if metrics were not collected
+ * @param leaderChanges the number of leader changes, according to the node that saw the most
+ * @param walFsyncP99 the 99th percentile of the write-ahead log's fsync latency, on the slowest
+ *     node
+ * @param memoryBytes the peak resident memory of any single node
+ * @param former obsolete members of {@code compare.json}, which earlier releases filled in
  */
 public record ServerMetrics(
     int answers,
@@ -36,7 +37,10 @@ public record ServerMetrics(
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Long memoryBytes,
     @JsonAnySetter @JsonAnyGetter Map<String, @Nullable Object> former) {
 
-  /** Programs that look for these find null, as where a system did not offer them. */
+  /**
+   * Obsolete members. They are still written as null, as if the system did not export them, for
+   * programs that read them.
+   */
   private static final List<String> FORMER =
       List.of(
           "malformedLines",
@@ -53,15 +57,15 @@ public record ServerMetrics(
           "alerts");
 
   /**
-   * A quantile of a histogram that only counts in buckets.
+   * A quantile estimated from a bucketed histogram.
    *
    * @param seconds the value, interpolated within its bucket as Prometheus' {@code
-   *     histogram_quantile} does; in the last bucket, which has no upper end, its lower end
-   * @param highSeconds the upper end of the bucket; null for the last one
+   *     histogram_quantile} does; for the unbounded last bucket, its lower bound
+   * @param highSeconds the upper bound of the bucket; null for the last one
    */
   public record Quantile(double seconds, double lowSeconds, @Nullable Double highSeconds) {
 
-    /** Returns this in words: {@code < 1.0 ms}, {@code ~14 ms}, {@code > 8.2 s}. */
+    /** Formats the estimate: {@code < 1.0 ms}, {@code ~14 ms}, {@code > 8.2 s}. */
     @Override
     public String toString() {
       boolean bounded = highSeconds != null && lowSeconds > 0;
@@ -89,16 +93,16 @@ public record ServerMetrics(
     this(answers, leaderChanges, walFsyncP99, fsyncs, written, processor, memory, Map.of());
   }
 
-  /** Returns what is known where no node was asked: nothing. */
+  /** Returns empty metrics, for a run in which none were collected. */
   public static ServerMetrics none() {
     return new ServerMetrics(0, null, null, null, null, null, null);
   }
 
   /**
-   * Returns the metrics of several nodes or runs: the sum, but the worst percentile and most
-   * memory.
+   * Aggregates the metrics of several nodes or runs. Counters are summed; the percentile and the
+   * memory are the maximum.
    *
-   * @param leaderChanges how their numbers of leader changes go together
+   * @param leaderChanges combines their numbers of leader changes
    */
   static ServerMetrics of(List<ServerMetrics> parts, LongBinaryOperator leaderChanges) {
     return new ServerMetrics(

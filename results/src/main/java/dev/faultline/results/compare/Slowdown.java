@@ -17,32 +17,32 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The factor by which one system was slower than another, by the rounds that both of them ran with
- * one seed and one plan.
+ * The factor by which one system was slower than a baseline, with its confidence interval. It is
+ * estimated from paired rounds, in which both ran with the same seed and fault plan.
  *
- * <p>Of each round one number counts, the ratio of the two systems, and of all rounds the geometric
- * mean of these ratios. Operations of one run are not independent of each other; rounds are. The
- * interval is the one that a t-test over the logarithms of the ratios leaves: few rounds, or rounds
- * that lie far apart, make it wide.
+ * <p>Each round contributes one sample, the ratio between the two systems, because rounds are
+ * independent and the operations of one run are not. The factor is the geometric mean of the
+ * ratios. The confidence interval comes from a t-test on their logarithms, so it is wide if there
+ * are few rounds or they vary a lot.
  *
- * <p>Three rounds say little of how unsteady a machine is, so that alone they could hardly ever
- * show that a system takes ten times as long. But it is known how unsteady machines are: the {@link
- * #KNOWN_VARIANCE} counts beside the rounds' own, as if {@link #KNOWN_ROUNDS} more had told it
- * (Smyth, <i>Linear models and empirical Bayes methods</i>, 2004, section 4). The narrower of both
- * intervals holds.
+ * <p>Three rounds give a poor estimate of the variance, and could rarely prove even a tenfold
+ * slowdown. The sample variance is therefore also pooled with a prior, {@link #KNOWN_VARIANCE},
+ * which is weighted like {@link #KNOWN_ROUNDS} additional rounds (Smyth, <i>Linear models and
+ * empirical Bayes methods</i>, 2004, section 4). The narrower of the two intervals is used.
  *
- * <p>Two things more keep chance from being taken for a difference. The more questions are put to
- * the same rounds, the more often chance answers one of them; so the 5 % in which a difference may
- * be named that is none are shared among all questions, and those that are answered leave their
- * share to the others (Holm, <i>A simple sequentially rejective multiple test procedure</i>, 1979).
- * And few rounds may agree by luck at one function while all others show how unsteady the machine
- * was; so no function counts as steadier than all are on average.
+ * <p>Two more measures guard against false positives. First, several comparisons are made on the
+ * same rounds, so the 5% significance level is divided among them, and each significant comparison
+ * passes its share to the others (Holm, <i>A simple sequentially rejective multiple test
+ * procedure</i>, 1979). Second, a few rounds may agree by luck for one function while the others
+ * show that the machine was noisy, so no comparison's variance is taken to be lower than the
+ * average of all.
  *
- * @param baseline the system that it is measured by
+ * @param baseline the system that it is compared with
  * @param of a function's name, for its median latency; or {@link #THROUGHPUT}
- * @param factor how many times slower, below 1 if the system was faster; null without any round
- * @param least the lower end of the interval; null with fewer than two rounds
- * @param most its upper end; null with fewer than two rounds
+ * @param factor how many times slower the system was, below 1 if it was faster; null if there are
+ *     no rounds
+ * @param least the lower bound of the confidence interval; null with fewer than two rounds
+ * @param most the upper bound; null with fewer than two rounds
  */
 public record Slowdown(
     String system,
@@ -53,42 +53,41 @@ public record Slowdown(
     @Nullable Double least,
     @Nullable Double most) {
 
-  /** What stands in {@link #of} for successes a second. */
+  /** The value of {@link #of} for successful operations per second. */
   public static final String THROUGHPUT = "throughput";
 
-  /** A smaller difference is not worth a word, however certain it is. */
+  /** The smallest factor that is reported as a difference, however significant. */
   static final double WORTH_TELLING = 1.1;
 
   /**
-   * How far rounds lie apart on busy machines, as the variance of the ratios' logarithms: a factor
-   * of 1.6 to either side. One server beside itself, while the machine did other work, varied by
-   * less.
+   * The prior variance of the ratios' logarithms on a busy machine, which corresponds to a factor
+   * of 1.6 in either direction. A server compared with itself on a loaded machine varied less.
    */
   private static final double KNOWN_VARIANCE = 0.25;
 
   private static final int KNOWN_ROUNDS = 4;
 
-  /** Rounds that hide a greater difference than this show nothing. */
+  /** If the smallest detectable factor exceeds this, the rounds are considered uninformative. */
   private static final double HOPELESS = 10;
 
   private static final double SIGNIFICANCE = 0.05;
   private static final int BISECTIONS = 200;
   private static final double MOST_T = 1e9;
 
-  /** The median of fewer successes in a round says little of it. */
+  /** The minimum number of successes for a round's measurement to be used. */
   private static final int FEWEST_SUCCESSES = 20;
 
   /**
-   * What is asked.
+   * One comparison to be tested, with its samples.
    *
-   * @param ratios how many times slower the system was in each round, each above 0
+   * @param ratios how many times slower the system was in each round; all are positive
    */
   record Question(String system, String baseline, String of, List<Double> ratios) {
 
     /**
-     * Returns the factor, and the interval that leaves out {@code significance}.
+     * Returns the factor, with a confidence interval at the level {@code 1 - significance}.
      *
-     * @param leastVariance what the {@link #variance} counts as at least
+     * @param leastVariance a lower bound for the {@link #variance}
      */
     Slowdown answer(double significance, double leastVariance) {
       int rounds = ratios.size();
@@ -115,9 +114,10 @@ public record Slowdown(
   }
 
   /**
-   * Returns how much slower each system but the first was, at each function and in throughput.
+   * Returns the slowdown of each system relative to the first, for each function and for
+   * throughput.
    *
-   * @param runs those that are evidence of speed
+   * @param runs the runs that are valid for comparing speed
    */
   static List<Slowdown> compare(Collection<String> systems, List<Judged> runs) {
     String baseline = systems.iterator().next();
@@ -138,8 +138,8 @@ public record Slowdown(
   }
 
   /**
-   * Returns how many times as much each system but the first took, by the {@linkplain RunFigure
-   * figures} of simulated runs.
+   * Returns the ratio of each system to the first, for each of the {@linkplain RunFigure figures}
+   * of simulated runs.
    */
   static List<Slowdown> compareFigures(Collection<String> systems, List<Judged> runs) {
     String baseline = systems.iterator().next();
@@ -178,7 +178,10 @@ public record Slowdown(
     return questions.stream().map(answers::get).toList();
   }
 
-  /** Returns how many times as long {@code system} took, in each round that tells. */
+  /**
+   * Returns the ratio of the time of {@code system} to the baseline's, for each round in which both
+   * were measured.
+   */
   private static List<Double> ratios(
       List<Judged> runs, String system, String baseline, ToDoubleFunction<Judged> time) {
     return runs.stream()
@@ -191,7 +194,10 @@ public record Slowdown(
         .toList();
   }
 
-  /** Returns the median latency of {@code f}; not a number if the run does not tell it. */
+  /**
+   * Returns the median latency of {@code f}, or NaN if the run has too few successes or the median
+   * is 0.
+   */
   private static double medianNanos(Judged run, String f) {
     var conditions = run.statistics().functions().getOrDefault(f, new LinkedHashMap<>());
     ConditionStatistics mainPhase = conditions.get(SystemStatistics.MAIN_PHASE);
@@ -219,24 +225,24 @@ public record Slowdown(
         / (ratios.size() - 1);
   }
 
-  /** Tells whether chance is no explanation for the difference, however small that is. */
+  /** Reports whether the difference is statistically significant, however small it is. */
   boolean excludesChance() {
     return least != null && most != null && (least > 1 || most < 1);
   }
 
-  /** Tells whether the system was slower, and chance is no explanation. */
+  /** Reports whether the system was significantly slower, by a factor of at least 1.1. */
   public boolean wasSlower() {
     return factor != null && least != null && least > 1 && factor >= WORTH_TELLING;
   }
 
-  /** Tells whether the system was faster, and chance is no explanation. */
+  /** Reports whether the system was significantly faster, by a factor of at least 1.1. */
   public boolean wasFaster() {
     return factor != null && most != null && most < 1 && 1 / factor >= WORTH_TELLING;
   }
 
   /**
-   * Returns about how many rounds it takes until chance no longer explains the difference, if it
-   * stays as it is; at least one more than there were.
+   * Estimates how many rounds are needed for the observed difference to become significant. The
+   * estimate is at least one more than the current number, up to a limit of 1,000.
    */
   int roundsToSettle() {
     if (factor == null || most == null || factor == 1) {
@@ -246,19 +252,19 @@ public record Slowdown(
     return (int) Math.min(1_000, Math.max(rounds + 1, Math.ceil(rounds * reach * reach)));
   }
 
-  /** Returns the least difference that these rounds could have shown, as a factor above 1. */
+  /** Returns the smallest difference that these rounds could have detected, as a factor above 1. */
   double resolution() {
     return least == null || most == null
         ? Double.POSITIVE_INFINITY
         : Math.max(WORTH_TELLING, Math.sqrt(most / least));
   }
 
-  /** Tells whether there were too few rounds, or too different ones, to show any difference. */
+  /** Reports whether the rounds were too few or too noisy to be informative. */
   boolean showsNothing() {
     return resolution() > HOPELESS;
   }
 
-  /** Returns the factor, and what the rounds leave possible: {@code 4.0 (3.1–5.2)}. */
+  /** Returns the factor and its confidence interval: {@code 4.0 (3.1–5.2)}. */
   @Override
   public String toString() {
     if (factor == null) {
@@ -276,8 +282,8 @@ public record Slowdown(
   }
 
   /**
-   * Returns the {@code t} between which and {@code -t} a value of Student's distribution lies with
-   * {@code probability}.
+   * Returns the two-sided critical value of Student's t-distribution: the {@code t} for which a
+   * value lies between {@code -t} and {@code t} with the given {@code probability}.
    */
   static double studentT(int degrees, double probability) {
     double low = 0;

@@ -11,31 +11,35 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits on how many times slower than the first system the others may be.
+ * Limits on how many times slower than the first system the others may be.
  *
- * @param most by function, {@link Slowdown#THROUGHPUT} included; what is not in it has no limit
+ * @param most the maximum slowdown factor, by function or {@link Slowdown#THROUGHPUT}; anything
+ *     else is unlimited
  */
 public record SlowdownLimits(Map<String, Double> most) {
 
-  /** No limit at all. */
+  /** No limits. */
   public static final SlowdownLimits NONE = new SlowdownLimits(Map.of());
 
-  /** What became of a limit. */
+  /** The result of checking a limit. */
   public enum LimitOutcome {
-    /** The system was not slower than that. */
+    /** The slowdown was within the limit. */
     KEPT,
-    /** It was, and chance does not explain that it was slower. */
+    /** The slowdown exceeded the limit, and is statistically significant. */
     MISSED,
-    /** It was, and chance may explain it; or no two rounds tell. */
+    /**
+     * The slowdown exceeded the limit but is not significant, fewer than two rounds were measured,
+     * or the machine was too busy to confirm that the limit was met.
+     */
     UNDECIDED
   }
 
   /**
-   * A limit and what became of it.
+   * A limit and the result of checking it for one system.
    *
    * @param of a function's name, or {@link Slowdown#THROUGHPUT}
-   * @param most how many times slower the system may be
-   * @param factor how many times slower it was; null if no round tells
+   * @param most the maximum allowed slowdown factor
+   * @param factor the measured slowdown factor; null if no round measured it
    */
   public record Row(
       String system, String of, double most, @Nullable Double factor, LimitOutcome outcome) {}
@@ -45,11 +49,10 @@ public record SlowdownLimits(Map<String, Double> most) {
   }
 
   /**
-   * Reads limits as users write them: {@code 1.5} for everything, {@code write=1.5} for one
-   * function or the throughput, or several of these with commas between, where the limit of one
-   * outranks that for everything.
+   * Parses a comma-separated list of limits. {@code 1.5} applies to everything, and {@code
+   * write=1.5} to one function or to the throughput. A specific limit overrides the general one.
    *
-   * @throws IllegalArgumentException if there is a word that cannot be understood; says which
+   * @throws IllegalArgumentException if an entry is invalid; the message says which
    */
   public static SlowdownLimits parse(String text, Collection<String> functions) {
     Map<String, Double> named = new LinkedHashMap<>();
@@ -101,9 +104,9 @@ public record SlowdownLimits(Map<String, Double> most) {
   }
 
   /**
-   * Returns what became of each limit, for each of {@code systems}.
+   * Checks every limit for each of {@code systems}.
    *
-   * @param busy whether the machine was too busy to show that a limit was kept
+   * @param busy whether the machine was too busy to confirm that a limit was met
    */
   List<Row> judge(List<String> systems, List<Slowdown> slowdowns, boolean busy) {
     List<Row> rows = new ArrayList<>();
@@ -120,8 +123,8 @@ public record SlowdownLimits(Map<String, Double> most) {
   }
 
   /**
-   * Returns what became of {@code limits} altogether. One that was missed is enough, also if others
-   * are undecided beside it.
+   * Returns the combined exit code of {@code limits}. A missed limit takes precedence over
+   * undecided ones.
    */
   static ExitCode exitCode(Collection<Row> limits) {
     List<LimitOutcome> outcomes = limits.stream().map(Row::outcome).toList();
@@ -131,8 +134,8 @@ public record SlowdownLimits(Map<String, Double> most) {
   }
 
   /**
-   * Returns about how many rounds would decide the limits that seem missed though chance may be
-   * why; empty if there are none, or a limit cannot be decided by more rounds.
+   * Estimates how many rounds would decide the limits that are exceeded without statistical
+   * significance. Returns empty if there are none, or if more rounds cannot decide some limit.
    */
   static OptionalInt roundsToSettle(Collection<Row> limits, List<Slowdown> slowdowns) {
     List<Row> open =

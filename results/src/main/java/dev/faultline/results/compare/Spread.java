@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A figure over several runs, and how far the runs lie apart.
+ * The minimum, median and maximum of a measurement over several runs.
  *
- * @param count how many runs told it, at least 1
- * @param median of an even number the mean of the two in the middle
+ * @param count the number of runs with a value, at least 1
+ * @param median the median; for an even count, the mean of the two middle values
  */
 public record Spread(int count, double min, double median, double max) {
 
@@ -27,7 +27,7 @@ public record Spread(int count, double min, double median, double max) {
         sorted.getLast());
   }
 
-  /** Returns median, least and greatest: {@code 398 (396–399)}. */
+  /** Formats the median, minimum and maximum: {@code 398 (396–399)}. */
   @Override
   public String toString() {
     return count == 1

@@ -19,16 +19,16 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /**
- * Systems side by side, under the same workload and the same faults: the content of {@code
- * compare.json}. Immutable. In the file every member is present; what is not known is null, and
- * members whose name ends in {@code Nanos} are nanoseconds.
+ * The content of {@code compare.json}: a comparison of systems under the same workload and faults.
+ * Immutable. The file contains every member, with null for unknown values. Members whose names end
+ * in {@code Nanos} are in nanoseconds.
  *
  * @param conclusion the results in sentences; the first one explains the verdict
- * @param systems in the order in which they first ran
+ * @param systems the systems, in the order in which they first ran
  * @param slowdowns how much slower each system was than the first; empty in files of older releases
- * @param limits what became of the limits; empty in files of older releases
- * @param figures how many times as much each system took as the first, by {@link RunFigure}; only
- *     of simulated systems
+ * @param limits the results of checking the slowdown limits; empty in files of older releases
+ * @param figures the ratio of each system to the first, by {@link RunFigure}; only for simulated
+ *     systems
  */
 public record SystemComparison(
     int version,
@@ -45,16 +45,16 @@ public record SystemComparison(
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
 
-  /** Stands between the values of a setting that differs from round to round. */
+  /** Separates the values of a setting that differs between rounds. */
   static final String OR = " / ";
 
-  /** What stands for a setting that a system does not tell. */
+  /** The value of a setting that a system does not report. */
   public static final String NOT_TOLD = "not told";
 
   /**
-   * One setting.
+   * One setting of the compared systems.
    *
-   * @param values what each system ran with; where its runs differ, all of it
+   * @param values each system's value; if its runs differ, all of their values
    */
   public record Setting(String name, Map<String, String> values, boolean same) {
 
@@ -65,10 +65,10 @@ public record SystemComparison(
   }
 
   /**
-   * Compares the systems of {@code runs} by the one that comes first. Rounds need not be complete:
-   * a comparison that was cut short compares what there is.
+   * Compares the systems in {@code runs}, with the first as the baseline. Rounds may be incomplete,
+   * so an interrupted comparison uses the runs that exist.
    *
-   * @throws IllegalArgumentException if there is no run
+   * @throws IllegalArgumentException if {@code runs} is empty
    */
   public static SystemComparison of(List<ComparedRun> runs, SlowdownLimits limits) {
     if (runs.isEmpty()) {
@@ -107,14 +107,17 @@ public record SystemComparison(
     return new SystemComparison(VERSION, conclusion, systems, settings, slowdowns, judged, figures);
   }
 
-  /** Simulated nodes take no time to compute or to write: how fast they are says nothing. */
+  /**
+   * Reports whether any run was simulated. Simulated nodes compute and write in zero time, so their
+   * speed is meaningless.
+   */
   private static boolean areSimulated(List<ComparedRun> runs) {
     return runs.stream().anyMatch(run -> run instanceof Judged one && one.summary().isSimulated());
   }
 
   /**
-   * Returns the one verdict of the whole comparison, which the exit code, the screen and the page
-   * have in common: the worst of all runs, and what became of the limits where each was valid.
+   * Returns the overall verdict, which the exit code, the screen and the page share. It is the
+   * worst result among all runs and slowdown limits.
    */
   public ExitCode verdict() {
     return verdict(systems, limits);
@@ -137,7 +140,10 @@ public record SystemComparison(
     return ExitCode.worst(codes);
   }
 
-  /** Returns about how many rounds would decide what is undecided; empty if more cannot help. */
+  /**
+   * Estimates how many rounds would decide the undecided limits. Returns empty if more rounds
+   * cannot help.
+   */
   public OptionalInt roundsToSettle() {
     return SlowdownLimits.roundsToSettle(limits(), slowdowns());
   }
@@ -151,11 +157,12 @@ public record SystemComparison(
       distinct.addAll(own);
       values.put(system, String.join(OR, own));
     });
-    boolean same = values.values().stream().distinct().count() == 1; // Rounds may differ alike.
+    // The value may vary between rounds, as long as it does so equally for all systems.
+    boolean same = values.values().stream().distinct().count() == 1;
     return new Setting(name, values, same && !distinct.contains(NOT_TOLD));
   }
 
-  /** Writes this to {@code file}, in one step. */
+  /** Writes this comparison to {@code file}, so that readers never see partial content. */
   public void write(Path file) throws IOException {
     JsonFiles.write(file, this);
   }

@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The statistics of one system over all of its rounds.
  *
- * @param description its name with version, cluster and links, as far as they are known
- * @param counterexample the first broken promise, in the order of rounds and checkers; null if none
- * @param conditions what clients got: in the main phase, outside of faults, during each kind
- * @param leaderChanges how often the leader changed in a run, as the harness saw; null if no run
- *     tells
- * @param alerts what earlier releases thought worth an alert; empty
- * @param functions what clients got of each function by itself, under each condition; empty in
- *     files of older releases
+ * @param description its name, with its version, kind of cluster and kind of links, if known
+ * @param counterexample the first violation, in the order of rounds and checkers; null if there is
+ *     none
+ * @param conditions the operation statistics for the whole main phase, the fault-free time, and
+ *     each kind of fault
+ * @param leaderChanges the number of leader changes per run, as observed by the harness; null if no
+ *     run recorded it
+ * @param alerts obsolete and empty; earlier releases stored alerts here
+ * @param functions the statistics of each function under each condition; empty in files of older
+ *     releases
  */
 public record SystemStatistics(
     String system,
@@ -40,21 +42,21 @@ public record SystemStatistics(
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<String, List<ConditionRow>> functions) {
 
-  /** The verdict of a run that could not be carried out. */
+  /** The verdict of a run that could not be started. */
   public static final String NOT_STARTED = "NOT STARTED";
 
-  /** The name of the condition that always holds. */
+  /** The name of the condition that covers the whole main phase. */
   public static final String MAIN_PHASE = "main phase";
 
-  /** The name of the condition that no fault is active. */
+  /** The name of the condition in which no fault is active. */
   public static final String OUTSIDE_FAULTS = "outside faults";
 
   /**
-   * One run.
+   * The result of one run.
    *
    * @param verdict {@code VALID}, {@code INVALID}, {@code UNKNOWN} or {@link #NOT_STARTED}
-   * @param reason why not VALID; null for VALID
-   * @param seed null if it was not started, as is the directory
+   * @param reason why the run is not VALID; null if it is
+   * @param seed the run's seed; like the directory, null if the run did not start
    */
   public record RunRow(
       int round,
@@ -63,21 +65,25 @@ public record SystemStatistics(
       @Nullable String seed,
       @Nullable String directory) {}
 
-  /** How many runs had which verdict of one checker. */
+  /** The number of runs per verdict, for one checker. */
   public record CheckRow(String checker, Map<String, Integer> verdicts) {}
 
-  /** A broken promise: who found it in which run, and what happened, in a sentence. */
+  /**
+   * A violation: its round, the checker that found it, a one-sentence description, and the run's
+   * directory.
+   */
   public record Counterexample(int round, String checker, String claim, String directory) {}
 
   /**
-   * What clients got under one condition, in all runs.
+   * The operation statistics under one condition, over all runs.
    *
-   * @param okPerSecond the throughput of successes in each run in which it held; null if in none
-   * @param answered how many of the {@code total} operations in flight in it were answered: {@code
-   *     ok}, or a refused compare-and-set
-   * @param raw the latencies of successes, as clients saw them
+   * @param okPerSecond the spread of throughput across the runs in which the condition occurred;
+   *     null if there are none
+   * @param answered how many of the {@code total} operations in flight under the condition got a
+   *     response: {@code ok}, or a compare-and-set that did not match
+   * @param raw the latencies of successful operations, as clients observed them
    * @param corrected the same, corrected for coordinated omission
-   * @param histogram the latencies as they were seen, whole, in HdrHistogram's encoding
+   * @param histogram the full distribution of raw latencies, in HdrHistogram's encoding
    */
   public record ConditionRow(
       String condition,
@@ -90,16 +96,19 @@ public record SystemStatistics(
       String histogram) {}
 
   /**
-   * The times around one kind of fault, over all of its windows in all runs.
+   * The recovery times for one kind of fault, over all of its occurrences in all runs.
    *
-   * @param afterEnd from a fault's end to the first success of an operation invoked after it
-   * @param afterStart from its start to the first success of an operation invoked after that
-   * @param outage the longest time without success, until the first one after its end
+   * @param afterEnd the time from a fault's end to the first success of an operation invoked after
+   *     it
+   * @param afterStart the time from a fault's start to the first success of an operation invoked
+   *     after it
+   * @param outage the longest gap between successes, from a fault's start until the system has
+   *     recovered from it
    */
   public record RecoveryRow(
       String fault, TimeSpread afterEnd, TimeSpread afterStart, TimeSpread outage) {}
 
-  /** Returns what clients got of function {@code f} under {@code condition}, if there is any. */
+  /** Returns the statistics of the function {@code f} under {@code condition}, if there are any. */
   public Optional<ConditionRow> function(String f, String condition) {
     return functions.getOrDefault(f, List.of()).stream()
         .filter(row -> row.condition().equals(condition))
@@ -111,17 +120,20 @@ public record SystemStatistics(
     return (int) runs.stream().filter(run -> run.verdict().equals(verdict)).count();
   }
 
-  /** Returns what clients got under {@code condition}; empty if it never held. */
+  /** Returns the statistics under {@code condition}, or empty if it never occurred. */
   public Optional<ConditionRow> condition(String condition) {
     return conditions.stream().filter(row -> row.condition().equals(condition)).findFirst();
   }
 
-  /** Returns the times around faults of kind {@code fault}; empty if none had an effect. */
+  /**
+   * Returns the recovery times for faults of the kind {@code fault}, or empty if none was
+   * effective.
+   */
   public Optional<RecoveryRow> recoveryFrom(String fault) {
     return recovery.stream().filter(row -> row.fault().equals(fault)).findFirst();
   }
 
-  /** Returns how all operations ended. */
+  /** Returns the outcome counts of all operations. */
   public OutcomeCounts allOperations() {
     return operations.values().stream().reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
   }

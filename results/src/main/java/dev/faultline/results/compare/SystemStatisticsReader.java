@@ -29,13 +29,14 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Works out {@link SystemStatistics} from the rounds of one system. */
+/** Computes {@link SystemStatistics} from the rounds of one system. */
 final class SystemStatisticsReader {
 
   private SystemStatisticsReader() {}
 
   /**
-   * Returns the statistics of {@code system}; times are those of runs that are evidence of speed.
+   * Returns the statistics of {@code system}. Timings use only the runs that are valid for
+   * comparing speed.
    */
   static SystemStatistics read(String system, List<ComparedRun> rounds, PunctualRounds punctual) {
     List<ComparedRun> runs =
@@ -120,7 +121,7 @@ final class SystemStatisticsReader {
     return null;
   }
 
-  /** Returns a row for each condition that held in any of several runs. */
+  /** Returns a row for each condition that occurred in any of {@code runs}. */
   private static List<ConditionRow> conditions(
       List<RunStatistics> runs,
       Function<RunStatistics, @Nullable SequencedMap<String, ConditionStatistics>> conditions) {

@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A time over several occasions, and how far those lie apart. The times are null if it never ended.
+ * The minimum, median and maximum of a duration, such as a recovery time, over several samples. The
+ * times are null if no sample finished.
  *
- * @param count on how many occasions it ended
- * @param never on how many it had not ended when the record did
+ * @param count the number of samples that finished
+ * @param never the number of samples that had not finished by the end of the history
  */
 public record TimeSpread(
     int count,
@@ -18,7 +19,10 @@ public record TimeSpread(
     @Nullable Long medianNanos,
     @Nullable Long maxNanos) {
 
-  /** Returns the spread of {@code nanos}, beside which it did not end on {@code never}. */
+  /**
+   * Returns the spread of the finished samples {@code nanos}, with {@code never} additional
+   * unfinished ones.
+   */
   public static TimeSpread of(Collection<Long> nanos, int never) {
     List<Long> sorted = nanos.stream().sorted().toList();
     int size = sorted.size();
@@ -30,12 +34,12 @@ public record TimeSpread(
     return new TimeSpread(size, never, sorted.getFirst(), low + (high - low) / 2, sorted.getLast());
   }
 
-  /** Returns how many occasions there were. */
+  /** Returns the total number of samples, finished or not. */
   public int occasions() {
     return count + never;
   }
 
-  /** Returns median, least, greatest and number: {@code 410 ms (12–912, n=6)}. */
+  /** Formats the median, minimum, maximum and number of samples: {@code 410 ms (12–912, n=6)}. */
   @Override
   public String toString() {
     if (minNanos == null || medianNanos == null || maxNanos == null) {

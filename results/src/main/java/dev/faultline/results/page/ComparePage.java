@@ -24,21 +24,24 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
 /**
- * The page {@code compare.html}: what follows from a comparison, and what it follows from. One
- * object writes it again after each run, and reads every run once. Not safe for use by several
- * threads.
+ * Writes {@code compare.html}, which shows a comparison's conclusion and the data behind it. One
+ * instance rewrites the page after each run, and reads each run's history only once. Not
+ * thread-safe.
  */
 public final class ComparePage {
 
   private static final List<String> SCRIPTS = List.of("elements.js", "compare.js");
 
-  /** One in a million: more is in no run. */
+  /**
+   * The highest index of a latency curve. It corresponds to one in a million, which is more than
+   * any run can resolve.
+   */
   private static final int MOST_TENTHS = 60;
 
-  /** Into how many bins a run is divided, so that it can be laid over another. */
+  /** The number of time bins into which a run is divided, so that runs can be overlaid. */
   private static final int BINS = 120;
 
-  /** All that the page tells. The scripts read it by these names; times are microseconds. */
+  /** The page's data. The scripts depend on these component names. Times are in microseconds. */
   private record Story(
       String verdict,
       List<String> sentences,
@@ -49,19 +52,19 @@ public final class ComparePage {
       List<Course> courses) {}
 
   /**
-   * The latencies of a system's successes.
+   * The latency distribution of a system's successful operations.
    *
-   * @param function of which function; empty for all together
-   * @param latencies of each tenth of a nine more, from the median's side to the slowest: the value
-   *     at place i is exceeded by one in 10^(i/10)
+   * @param function the function; empty for all functions together
+   * @param latencies the percentiles on a logarithmic scale, in ascending order: the value at index
+   *     i is exceeded by one operation in 10^(i/10)
    */
   private record Curve(String system, String function, String condition, List<Long> latencies) {}
 
   /**
-   * One run, from the beginning of its main phase.
+   * The time series of one run, from the start of its main phase.
    *
-   * @param ok successes that ended in each bin
-   * @param medians the median latency of its successes; -1 without any
+   * @param ok the number of successes that completed in each bin
+   * @param medians the median latency of the successes in each bin; -1 if there are none
    */
   private record Course(
       String system,
@@ -75,7 +78,9 @@ public final class ComparePage {
 
   public ComparePage() {}
 
-  /** Writes the page of {@code comparison}, whose runs lie below the directory of {@code file}. */
+  /**
+   * Writes the page of {@code comparison}, whose runs must be in {@code runs} next to {@code file}.
+   */
   public void write(Path file, SystemComparison comparison) throws IOException {
     List<Curve> curves = new ArrayList<>();
     List<Course> read = new ArrayList<>();
@@ -104,7 +109,7 @@ public final class ComparePage {
 
   private void course(Path file, String system, int round, String directory, List<Course> read)
       throws IOException {
-    // Its own directory may have moved since; the runs have moved with it.
+    // Resolve relative to the page, because the comparison's directory may have been moved.
     Path run = file.resolveSibling("runs").resolve(Path.of(directory).getFileName());
     Path history = run.resolve("history.ndjson");
     if (!courses.containsKey(run) && Files.exists(history)) {

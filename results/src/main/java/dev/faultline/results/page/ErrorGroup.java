@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Errors that clients met and that mean the same for an operation.
+ * A group of client errors with the same code, outcome and definiteness.
  *
- * @param messages what was said, without numbers; the first few that differ
+ * @param messages the first few distinct messages, with numbers elided
  */
 record ErrorGroup(
     String code,
@@ -26,10 +26,10 @@ record ErrorGroup(
     long from,
     long to) {
 
-  /** What differs from one message to the next although the error is the same. */
+  /** Matches the numbers and addresses that vary between messages of the same error. */
   private static final Pattern VARIES = Pattern.compile("\\d+([.:]\\d+)*");
 
-  /** What gRPC adds about the call: {@code [closed=[], open=[[remote_addr=…]]]}. */
+  /** Matches the call details that gRPC appends: {@code [closed=[], open=[[remote_addr=…]]]}. */
   private static final Pattern OF_THE_CALL = Pattern.compile("\\s*\\[\\w+=.*");
 
   private static final int MOST_MESSAGES = 4;

@@ -5,10 +5,16 @@ import dev.faultline.results.text.ResourceText;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes a page about many runs: one file without scripts, whose {@code main} is open. */
+/**
+ * Writes a self-contained HTML page without scripts, for overviews of many runs. After
+ * construction, its {@code main} element is open.
+ */
 public final class HtmlPage extends MarkupWriter {
 
-  /** Forbids everything but what stands in the page: a system may answer with markup. */
+  /**
+   * The Content Security Policy. It blocks scripts and external resources, because a system's
+   * responses may contain markup.
+   */
   private static final String POLICY =
       "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'";
 
@@ -23,7 +29,7 @@ public final class HtmlPage extends MarkupWriter {
     open("body").open("main");
   }
 
-  /** Writes the word of a verdict with its mark, so that nothing hangs on colour alone. */
+  /** Writes a verdict with its symbol, so that no information depends on colour alone. */
   public void verdict(String verdict) {
     String mark = verdict.equals("VALID") ? "✓" : verdict.equals("INVALID") ? "✕" : "?";
     String kind = mark.equals("?") ? "unknown" : verdict.toLowerCase(Locale.ROOT);
@@ -33,7 +39,7 @@ public final class HtmlPage extends MarkupWriter {
         .close();
   }
 
-  /** Writes a remark beneath what matters. */
+  /** Writes a de-emphasized note. */
   public void remark(String text) {
     leaf("p", text, "class", "soft");
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the node logs of a run and merges them on the run's clock. A line is placed by the UTC time
  * of day near its start. A line without one takes the time of the previous line.
  *
- * @param clock relates the clock on the wall, by which nodes log, to the run's
+ * @param clock relates the wall clock, which nodes use in their logs, to the run's clock
  */
 record NodeLogs(Path directory, WallReading clock) {
 
@@ -46,16 +46,16 @@ record NodeLogs(Path directory, WallReading clock) {
 
   private static final long UNTIMED = Long.MIN_VALUE;
 
-  /** A time further inside a line is something that the line is about. */
+  /** How far into a line to look for its timestamp. A later time is part of the message. */
   private static final int TIME_WITHIN = 60;
 
-  /** What is said of every line; warnings keep their level. */
+  /** Matches a routine log level and logger name, which are removed. Warnings keep their level. */
   private static final Pattern USUAL = Pattern.compile("^(INFO|DEBUG|TRACE)\\s+(\\S+ - )?");
 
-  /** Members of etcd's lines that say nothing of what happened. */
+  /** The fields of etcd's JSON log lines that are not appended to the message. */
   private static final List<String> ASIDE = List.of("level", "ts", "caller", "msg", "logger");
 
-  /** No sentence is as long; what is may be a dump of memory. */
+  /** The length at which messages are truncated. Anything longer may be a memory dump. */
   private static final int LONGEST = 4_000;
 
   /**
@@ -131,8 +131,9 @@ record NodeLogs(Path directory, WallReading clock) {
   }
 
   /**
-   * Returns {@code line} without the time, which stands beside it, and without the date and the
-   * number of a process before that. What says more, such as {@code level=info}, stays.
+   * Removes the timestamp from {@code line}, because the page shows it separately, along with a
+   * preceding date and process ID. A line with any other prefix, such as {@code level=info}, is
+   * unchanged.
    */
   private static String withoutTime(String line, Matcher time) {
     if (!BEFORE_TIME.matcher(line.substring(0, time.start())).matches()) {
@@ -142,7 +143,10 @@ record NodeLogs(Path directory, WallReading clock) {
     return line.substring(after.lookingAt() ? after.end() : time.end()).strip();
   }
 
-  /** Returns the run's time of a time of day, on whichever day brings it closest. */
+  /**
+   * Converts a UTC time of day to the run's clock, choosing the day that is closest to {@code
+   * nearNanos}.
+   */
   private long runNanos(LocalTime time, long nearNanos) {
     LocalTime near = clock.wallAt(nearNanos).atOffset(ZoneOffset.UTC).toLocalTime();
     long day = Duration.ofDays(1).toNanos();
@@ -150,7 +154,10 @@ record NodeLogs(Path directory, WallReading clock) {
     return nearNanos + (ahead > day / 2 ? ahead - day : ahead);
   }
 
-  /** Returns what {@code line} says, without the time with which it may begin. */
+  /**
+   * Returns the message of {@code line}, with JSON flattened, routine log levels removed, and its
+   * length limited.
+   */
   private static String words(String line) {
     String words = line.startsWith("{") ? ofJson(line) : USUAL.matcher(line).replaceFirst("");
     return words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "…";

@@ -21,24 +21,36 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of a history as columns of small numbers, which {@code operations.js} reads.
+ * Encodes the operations of a history as columns of small integers, which {@code operations.js}
+ * decodes.
  *
- * <p>An operation is a row, in the order of invocations. The columns follow one another: place in
- * the history and begin in microseconds, each as the difference from the row before; how long it
- * took in microseconds plus one, or 0 if it never ended; the outcome (0 ok, 1 answered though the
- * compared value was another one, 2 fail, 3 unknown); the numbers of its function, key, node and
- * error in {@link Names}; process; lane. A number has seven bits in each byte, lowest first, and
- * its sign in its lowest bit (zigzag). After them come the values as text, a line each.
+ * <p>Each operation is a row, in invocation order. The columns are written one after another:
+ *
+ * <ol>
+ *   <li>the position in the history, delta-encoded;
+ *   <li>the start time in microseconds, delta-encoded;
+ *   <li>the duration in microseconds plus one, or 0 if the operation never completed;
+ *   <li>the outcome: 0 for ok, 1 for a failed comparison, 2 for fail, and 3 for unknown;
+ *   <li>four columns with the indexes of the function, key, node and error in {@link Names};
+ *   <li>the process;
+ *   <li>the lane in the timeline.
+ * </ol>
+ *
+ * <p>Integers are zigzag-encoded varints: seven bits per byte, least significant first, with the
+ * sign in the lowest bit. The operations' values follow as text, one per line.
  */
 final class OperationColumns implements PageFile.Columns {
 
   private static final int LONG_VALUE = 400;
   private static final int SHORT_VALUE = 60;
 
-  /** More operations than this get {@link #SHORT_VALUE}s, or transactions would fill the page. */
+  /**
+   * Histories with more operations than this truncate values at {@link #SHORT_VALUE}, so that
+   * transactions do not bloat the page.
+   */
   private static final int MANY = 100_000;
 
-  /** The words that the columns have numbers for. */
+  /** The string tables that the columns index into. */
   record Names(
       int count,
       List<String> functions,
@@ -53,7 +65,7 @@ final class OperationColumns implements PageFile.Columns {
   private final Dictionary nodes = new Dictionary();
   private final Dictionary errors = new Dictionary();
 
-  /** Numbers for words, in the order in which they were first seen; 0 is no word. */
+  /** Assigns indexes to strings in order of first use. Index 0 means none. */
   private static final class Dictionary {
 
     private final Map<String, Integer> numbers = new LinkedHashMap<>(Map.of("", 0));
@@ -159,9 +171,9 @@ final class OperationColumns implements PageFile.Columns {
   }
 
   /**
-   * Returns the lane of each operation, counted from 0. A process that does not know what became of
-   * its operation never comes back, and the client goes on as another process; in a picture that is
-   * still one client.
+   * Returns the timeline lane of each operation, from 0. After an indeterminate outcome, a process
+   * is retired and its client continues as a new process. The lane is reused, so that the timeline
+   * still shows one client.
    */
   private int[] lanes() {
     Map<Integer, Integer> lanes = new HashMap<>();

@@ -22,10 +22,11 @@ import java.util.zip.GZIPOutputStream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A page in one file: template, style, scripts and data.
+ * A self-contained HTML page, made of a template, a stylesheet, scripts and data.
  *
- * @param words what it says where scripts are forbidden, as on many CI servers
- * @param columns what its scripts find as {@code columns}, beside the story
+ * @param words the fallback text that is shown if scripts are blocked, as on many CI servers
+ * @param columns the binary data that the scripts access as {@code columns}, in addition to the
+ *     JSON data in {@code story}
  */
 record PageFile(String title, String words, List<String> scripts, Object story, Columns columns) {
 
@@ -35,14 +36,17 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
   private static final String POLICY_START =
       "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-";
 
-  /** Data that is too much for JSON. */
+  /** Binary data that is too large for JSON. */
   @FunctionalInterface
   interface Columns {
 
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Writes the page to {@code file}, in one step: a reader sees the old page or the new. */
+  /**
+   * Writes the page to {@code file} through a temporary file, so that readers never see partial
+   * content.
+   */
   void write(Path file) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + ".tmp");
     String template = resource("page.html");
@@ -87,7 +91,10 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
     out.write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes gzip in Base64, in which no text can end the element that holds it. */
+  /**
+   * Writes {@code data} gzipped and in Base64, which cannot contain text that would close the
+   * enclosing element.
+   */
   private static void packed(Columns data, OutputStream out) throws IOException {
     OutputStream kept =
         new FilterOutputStream(out) {
@@ -98,7 +105,7 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
 
           @Override
           public void close() {
-            // The page goes on.
+            // Keep the page's stream open.
           }
         };
     try (OutputStream zip =
@@ -111,7 +118,7 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
     return scripts.stream().map(PageFile::resource).collect(Collectors.joining());
   }
 
-  /** Returns what allows this script, and no other, to run. */
+  /** Returns the Content Security Policy hash that allows only this script to run. */
   private static String hash(String script) {
     try {
       byte[] digest =

@@ -34,10 +34,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The page {@code report.html}: the verdict, what proves it, then the whole run. */
+/** Writes {@code report.html}, which shows the verdict, its evidence, and then the whole run. */
 public final class RunPage {
 
-  /** More violations than this repeat each other. */
+  /** The maximum number of violations shown. Further ones tend to be repetitions. */
   private static final int MOST_VIOLATIONS = 8;
 
   private static final int MAX_LOG_LINES = 5_000;
@@ -45,7 +45,10 @@ public final class RunPage {
   /** Campaigns keep many reports of valid runs, whose logs are rarely read. */
   private static final int MAX_LOG_LINES_IF_VALID = 1_000;
 
-  /** A step of a story, {@code " 1.234 s n1 leads in term 2"}, which may go on in more lines. */
+  /**
+   * Matches one step of an annotated trace, such as {@code " 1.234 s n1 leads in term 2"}, with any
+   * continuation lines.
+   */
   private static final Pattern STEP =
       Pattern.compile("(?m)^ *(-?[\\d.]+) s  (\\S.*(?:\\n {13}.*)*)");
 
@@ -65,7 +68,8 @@ public final class RunPage {
 
   /** Writes the page of {@code run} to {@code file}. */
   public static void write(Path file, FinishedRun run) throws IOException {
-    // Runs that did not record their clock counted from when they began, to a fifth of a second.
+    // Without a recorded clock reading, use the run's start time, which is accurate to about 200
+    // ms.
     WallReading clock =
         Objects.requireNonNullElseGet(
             run.summary().clock(), () -> new WallReading(run.summary().started(), 0));
@@ -80,8 +84,8 @@ public final class RunPage {
   }
 
   /**
-   * Writes the page of a history that no run of ours recorded, as a run of which nothing else is
-   * known.
+   * Writes the page for a history that Faultline did not record, without any other information
+   * about the run.
    *
    * @throws StoredResultsException if {@code file} exists and is not a report
    */
@@ -110,8 +114,8 @@ public final class RunPage {
   /**
    * Writes a page.
    *
-   * @param words what the page says where scripts are forbidden
-   * @param logs what its nodes logged; empty if nothing is known of the run
+   * @param words the fallback text that is shown if scripts are blocked
+   * @param logs the nodes' logs; empty for a history that Faultline did not record
    */
   private static void write(
       Path file,
@@ -204,15 +208,15 @@ public final class RunPage {
         .toList();
   }
 
-  /** Chooses what the page tells of broken promises. */
+  /** Converts findings into the page's descriptions of violations. */
   private record Violations(History history, OperationColumns columns) {
 
-    /** More operations than this are no picture any more. */
+    /** The maximum number of operations in a violation's diagram. */
     private static final int MOST_PROOF = 16;
 
     private static final int MOST_LINES = 60;
 
-    /** Returns what is told of {@code finding}, which is one of {@code result}. */
+    /** Returns the description of {@code finding}, which belongs to {@code result}. */
     RunStory.Violation tell(CheckResult result, Finding finding) {
       List<Integer> all =
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
@@ -233,7 +237,7 @@ public final class RunPage {
           markerMicros(finding, last));
     }
 
-    /** Returns where an operation was answered; -1 if its outcome is not known. */
+    /** Returns the index of an operation's completion, or -1 if its outcome is unknown. */
     private int end(int invocation) {
       int end = history.counterpart(invocation);
       return end < 0 || history.type(end) == EventType.INFO ? -1 : end;
@@ -272,9 +276,9 @@ public final class RunPage {
     }
 
     /**
-     * Returns the write that {@code read} should have seen, if the proof is of the most frequent
-     * kind: a register was written, and written again, and a read that began after the second
-     * answer returned what was there before it.
+     * Returns the write that {@code read} should have seen, if the violation is a stale read, the
+     * most common kind: a register was overwritten, and a read that began after that write had
+     * completed returned an older value.
      */
     private Optional<Integer> missedBy(int read, List<Integer> proof) {
       if (!isOk(read) || !history.f(read).equals("read")) {

@@ -9,17 +9,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the page tells of a run beside its operations, which are {@link OperationColumns}. The
- * scripts read it by these names. Times are microseconds of the run's clock; an operation is named
- * by its row in the columns.
+ * The data of a run's report, apart from its operations, which are in {@link OperationColumns}. The
+ * scripts depend on these component names. Times are in microseconds on the run's clock, and an
+ * operation is identified by its row in the columns.
  *
- * @param foreign whether another program recorded the history, and nothing is known of the run
- * @param advice what to do about a verdict of UNKNOWN; empty for others
- * @param zero what the clock on the wall showed at time 0, in microseconds since 1970; null if it
- *     is not known
- * @param roughly whether that is known to a fifth of a second only, as of runs of older releases
- * @param violations what broke a promise, the most telling first
- * @param steps what led to the finding, step by step; empty unless it was shrunk
+ * @param foreign whether another program recorded the history, so that nothing else is known about
+ *     the run
+ * @param advice the suggested next steps for an UNKNOWN verdict; otherwise empty
+ * @param zero the wall-clock time at time 0, in microseconds since 1970; null if unknown
+ * @param roughly whether {@code zero} is only accurate to about 200 ms, as in runs of older
+ *     releases
+ * @param violations the violations, the most important first
+ * @param steps the annotated trace that leads to the finding; empty unless the run was shrunk
  */
 record RunStory(
     RunSummary run,
@@ -45,7 +46,7 @@ record RunStory(
   /**
    * One fault.
    *
-   * @param shape which of its kind, such as {@code isolate-leader}; may be empty
+   * @param shape the fault's variant, such as {@code isolate-leader}; may be empty
    * @param ended describes its end, such as {@code n1 restarted}
    * @param to when it was removed; null if it was not
    * @param effect {@code effective}, {@code ineffective}, {@code skipped} or {@code pending}
@@ -76,8 +77,8 @@ record RunStory(
   }
 
   /**
-   * A node that was seen to lead, until it no longer claimed to or was killed; null if neither
-   * happened. Two may do so at a time, in different terms.
+   * A period in which a node was observed to be leader. {@code to} is null if the period did not
+   * end. Periods of different terms may overlap.
    */
   record Lead(String node, long term, long from, @Nullable Long to) {}
 
@@ -86,13 +87,12 @@ record RunStory(
   record Moment(String name, long at) {}
 
   /**
-   * A broken promise.
+   * A violation and its evidence.
    *
-   * @param key the key that it is about; null if it is about several or none
+   * @param key the affected key; null if there are several or none
    * @param last the operation with the impossible result; null if there is none
-   * @param newest the write after whose answer no read may return what {@code last} did; null if
-   *     the proof is of another kind
-   * @param cycles pictures of cycles of transactions, as SVG in Base64
+   * @param newest the write that {@code last} missed, if it is a stale read; otherwise null
+   * @param cycles diagrams of dependency cycles between transactions, as Base64-encoded SVG
    * @param at where the timeline marks the violation; null if the history has no times
    */
   record Violation(

@@ -1,17 +1,19 @@
 /**
- * The pages that people look at: {@code report.html} of one run and {@code compare.html} of a
- * comparison. Each is a single file that opens from disk and asks for nothing else.
+ * The HTML reports: {@code report.html} for a run, and {@code compare.html} for a comparison. Each
+ * is a single self-contained file that can be opened from disk.
  *
- * <p>A {@link dev.faultline.results.page.PageFile} holds a template, a style and scripts, which lie
- * beside this package as resources, and the data that the scripts draw. Java decides what is to be
- * told, as records such as {@link dev.faultline.results.page.RunStory}; the scripts decide where it
- * stands. Operations travel as compressed columns ({@link
- * dev.faultline.results.page.OperationColumns}), so that a million of them open at once.
+ * <p>A {@link dev.faultline.results.page.PageFile} combines a template, a stylesheet and scripts,
+ * which are resources of this package, with the data that the scripts render. Java determines the
+ * content, as records such as {@link dev.faultline.results.page.RunStory}, and the scripts
+ * determine the layout. Operations are stored as compressed columns ({@link
+ * dev.faultline.results.page.OperationColumns}), so that a page with a million of them opens
+ * quickly.
  *
- * <p>What a system answered stays text: scripts make every element by its name and put words into
- * text nodes, and the page's policy runs no other script and opens no connection.
+ * <p>Output of the system under test is never interpreted as markup. The scripts create every
+ * element by name and put strings into text nodes, and the page's Content Security Policy blocks
+ * all other scripts and all connections.
  *
- * <p>{@code RunPageIT} and {@code ComparePageIT} hold it.
+ * <p>Tested by {@code RunPageIT} and {@code ComparePageIT}.
  */
 @NullMarked
 package dev.faultline.results.page;

@@ -3,10 +3,10 @@ package dev.faultline.results.text;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognises a full disk in what a system says of a write that failed. */
+/** Recognizes error messages that indicate a full disk. */
 public final class FullDisk {
 
-  /** What to do about it. */
+  /** The advice shown for a full disk. */
   public static final String REMEDY = "Free space, or keep runs elsewhere with --out.";
 
   private static final String NAME = "the disk is full";
@@ -17,12 +17,15 @@ public final class FullDisk {
 
   private FullDisk() {}
 
-  /** Tells whether {@code text} is about a full disk. */
+  /** Reports whether {@code text} indicates a full disk. */
   public static boolean isIn(@Nullable String text) {
     return text != null && SIGN.matcher(text).find();
   }
 
-  /** Returns {@code text}, which calls a full disk that if it is about one. */
+  /**
+   * Prefixes {@code text} with "the disk is full" if it indicates a full disk, and does not already
+   * start that way.
+   */
   public static String named(String text) {
     return isIn(text) && !text.startsWith(NAME) ? NAME + ": " + text : text;
   }

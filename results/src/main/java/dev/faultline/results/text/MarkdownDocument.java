@@ -2,7 +2,7 @@ package dev.faultline.results.text;
 
 import java.util.List;
 
-/** Writes a document in GitHub's Markdown, in which text stays text. */
+/** Builds a GitHub Markdown document, escaping text so that it is not interpreted as markup. */
 public final class MarkdownDocument {
 
   private final StringBuilder text = new StringBuilder();
@@ -26,7 +26,7 @@ public final class MarkdownDocument {
     text.append("\n" + cell(label) + ": [" + cell(path) + "](" + target + ")\n");
   }
 
-  /** Adds a table with these heads of columns. */
+  /** Adds a table with the column headers {@code head}. */
   public void table(List<String> head, List<List<String>> rows) {
     text.append("\n").append(tableOf(head, rows));
   }
@@ -47,13 +47,16 @@ public final class MarkdownDocument {
     return ControlCharacters.escape(text.toString());
   }
 
-  /** Returns {@code text} so that it is text, not markup, and stays in its cell. */
+  /**
+   * Escapes Markdown syntax in {@code text} and collapses whitespace, so that it is safe in a table
+   * cell.
+   */
   public static String cell(String text) {
     return ControlCharacters.escape(text.replaceAll("\\s+", " "))
         .replaceAll("([\\\\`*_{}\\[\\]<>#|~])", "\\\\$1");
   }
 
-  /** Returns a table, ending in a line end. */
+  /** Returns a table, ending in a newline. */
   public static String tableOf(List<String> head, List<List<String>> rows) {
     StringBuilder table = new StringBuilder(row(head));
     table.append("|").append("---|".repeat(head.size())).append("\n");
@@ -61,7 +64,7 @@ public final class MarkdownDocument {
     return table.toString();
   }
 
-  /** Returns a row of a table, ending in a line end; all of its cells are text. */
+  /** Returns a table row with escaped cells, ending in a newline. */
   public static String row(List<String> cells) {
     return "| " + String.join(" | ", cells.stream().map(MarkdownDocument::cell).toList()) + " |\n";
   }

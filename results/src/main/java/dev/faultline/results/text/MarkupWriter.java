@@ -8,19 +8,25 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Writes XML or HTML in which text is always text. Attributes are given as names and values in
- * turn. Not safe for use by several threads.
+ * Writes XML or HTML, escaping all text. Attributes are passed as alternating names and values. Not
+ * thread-safe.
  */
 public class MarkupWriter {
 
-  /** What XML 1.0 cannot hold, even escaped: control characters and lone surrogates. */
+  /**
+   * Characters that XML 1.0 does not allow even when escaped: control characters and lone
+   * surrogates.
+   */
   private static final Pattern ILLEGAL =
       Pattern.compile("[^\\t\\n\\r\\x{20}-\\x{D7FF}\\x{E000}-\\x{FFFD}\\x{10000}-\\x{10FFFF}]");
 
   private final StringBuilder written = new StringBuilder();
   private final Deque<String> open = new ArrayDeque<>();
 
-  /** What ends the tag that was begun last, while it can still have attributes; else empty. */
+  /**
+   * The pending terminator of the current start tag while attributes can still be added; otherwise
+   * empty.
+   */
   private String endOfTag = "";
 
   /** Begins a document with {@code prologue}, such as {@code <!doctype html>}. */
@@ -28,13 +34,13 @@ public class MarkupWriter {
     written.append(prologue).append("\n");
   }
 
-  /** Begins an element. */
+  /** Opens an element. */
   public final MarkupWriter open(String element, Object... attributes) {
     open.push(element);
     return tag(element, ">", attributes);
   }
 
-  /** Writes an element that can hold nothing, such as {@code meta}, or a shape of SVG. */
+  /** Writes a self-closing element, such as {@code meta} or an SVG shape. */
   public final MarkupWriter empty(String element, Object... attributes) {
     return tag(element, "/>", attributes);
   }
@@ -51,7 +57,7 @@ public class MarkupWriter {
     return written;
   }
 
-  /** Ends the element that was begun last. */
+  /** Closes the innermost open element. */
   public final MarkupWriter close() {
     endTag().append("</").append(open.pop()).append(">");
     return this;
@@ -62,7 +68,7 @@ public class MarkupWriter {
     return this;
   }
 
-  /** Writes an element that holds nothing but {@code text}. */
+  /** Writes an element that contains only {@code text}. */
   public final MarkupWriter leaf(String element, String text, Object... attributes) {
     return open(element, attributes).text(text).close();
   }
@@ -72,7 +78,10 @@ public class MarkupWriter {
     return leaf("a", text, "href", address);
   }
 
-  /** Writes more attributes of the element that was begun last, before anything in it. */
+  /**
+   * Adds attributes to the most recently started element. Must be called before any of its content
+   * is written.
+   */
   public final MarkupWriter attributes(Object... attributes) {
     for (int i = 0; i < attributes.length; i += 2) {
       String value =
@@ -92,7 +101,7 @@ public class MarkupWriter {
     return endTag() + "\n";
   }
 
-  /** Returns {@code text} as it has to stand between two tags, or in an attribute. */
+  /** Escapes {@code text} for use as element content or an attribute value. */
   public static String escaped(String text) {
     return ILLEGAL
         .matcher(text)
@@ -103,7 +112,7 @@ public class MarkupWriter {
         .replace("\"", "&quot;");
   }
 
-  /** Returns {@code text} as a part of an address; slashes stay as they are. */
+  /** Percent-encodes {@code text} for use in a URL, preserving slashes. */
   public static String address(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }

@@ -5,39 +5,39 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Numbers, times and sizes as a person reads them, in any locale alike. */
+/** Formats numbers, times and sizes for people, independently of the locale. */
 public final class NumberText {
 
   private static final double NANOS_IN_SECOND = 1e9;
 
   private NumberText() {}
 
-  /** Returns {@code number} with its thousands set apart: {@code 24,118}. */
+  /** Formats {@code number} with thousands separators: {@code 24,118}. */
   public static String count(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
-  /** Returns {@code number} of {@code noun}: {@code 1 kill}, {@code 3 kills}. */
+  /** Formats a count with its noun, in singular or plural: {@code 1 kill}, {@code 3 kills}. */
   public static String count(long number, String noun) {
     return Counted.of(number, noun);
   }
 
-  /** Returns {@code number} with one decimal below 10, and without from there on. */
+  /** Formats {@code number} with one decimal place if it is below 10, and otherwise with none. */
   public static String rounded(double number) {
     return String.format(Locale.ROOT, number < 10 ? "%.1f" : "%,.0f", number);
   }
 
-  /** Returns a moment of a run in seconds, to the millisecond: {@code 12.402}. */
+  /** Formats a time as seconds with millisecond precision and no unit: {@code 12.402}. */
   public static String seconds(long nanos) {
     return String.format(Locale.ROOT, "%.3f", nanos / NANOS_IN_SECOND);
   }
 
-  /** Returns a moment of a run to the tenth of a second, with its unit: {@code 54.2 s}. */
+  /** Formats a time as seconds with one decimal place and the unit: {@code 54.2 s}. */
   public static String roundedSeconds(long nanos) {
     return String.format(Locale.ROOT, "%.1f s", nanos / NANOS_IN_SECOND);
   }
 
-  /** Returns a stretch of time, to two or three digits: {@code 14 ms}, {@code 1.9 s}. */
+  /** Formats a duration with two or three digits: {@code 14 ms}, {@code 1.9 s}. */
   public static String duration(long nanos) {
     double seconds = nanos / NANOS_IN_SECOND;
     if (seconds >= 60) {
@@ -53,7 +53,7 @@ public final class NumberText {
     return nanos == 0 ? "0 ms" : String.format(Locale.ROOT, "%.1f ms", nanos / 1e6);
   }
 
-  /** Returns a number of bytes to two or three digits: {@code 245 MB}, {@code 1.4 GB}. */
+  /** Formats a size with two or three digits, in decimal units: {@code 245 MB}, {@code 1.4 GB}. */
   public static String bytes(long bytes) {
     String unit = "kB";
     double size = bytes / 1e3;

@@ -5,12 +5,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Texts that lie beside our classes. */
+/** Reads text resources from the class path. */
 public final class ResourceText {
 
   private ResourceText() {}
 
-  /** Returns the text of the file {@code name} that lies beside {@code neighbour}. */
+  /**
+   * Returns the content of the UTF-8 resource {@code name}, resolved relative to the class {@code
+   * neighbour}.
+   */
   public static String beside(Class<?> neighbour, String name) {
     try (InputStream in = neighbour.getResourceAsStream(name)) {
       return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8);

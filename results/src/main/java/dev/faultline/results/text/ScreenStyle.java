@@ -4,21 +4,22 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The look of a screen: how wide its lines are, and whether verdicts are coloured.
+ * The layout settings for terminal output: its size, and whether verdicts are coloured.
  *
- * @param width how many columns there are; commands and paths alone may be longer, to be copied
+ * @param width the number of columns; only commands and paths may be longer, so that they can be
+ *     copied
  * @param height how many rows of output are assumed to stay visible
  */
 public record ScreenStyle(int width, int height, boolean colour) {
 
-  /** The style of text that is kept in files. */
+  /** The style of text that is stored in files. */
   public static final ScreenStyle STORED =
       new ScreenStyle(ScreenText.WIDTH, Integer.MAX_VALUE, false);
 
   /** The 24 rows of a small terminal, less room for the prompt and for a few closing notes. */
   private static final int TERMINAL_HEIGHT = 19;
 
-  /** Less than this is no width to read tables in; a terminal breaks their lines by itself then. */
+  /** The minimum width at which tables are readable. A narrower terminal wraps the lines itself. */
   private static final int LEAST_WIDTH = 40;
 
   private static final Pattern WORD =
@@ -35,17 +36,20 @@ public record ScreenStyle(int width, int height, boolean colour) {
     this(width, TERMINAL_HEIGHT, colour);
   }
 
-  /** Returns {@code text} after {@code lead}, as {@link ScreenText#wrap(String, String)} does. */
+  /**
+   * Wraps {@code text} after the prefix {@code lead} to this style's width; see {@link
+   * ScreenText#wrap(String, String)}.
+   */
   public List<String> wrap(String lead, String text) {
     return ScreenText.wrap(lead, text, width);
   }
 
-  /** Returns a line that keeps its blanks, in several lines if it does not fit into one. */
+  /** Breaks {@code line} to fit this style's width, preserving its internal spacing. */
   public List<String> fold(String line) {
     return ScreenText.fold(line, width);
   }
 
-  /** Returns {@code text} with the words of verdicts coloured, if they are to be. */
+  /** Returns {@code text} with its verdict words coloured, if colour is enabled. */
   public String paint(String text) {
     return colour
         ? WORD.matcher(text).replaceAll(word -> code(word.group()) + word.group() + RESET)

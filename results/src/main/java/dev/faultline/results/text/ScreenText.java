@@ -7,21 +7,21 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Sentences in lines that fit on a screen. */
+/** Wraps and aligns text for terminal output. */
 public final class ScreenText {
 
-  /** The width of text that is kept in files; a terminal has its own. */
+  /** The line width of text that is stored in files. Terminal output uses the terminal's width. */
   public static final int WIDTH = 100;
 
   private static final Pattern WORDS = Pattern.compile("\\s+");
 
-  /** Stands for a space at which no line ends. Not white space to {@link #WORDS}. */
+  /** The non-breaking space. {@link #WORDS} does not treat it as whitespace. */
   private static final char NO_BREAK = '\u00a0';
 
-  /** What a line goes on behind, in the lines beneath it. */
+  /** The indentation of continuation lines. */
   private static final String BENEATH = "        ";
 
-  /** All characters before the first combining mark are as wide as an {@code a}. */
+  /** The first combining mark. All characters below it are one column wide. */
   private static final int FIRST_MARK = 0x300;
 
   private static final Pattern WIDE =
@@ -29,20 +29,23 @@ public final class ScreenText {
           "[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsHangul}\\p{IsEmoji_Presentation}"
               + "\\u3000-\\u303e\\uff01-\\uff60\\uffe0-\\uffe6]");
 
-  /** The first numbers of a list, and those after them. */
+  /** Matches a long list of numbers, capturing the first five and the rest. */
   private static final Pattern LONG_LIST =
       Pattern.compile("((?:-?\\d+, ?){5}+)((?:-?\\d+, ?){4,}+-?\\d+)");
 
   private ScreenText() {}
 
-  /** Returns {@code sentence} with the first few numbers of each long list: what to look for. */
+  /**
+   * Abbreviates each long list of numbers in {@code sentence} to its first five and a count of the
+   * rest.
+   */
   public static String withoutLongLists(String sentence) {
     return LONG_LIST
         .matcher(sentence)
         .replaceAll(list -> list.group(1) + "… " + list.group(2).split(",").length + " more");
   }
 
-  /** Returns {@code words} as a part of a sentence: {@code kill, pause and slow}. */
+  /** Joins {@code words} as an English list: {@code kill, pause and slow}. */
   public static String listed(List<String> words) {
     int last = words.size() - 1;
     return last < 1
@@ -50,30 +53,32 @@ public final class ScreenText {
         : String.join(", ", words.subList(0, last)) + " and " + words.get(last);
   }
 
-  /** Returns {@code text} so that {@link #wrap} keeps it on one line. */
+  /**
+   * Replaces spaces with non-breaking ones, so that {@link #wrap} keeps {@code text} on one line.
+   */
   public static String unbroken(String text) {
     return text.replace(' ', NO_BREAK);
   }
 
-  /** Returns {@code text} as it is meant, without the marks of {@link #unbroken}. */
+  /** Reverses {@link #unbroken}, replacing non-breaking spaces with ordinary ones. */
   public static String plain(String text) {
     return text.replace(NO_BREAK, ' ');
   }
 
   /**
-   * Returns {@code lead} followed by {@code text}, in lines of up to {@code width} characters; the
-   * later ones stand under the text. A word that is longer than a line stays whole.
+   * Wraps {@code text} to {@code width} columns. The first line starts with {@code lead}, and the
+   * others are indented by its length. A word that is longer than a line is not split.
    */
   public static List<String> wrap(String lead, String text, int width) {
     return lines(lead, text, width, false);
   }
 
-  /** Returns {@code lead} followed by {@code text}, in lines for a file. */
+  /** Wraps {@code text} after the prefix {@code lead}, at the width used for files. */
   public static List<String> wrap(String lead, String text) {
     return wrap(lead, text, WIDTH);
   }
 
-  /** Returns {@code text} in lines of up to {@code width} characters, cutting longer words. */
+  /** Wraps {@code text} to {@code width} characters, splitting words that are too long. */
   static List<String> cut(String text, int width) {
     return lines("", text, width, true);
   }
@@ -104,7 +109,10 @@ public final class ScreenText {
     return lines;
   }
 
-  /** Returns the words of {@code text}; what is to stay together does so if a line has room. */
+  /**
+   * Splits {@code text} into words. Words joined by non-breaking spaces stay together if they fit
+   * in {@code room} columns.
+   */
   private static List<String> words(String text, int room) {
     return WORDS
         .splitAsStream(text.strip())
@@ -114,8 +122,8 @@ public final class ScreenText {
   }
 
   /**
-   * Returns {@code line}, such as a row of a table, with all of its blanks; what does not fit into
-   * {@code width} goes on beneath it.
+   * Breaks {@code line}, such as a table row, at spaces to fit {@code width} columns. Internal
+   * spacing is preserved, and continuation lines are indented.
    */
   public static List<String> fold(String line, int width) {
     List<String> lines = new ArrayList<>();
@@ -132,14 +140,19 @@ public final class ScreenText {
     return lines;
   }
 
-  /** Returns where {@code line} is best broken; negative if a single word fills it. */
+  /**
+   * Returns the index of the space at which to break {@code line}, or a negative value if it is a
+   * single word.
+   */
   private static int lastBlank(String line, int width) {
     int margin = line.length() - line.stripLeading().length();
     int end = line.lastIndexOf(' ', fitting(line, width).length());
     return end > margin ? end : line.indexOf(' ', Math.max(margin, end + 1));
   }
 
-  /** Returns {@code line} with {@code remark} at its end, or beneath it if that does not fit. */
+  /**
+   * Appends {@code remark} to {@code line}, or puts it on the following lines if it does not fit.
+   */
   public static List<String> withRemark(String line, String remark, int width) {
     if (remark.isEmpty()) {
       return fold(line, width);
@@ -152,7 +165,7 @@ public final class ScreenText {
     return lines;
   }
 
-  /** Returns as much of the beginning of {@code text} as fits into {@code width} columns. */
+  /** Returns the longest prefix of {@code text} that fits into {@code width} columns. */
   public static String fitting(String text, int width) {
     int used = 0;
     for (int i = 0; i < text.length(); ) {
@@ -166,13 +179,14 @@ public final class ScreenText {
     return text;
   }
 
-  /** Returns how many columns of a terminal {@code text} takes. */
+  /** Returns the display width of {@code text} in terminal columns. */
   public static int columns(String text) {
     return text.codePoints().map(ScreenText::columns).sum();
   }
 
   /**
-   * Marks on a letter take no room, and the letters of East Asia and pictures take twice as much.
+   * Returns a character's display width: 0 for combining marks and format characters, 2 for East
+   * Asian wide characters and emoji, and otherwise 1.
    */
   private static int columns(int character) {
     if (character < FIRST_MARK) {
@@ -185,9 +199,9 @@ public final class ScreenText {
   }
 
   /**
-   * Returns each row as one line that begins with {@code indent}. Cells of a column that holds
-   * nothing but numbers, with or without their unit, stand to the right. A column without text
-   * takes no room.
+   * Aligns {@code rows} into columns, and returns one line per row, starting with {@code indent}.
+   * Columns that contain only numbers, with or without a unit, are right-aligned. Empty columns are
+   * omitted.
    */
   public static List<String> align(String indent, List<List<String>> rows) {
     List<StringBuilder> lines = rows.stream().map(unused -> new StringBuilder(indent)).toList();
@@ -210,7 +224,10 @@ public final class ScreenText {
     return lines.stream().map(line -> line.toString().stripTrailing()).toList();
   }
 
-  /** Tells whether {@code column} is a dash or ends at one, which belongs to both of its sides. */
+  /**
+   * Reports whether {@code column} or the next one is a range dash, which gets narrower gaps on
+   * both sides.
+   */
   private static boolean isBesideDash(List<String> row, int column) {
     return IntStream.of(column, column + 1).anyMatch(i -> i < row.size() && row.get(i).equals("–"));
   }

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Commands of Faultline in the form in which a person pastes them into a shell. */
+/** Formats Faultline commands so that they can be pasted into a shell. */
 public final class ShellCommand {
 
-  /** How Faultline is called in a checkout. */
+  /** The launcher's path in a source checkout. */
   private static final String OF_CHECKOUT = "./faultline";
 
-  /** The property in which the launcher says how it was called. */
+  /** The system property in which the launcher records how it was invoked. */
   private static final String LAUNCHER = "faultline.launcher";
 
   private static final String HARMLESS = "[A-Za-z0-9@%_+=:,./-]+";
@@ -18,14 +18,17 @@ public final class ShellCommand {
   private ShellCommand() {}
 
   /**
-   * Returns the command with these arguments, each quoted where a shell would change it. It calls
-   * Faultline as this process was called: by a name on the path, or by the path of a launcher.
+   * Returns a command with the given arguments, quoted where necessary. It invokes Faultline in the
+   * same way as this process was invoked: by a name on the PATH, or by the launcher's path.
    */
   public static String of(List<String> arguments) {
     return quoted(System.getProperty(LAUNCHER, OF_CHECKOUT)) + " " + words(arguments);
   }
 
-  /** Returns the command as it is called in a checkout, for files that others share. */
+  /**
+   * Returns the command as it is invoked in a source checkout, for files that are shared with
+   * others.
+   */
   public static String ofCheckout(List<String> arguments) {
     return OF_CHECKOUT + " " + words(arguments);
   }
@@ -35,8 +38,8 @@ public final class ShellCommand {
   }
 
   /**
-   * Returns {@code path} as it is called from the working directory, if it lies below that: the
-   * same name is good in another checkout, and on another machine.
+   * Returns {@code path} relative to the working directory if it lies below it, and otherwise
+   * unchanged. A relative path also works in another checkout or on another machine.
    */
   public static String portable(Path path) {
     Path here = Path.of("").toAbsolutePath().normalize();

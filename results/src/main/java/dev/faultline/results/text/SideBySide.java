@@ -6,8 +6,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A table in sections with a column for each thing compared. It is filled once, and a screen,
- * Markdown and a page show it alike.
+ * A table, divided into sections, with one column per compared item. It is filled once, and then
+ * rendered for the terminal, Markdown or HTML.
  */
 public final class SideBySide<T> {
 
@@ -16,31 +16,34 @@ public final class SideBySide<T> {
   private static final int LEAST_CELL = 8;
 
   /**
-   * Rows that belong together.
+   * A titled group of rows.
    *
-   * @param brief whether a screen has them too
+   * @param brief whether the section is also shown on the terminal
    */
   public record Section(String title, boolean brief, List<Row> rows) {}
 
-  /** A line, with one cell for each thing compared. */
+  /** A row, with one cell per compared item. */
   public record Row(String label, List<String> cells) {}
 
   private final List<T> compared;
   private final List<String> heads;
   private final List<Section> sections = new ArrayList<>();
 
-  /** Creates an empty table of {@code compared}, which have these heads. */
+  /**
+   * Creates an empty table with a column for each of {@code compared}, whose header {@code head}
+   * supplies.
+   */
   public SideBySide(List<T> compared, Function<T, String> head) {
     this.compared = List.copyOf(compared);
     this.heads = compared.stream().map(head).toList();
   }
 
-  /** Begins a section. */
+  /** Starts a section that is shown in all formats. */
   public void section(String title) {
     section(title, true);
   }
 
-  /** Begins a section, which may not be brief enough for a screen. */
+  /** Starts a section, which is shown on the terminal only if {@code brief} is true. */
   public void section(String title, boolean brief) {
     sections.add(new Section(title, brief, new ArrayList<>()));
   }
@@ -82,8 +85,8 @@ public final class SideBySide<T> {
   }
 
   /**
-   * Returns the brief sections for a screen of {@code width} columns. A cell that is wider than its
-   * column goes on in the line below.
+   * Renders the brief sections for a terminal of {@code width} columns. A cell that is wider than
+   * its column wraps onto the next line.
    */
   public List<String> lines(int width) {
     int cellWidth = Math.max(LEAST_CELL, (width - LABEL_WIDTH) / heads.size() - GAP);

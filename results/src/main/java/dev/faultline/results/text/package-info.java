@@ -1,11 +1,11 @@
 /**
- * Text for people: numbers and times, lines that fit on a screen, tables, and text that stays text
- * in Markdown, in XML and in a shell.
+ * Formats human-readable text: numbers, times, wrapped lines and tables, and escaping for Markdown,
+ * XML and shells.
  *
- * <p>What Faultline shows is worded where it is known, and laid out here, so that 1.9 s looks the
- * same on a screen, in a report and in a comparison.
+ * <p>Messages are composed by the code that has the information, and formatted here, so that a
+ * value such as 1.9 s looks the same on a screen, in a report and in a comparison.
  *
- * <p>{@code ScreenTextTest} and {@code MarkupTest} hold it.
+ * <p>Tested by {@code ScreenTextTest} and {@code MarkupTest}.
  */
 @NullMarked
 package dev.faultline.results.text;

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a few runs side by side, with what they differ in marked. */
+/** Renders a few runs side by side, and highlights the rows in which they differ. */
 final class ComparedRunsPage {
 
   private final List<Entry> runs;

@@ -12,7 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Lists runs: filtered, a page at a time, to be opened, compared and downloaded. */
+/**
+ * Renders the filterable, paginated list of runs, from which they can be opened, compared and
+ * downloaded.
+ */
 final class IndexPage {
 
   private static final int PER_PAGE = 100;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What stands behind the question mark of an address. Immutable. */
+/** The parsed query string of a URL. Immutable. */
 record Query(Map<String, List<String>> values) {
 
   static Query of(@Nullable String raw) {
@@ -28,7 +28,7 @@ record Query(Map<String, List<String>> values) {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException unused) {
-      return text; // A lonely per cent sign is one.
+      return text; // Treat a stray percent sign literally.
     }
   }
 

@@ -26,9 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the runs, campaigns and comparisons below a directory, the newest first. Summaries are read
- * once, and again if they change; so a directory with thousands of runs is slow to open only the
- * first time. Safe for use by several threads.
+ * Finds the runs, campaigns and comparisons below a directory, newest first. Summaries are cached
+ * until their files change, so a directory with thousands of runs is slow only on the first
+ * request. Thread-safe.
  */
 final class RunIndex {
 
@@ -47,22 +47,22 @@ final class RunIndex {
   /**
    * A run.
    *
-   * @param path its directory, seen from the index's, with slashes
+   * @param path its directory, relative to the root, with forward slashes
    */
   record Entry(String path, RunSummary summary) {}
 
   /**
    * A campaign or a comparison.
    *
-   * @param path its directory, seen from the index's, with slashes
+   * @param path its directory, relative to the root, with forward slashes
    */
   record Overview(String path, String verdict, String sentence) {}
 
   /**
-   * What there is.
+   * The result of scanning the directory.
    *
-   * @param unreadable how many directories hold a run without a summary that can be read: it goes
-   *     on, was killed, or another release wrote it
+   * @param unreadable the number of runs without a readable summary, because they are still
+   *     running, were killed, or were written by another release
    */
   record Content(
       List<Entry> runs, List<Overview> campaigns, List<Overview> comparisons, int unreadable) {}
@@ -107,7 +107,7 @@ final class RunIndex {
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException ignored) {
-            return FileVisitResult.CONTINUE; // It was deleted meanwhile, or must not be read.
+            return FileVisitResult.CONTINUE; // It was deleted concurrently, or is not readable.
           }
         });
     read.clear();
@@ -138,9 +138,9 @@ final class RunIndex {
   }
 
   /**
-   * Returns what is to be said of a campaign.
+   * Returns the overview of a campaign.
    *
-   * @param together the campaigns that were read for this answer, by the directory they lie in
+   * @param together a per-request cache of the campaigns read so far, by parent directory
    */
   private Overview campaign(Path directory, Map<Path, List<Kept>> together) {
     Path json = new CampaignDirectory(directory).json();
@@ -173,7 +173,7 @@ final class RunIndex {
       }
       return CampaignWords.line(
           new CampaignComparison(kept, CampaignDirectory.before(kept.campaign(), all)));
-    } catch (StoredResultsException unused) { // Another release wrote one of the others.
+    } catch (StoredResultsException unused) { // Another release wrote one of the other campaigns.
       return CampaignWords.runs(kept.campaign());
     }
   }

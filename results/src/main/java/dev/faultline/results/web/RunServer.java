@@ -25,8 +25,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The server behind {@code faultline serve}. It is reached from this machine only; a page of
- * another site that has its own name lead here is refused by the name that the browser then sends.
+ * The HTTP server behind {@code faultline serve}. It accepts connections only from this machine,
+ * and checks the Host header to prevent DNS rebinding attacks.
  */
 public final class RunServer implements AutoCloseable {
 
@@ -44,15 +44,15 @@ public final class RunServer implements AutoCloseable {
   /**
    * Starts a server.
    *
-   * @param port the port; 0 for any that is free
-   * @throws IOException if there is no such directory, or the port is taken
+   * @param port the port, or 0 for any free port
+   * @throws IOException if {@code root} does not exist, or the port is in use
    */
   public RunServer(Path root, int port) throws IOException {
     Path directory = root.toRealPath();
     this.index = new RunIndex(directory);
     this.files = new ServedFiles(directory);
     this.threads = Executors.newVirtualThreadPerTaskExecutor();
-    // The name is given, so that it is not looked up.
+    // Supply the host name to avoid a reverse lookup.
     this.server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getByAddress("127.0.0.1", LOOPBACK), port), 0);
@@ -66,7 +66,7 @@ public final class RunServer implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  /** Returns the address for a browser. */
+  /** Returns the URL to open in a browser. */
   public String address() {
     return "http://127.0.0.1:" + port() + "/";
   }
@@ -164,9 +164,9 @@ public final class RunServer implements AutoCloseable {
   }
 
   /**
-   * Finds files below a directory, and none that a name or a link would lead to outside of it.
+   * Serves the files below a directory, and rejects paths and symbolic links that lead outside it.
    *
-   * @param root a real path: links that lead out of it are told by that
+   * @param root the directory's real path, against which resolved paths are compared
    */
   record ServedFiles(Path root) {
 
@@ -174,7 +174,10 @@ public final class RunServer implements AutoCloseable {
     private static final List<String> PAGES =
         List.of("report.html", "campaign.html", "compare.html");
 
-    /** Returns what {@code name} means, with slashes; empty if there is no such thing inside. */
+    /**
+     * Resolves the slash-separated path {@code name}. Returns empty if it does not exist or lies
+     * outside the root.
+     */
     Optional<Path> find(String name) {
       try {
         Path real = root.resolve(name.replaceAll("^/+", "")).toRealPath();
@@ -185,7 +188,8 @@ public final class RunServer implements AutoCloseable {
     }
 
     /**
-     * Returns the type under which {@code file} is sent: text, unless it is known to be harmless.
+     * Returns the content type for {@code file}: plain text, except for Faultline's own pages and
+     * archives.
      */
     static String type(Path file) {
       String name = String.valueOf(file.getFileName());
@@ -197,7 +201,7 @@ public final class RunServer implements AutoCloseable {
           : "text/plain; charset=utf-8";
     }
 
-    /** Writes {@code directory} as a ZIP archive. What its links point at is left out. */
+    /** Writes {@code directory} as a ZIP archive, omitting symbolic links. */
     void archive(Path directory, OutputStream to) throws IOException {
       Path base = directory.equals(root) ? root : directory.resolveSibling("");
       try (ZipOutputStream zip = new ZipOutputStream(to);

@@ -1,12 +1,12 @@
 /**
- * Serves many runs to a browser: it lists the runs and campaigns of a directory, compares runs,
- * opens their reports, and packs a run into an archive.
+ * A web server for browsing stored results. It lists the runs and campaigns in a directory,
+ * compares runs, serves their reports, and offers each run as a ZIP archive.
  *
- * <p>It listens on 127.0.0.1 alone, answers only requests that were made to that address, and hands
- * out nothing from outside of its directory. Pages have no scripts; everything is read anew, so
- * that it can be left open while runs are made.
+ * <p>It listens only on 127.0.0.1, answers only requests addressed to that host, and serves nothing
+ * outside its directory. The pages that it generates have no scripts. Every request reflects the
+ * current files, so the server can stay running while runs are in progress.
  *
- * <p>{@code RunServerTest} holds it.
+ * <p>Tested by {@code RunServerTest}.
  */
 @NullMarked
 package dev.faultline.results.web;

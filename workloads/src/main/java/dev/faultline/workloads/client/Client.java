@@ -3,17 +3,23 @@ package dev.faultline.workloads.client;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Performs operations against one node of the system under test, for one process, one operation at
- * a time.
+ * Executes the operations of one logical process, one at a time, against one node of the system
+ * under test.
  *
- * <p>No method blocks or sleeps. Stages complete on any thread, and normally: an exception out of
- * {@link #invoke} is a defect of the client and is recorded as an indeterminate outcome.
+ * <p>No method may block or sleep. The returned stages may complete on any thread, and must
+ * complete normally. An exception from {@link #invoke} is a bug in the client, and is recorded as
+ * an indeterminate outcome.
  */
 public interface Client {
 
-  /** Sends {@code operation} and says what became of it; sent at most once, never retried. */
+  /**
+   * Sends {@code operation} and returns its outcome. The operation is sent at most once and never
+   * retried.
+   */
   CompletionStage<Outcome> invoke(Operation operation);
 
-  /** Releases what this client holds. Idempotent; may be called while an operation is under way. */
+  /**
+   * Releases this client's resources. Idempotent; may be called while an operation is in flight.
+   */
   CompletionStage<Void> close();
 }

@@ -10,12 +10,12 @@ public interface ClientFactory extends AutoCloseable {
   Set<Class<? extends Operation>> supports();
 
   /**
-   * Opens a client that speaks to {@code node} only, over a connection of its own. Does not block:
-   * a node that cannot be reached makes the client's operations fail, not this call.
+   * Opens a client that talks only to {@code node}, over a dedicated connection. Does not block. If
+   * the node is unreachable, the client's operations fail, not this call.
    */
   CompletionStage<Client> open(String node);
 
-  /** Closes everything that clients of this factory share. */
+  /** Closes the resources that this factory's clients share. */
   @Override
   void close();
 }

@@ -5,10 +5,10 @@ import dev.faultline.checkers.json.Json;
 /** One step of a transaction. */
 public sealed interface MicroOperation {
 
-  /** Returns the key that this is about. */
+  /** Returns the key that this step accesses. */
   String key();
 
-  /** Returns this as it stands in a history's invocation. */
+  /** Returns the JSON form of this step in a history's invocation event. */
   Json json();
 
   /** Reads the register {@code key}. */
@@ -27,12 +27,15 @@ public sealed interface MicroOperation {
     }
   }
 
-  /** Returns a read of {@code key} that saw {@code value}, as it stands in a completion. */
+  /**
+   * Returns the JSON form, for a completion event, of a read of {@code key} that returned {@code
+   * value}.
+   */
   static Json read(String key, Json value) {
     return Json.array(Json.of("r"), Json.of(key), value);
   }
 
-  /** Tells whether this leaves everything as it was. */
+  /** Reports whether this step is a read. */
   default boolean isRead() {
     return switch (this) {
       case Read unused -> true;

@@ -4,27 +4,27 @@ import dev.faultline.checkers.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One operation of the vocabulary that workloads and clients share. */
+/** An operation that a workload generates and a client executes. */
 public sealed interface Operation {
 
   /** Returns the function's name in a history. */
   String f();
 
-  /** Returns the key that this is about; null if it is about several, or about none. */
+  /** Returns the key that this operation accesses, or null if it accesses several or none. */
   default @Nullable String key() {
     return null;
   }
 
-  /** Returns every key that this is about. */
+  /** Returns every key that this operation accesses. */
   default List<String> keys() {
     String key = key();
     return key == null ? List.of() : List.of(key);
   }
 
-  /** Returns the argument as it stands in the history's invocation. */
+  /** Returns the argument that is recorded in the history's invocation event. */
   Json value();
 
-  /** Tells whether this never changes the system. */
+  /** Reports whether this operation never changes the system's state. */
   boolean isReadOnly();
 
   /**
@@ -90,17 +90,17 @@ public sealed interface Operation {
   }
 
   /**
-   * An operation of a workload's own vocabulary. Clients that can perform it know it by its class;
-   * see {@link StoredOperation} for those that any store can.
+   * A workload-specific operation. Clients that support it recognize it by its class. See {@link
+   * StoredOperation} for operations that any key-value store can execute.
    */
   non-sealed interface Other extends Operation {}
 
   /**
-   * Performs all {@code operations}, in their order, or none of them.
+   * Performs all {@code operations} in order, atomically.
    *
-   * @param operations at least one; they are all of lists, or all of registers
-   * @param serializableReads whether reads may be answered from the state of any one node, which
-   *     may be old; what is written then still depends on nothing that has changed since
+   * @param operations at least one step; either all access lists or all access registers
+   * @param serializableReads whether reads may be served from the possibly stale state of a single
+   *     node; the writes still take effect only if nothing that was read has changed since
    */
   record Transaction(List<MicroOperation> operations, boolean serializableReads)
       implements Operation {

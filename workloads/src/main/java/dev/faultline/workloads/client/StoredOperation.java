@@ -8,50 +8,52 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An operation on an object that a store keeps as text in some of its keys. Any client of a store
- * can carry it out that reads several keys at one moment, and writes several if none has changed
- * since: an object of any kind needs no client of its own.
+ * An operation on an object that is stored as text under one or more keys of a key-value store. It
+ * is executed as an optimistic read-modify-write: the client reads the keys atomically, and writes
+ * them only if none has changed since. Any client that can do this supports every kind of stored
+ * object.
  */
 public interface StoredOperation extends Operation.Other {
 
-  /** Returns the store's keys that hold the object; one at least. */
+  /** Returns the keys under which the object is stored; at least one. */
   List<String> storedIn();
 
   /**
-   * Returns what this does to the object, and answers. A pure function: it may be asked in vain.
+   * Computes this operation's effect and result from the object's current state. Must be a pure
+   * function, because the effect may never be applied.
    *
-   * @param texts what the keys hold, without those that do not exist
+   * @param texts the value of each key; keys that do not exist are omitted
    */
   Effect on(Map<String, String> texts);
 
-  /** What becomes of an operation, seen from the object's state. */
+  /** The effect of an operation on a given state of the object. */
   sealed interface Effect {
 
     /**
-     * It changes nothing.
+     * The operation only reads the object.
      *
-     * @param value the answer, as it stands in the history
+     * @param value the result to record in the history
      */
     record Seen(Json value) implements Effect {}
 
     /**
-     * It changes the object, unless another client has meanwhile.
+     * The operation modifies the object, unless another client has modified it since it was read.
      *
-     * @param texts what keys hold afterwards; others stay as they are
-     * @param value the answer, as it stands in the history
+     * @param texts the new values by key; other keys are unchanged
+     * @param value the result to record in the history
      */
     record Changed(Map<String, String> texts, Json value) implements Effect {
 
-      /** Takes over a copy of {@code texts}. */
+      /** Makes a defensive copy of {@code texts}. */
       public Changed {
         texts = Collections.unmodifiableMap(new LinkedHashMap<>(texts));
       }
     }
 
     /**
-     * It cannot be done in this state, such as to pay out more than there is.
+     * The operation is not allowed in this state, such as a withdrawal that exceeds the balance.
      *
-     * @param error why; definite
+     * @param error the reason, as a definite error
      */
     record Refused(OperationError error) implements Effect {}
   }

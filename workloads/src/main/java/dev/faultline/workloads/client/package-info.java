@@ -1,7 +1,8 @@
 /**
- * The port to the system under test: operations, what becomes of them, and who performs them.
+ * The interface to the system under test: operations, their outcomes, and the clients that execute
+ * them.
  *
- * <p>{@code EtcdClientTest} and {@code JetcdClientTest} hold it.
+ * <p>Tested by {@code EtcdClientTest} and {@code JetcdClientTest}.
  */
 @NullMarked
 package dev.faultline.workloads.client;

@@ -7,7 +7,9 @@ import dev.faultline.workloads.generator.Generators;
 import java.util.List;
 import java.util.Set;
 
-/** A workload without operations: executables of the user's own use the system. */
+/**
+ * A workload without operations, for runs in which the user's test commands exercise the system.
+ */
 public final class CommandsWorkload {
 
   public static final String NAME = CommandsChecker.NAME;

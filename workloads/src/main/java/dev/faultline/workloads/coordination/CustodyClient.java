@@ -19,12 +19,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one process does for ever: it gets a lease, and again and again what only one is to have,
- * uses it a few times, and gives it back.
+ * The endless generator of one process in a lock or election workload. The process obtains a lease,
+ * and then repeatedly acquires the lock or leadership, writes a few times, and releases it.
  *
- * @param ttlSeconds how long a lease lasts without a renewal
- * @param sleepersInHundred how many of a hundred who have it sleep for longer than that
- * @param askedNanos when the operation was invoked that is under way
+ * @param ttlSeconds the time to live of the lease
+ * @param sleepersInHundred the percentage of holders that stall for longer than the TTL
+ * @param askedNanos the invocation time of the operation in flight
  */
 record CustodyClient(
     Custody custody,
@@ -36,12 +36,12 @@ record CustodyClient(
     implements Generator {
 
   /**
-   * What one process at a time is to have. Each operation is made of the key's name and of the
-   * lease that is to hold it, or of what the process has.
+   * The operations on an exclusive resource, either a lock or leadership. Each function creates an
+   * operation from the key and either the lease ID or the holder's state.
    *
-   * @param acquire gets it
-   * @param write does something that only the process that has it may do
-   * @param release gives it back
+   * @param acquire acquires the resource
+   * @param write does something that only the holder may do
+   * @param release releases the resource
    */
   record Custody(
       BiFunction<String, Long, Operation> acquire,
@@ -49,14 +49,14 @@ record CustodyClient(
       BiFunction<String, Possession, Operation> release) {}
 
   /**
-   * What a process has, as far as it knows.
+   * A process's own view of what it holds.
    *
-   * @param lease null if it has none
-   * @param held what it wanted; null if it does not have that
-   * @param writes how often it is going to use it
-   * @param sleepAfter after how many of them it falls asleep; 0 if it does not
-   * @param idleUntilNanos when it goes on, or went on; 0 if it has not paused. Who slept goes on as
-   *     if no time had passed.
+   * @param lease its lease, or null if it has none
+   * @param held the lock or leadership that it holds, or null
+   * @param writes the number of writes that it will make before releasing
+   * @param sleepAfter the number of writes after which it stalls; 0 if it does not stall
+   * @param idleUntilNanos when its pause ends or ended; 0 if it has not paused. After a pause it
+   *     continues as if no time had passed.
    */
   record State(
       @Nullable Lease lease,
@@ -69,20 +69,26 @@ record CustodyClient(
   }
 
   /**
-   * What a process knows of its lease, by its own clock.
+   * A process's view of its lease, measured by its own clock.
    *
-   * @param ttlNanos how long it lasts without a renewal
-   * @param renewedNanos when the process asked for the last renewal that was granted
-   * @param dueNanos when it asks for the next one
+   * @param ttlNanos the time to live
+   * @param renewedNanos when the process requested the last successful renewal
+   * @param dueNanos when it will request the next renewal
    */
   record Lease(long id, long ttlNanos, long renewedNanos, long dueNanos) {
 
-    /** A process trusts its lease for three quarters of its time: clocks differ, and work takes. */
+    /**
+     * The fraction of the TTL for which a lease is trusted. The margin allows for clock drift and
+     * for the time that work takes.
+     */
     private static final double TRUSTED_SHARE = 0.75;
 
     private static final double EARLIEST_SHARE = 0.3;
 
-    /** Some renew so late that it is a race with the end. */
+    /**
+     * The latest renewal, as a fraction of the TTL. Above 1 so that some renewals race with the
+     * expiry.
+     */
     private static final double LATEST_SHARE = 1.05;
 
     static Lease renewed(long id, Outcome.Ok answer, long askedNanos, RandomGenerator random) {
@@ -92,25 +98,28 @@ record CustodyClient(
       return new Lease(id, ttlNanos, askedNanos, askedNanos + (long) (share * ttlNanos));
     }
 
-    /** Tells whether the process can count on what the lease holds. */
+    /** Reports whether the process may still assume that the lease has not expired. */
     boolean isTrusted(long nowNanos) {
       return nowNanos < renewedNanos + (long) (TRUSTED_SHARE * ttlNanos);
     }
   }
 
-  /** How many let much of a new lease's time pass, and how much of it at least. */
+  /**
+   * The percentage of processes that idle after obtaining a lease, for at least {@code
+   * SHORTEST_IDLENESS} of its TTL.
+   */
   private static final int IDLE_IN_HUNDRED = 30;
 
   private static final double SHORTEST_IDLENESS = 0.5;
 
   private static final int MOST_WRITES = 6;
 
-  /** How long a sleeper sleeps at least and at most, in times of its lease. */
+  /** The shortest and longest stall of a holder, in multiples of the TTL. */
   private static final double SHORTEST_SLEEP = 1.5;
 
   private static final double LONGEST_SLEEP = 3;
 
-  /** The errors of operations that no node has heard of. */
+  /** The error codes of operations that never reached a node. */
   private static final List<String> UNHEARD = List.of("not-connected", "not-sent");
 
   CustodyClient(Custody custody, int ttlSeconds, int sleepersInHundred, String key) {
@@ -215,8 +224,8 @@ record CustodyClient(
   }
 
   /**
-   * Tells whether a process goes on after a failure. One that lost its lease, or is not sure of
-   * what it has, begins again with another lease.
+   * Reports whether the process keeps its state after this failure. A process that has lost its
+   * lease, or is unsure what it holds, starts over with a new lease.
    */
   private static boolean isNoLoss(Operation operation, OperationError error) {
     return UNHEARD.contains(error.code())

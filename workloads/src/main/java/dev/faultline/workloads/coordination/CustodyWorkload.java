@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Work under locks, with or without tokens, and elections; see the package's description. */
+/** The lock, fenced-lock and leader election workloads. See the package documentation. */
 public final class CustodyWorkload {
 
   private static final String UNUSED = "the workload has no locks";
@@ -57,18 +57,18 @@ public final class CustodyWorkload {
           0,
           100);
 
-  /** Makes the workload that users choose as {@code lock}. */
+  /** The factory of the {@code lock} workload. */
   public static final WorkloadFactory LOCK =
       factory("lock", "Write while holding a lease-based lock. Checks mutual exclusion.", false);
 
-  /** Makes the workload that users choose as {@code fenced-lock}. */
+  /** The factory of the {@code fenced-lock} workload. */
   public static final WorkloadFactory FENCED_LOCK =
       factory(
           "fenced-lock",
           "Like lock, with fencing tokens. Checks that no write takes effect after one with a higher token.",
           true);
 
-  /** Makes the workload that users choose as {@code election}. */
+  /** The factory of the {@code election} workload. */
   public static final WorkloadFactory ELECTION =
       new WorkloadFactory(
           "election",
@@ -83,12 +83,12 @@ public final class CustodyWorkload {
   private static final int SLEEPING_LEADERS_IN_HUNDRED = 10;
 
   /**
-   * How many seconds a leader's lease may take to end beyond its time: the cluster may notice late,
-   * or have elected a leader of its own, which counts leases anew.
+   * How long a leader's lease may outlive its TTL. The cluster may notice the expiry late, or may
+   * have elected a new leader of its own, which restarts lease timers.
    */
   private static final int SECONDS_BEYOND_LEASE = 13;
 
-  /** A run takes no longer for its last operations than a minute. */
+  /** The limit on the final phase, to which a run allows at most one minute. */
   private static final int MOST_SECONDS = 55;
 
   private CustodyWorkload() {}
@@ -126,7 +126,7 @@ public final class CustodyWorkload {
             words.release(),
             Vocabulary.READ),
         fenced ? FencingChecker.NAME : LockChecker.NAME,
-        !fenced, // A lease lasts as long as the leader's clock says; a token needs no clock.
+        !fenced, // Lease expiry depends on the leader's clock; fencing tokens do not.
         (nodes, concurrency) -> locking(chosen, fenced, concurrency),
         (nodes, keys) ->
             FinalReads.throughEach(nodes.size(), keys.stream().map(Operation.Read::new).toList()));
@@ -166,18 +166,21 @@ public final class CustodyWorkload {
             Vocabulary.OBSERVE,
             Vocabulary.TAKE_OVER),
         ElectionChecker.NAME,
-        true, // A lease lasts as long as the leader's clock says.
+        true, // Lease expiry depends on the leader's clock.
         (nodes, concurrency) -> electing(elections, ttlSeconds, concurrency),
         (nodes, keys) ->
             FinalReads.throughEach(
                 nodes.size(),
                 keys.stream().map(key -> new LockOperation.TakeOver(key, ttlSeconds)).toList(),
-                ttlSeconds + SECONDS_BEYOND_LEASE, // Each try lasts a second or so.
+                ttlSeconds + SECONDS_BEYOND_LEASE, // Each attempt takes about a second.
                 Duration.ofSeconds(
                     Math.min(2 * ttlSeconds + 2 * SECONDS_BEYOND_LEASE, MOST_SECONDS))));
   }
 
-  /** One thread of each group asks who leads, if there is another one that may. */
+  /**
+   * Returns the main phase of the election workload. In each group of two or more threads, one
+   * observes the leader and the others are candidates.
+   */
   private static Generator electing(int elections, int ttlSeconds, int concurrency) {
     Option.requireThreads(elections, concurrency);
     return Generators.perKey(
@@ -194,7 +197,9 @@ public final class CustodyWorkload {
         });
   }
 
-  /** Returns a write of a token where no greater one has been written. */
+  /**
+   * Returns an operation that writes {@code token} unless the key already holds a greater token.
+   */
   private static Operation fencedWrite(String key, long token) {
     return ObjectOperation.change(
         Vocabulary.FENCED_LOCK.write(),

@@ -5,68 +5,80 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Operation;
 
 /**
- * An operation on a lock or an office, or on the lease that holds it. Clients say by its class
- * whether their system has it. All answer null, unless told otherwise here.
+ * An operation on a lock, a leader election, or the lease that backs either. Clients declare
+ * support for each by its class. The result is null unless documented otherwise.
  */
 public sealed interface LockOperation extends Operation.Other {
 
-  /** Where the number of a new lease is told, beside the answer. */
+  /** The metadata field that holds the ID of a newly granted lease. */
   String LEASE = "lease";
 
-  /** Where the store's own name of what was got is told, beside the answer, if it has one. */
+  /**
+   * The metadata field that holds the store's own key for the acquired lock or leadership, if there
+   * is one.
+   */
   String STORE_KEY = "storeKey";
 
-  /** The error of a client that came second, and keeps its lease. */
+  /** The error code for a lock that another client holds. The failing client keeps its lease. */
   String TAKEN = "taken";
 
-  /** The error of a client whose lease is not there any more. */
+  /** The error code for a client whose lease no longer exists. */
   String LEASE_ENDED = "lease-ended";
 
   /**
-   * What a process knows of what it has.
+   * A process's view of the lock or leadership that it holds.
    *
-   * @param storeKey the key in the store that stands for it
-   * @param token what it was got with
-   * @param written how often it was used
+   * @param storeKey the key that represents it in the store
+   * @param token the token returned when it was acquired
+   * @param written the number of writes made while holding it
    */
   record Possession(long lease, String storeKey, long token, int written) {}
 
-  /** Gets a lease. The answer is its time to live, and beside it stands its number. */
+  /** Obtains a lease. The result is its time to live, and the metadata contains its ID. */
   record Grant(String key, long ttlSeconds) implements LockOperation {}
 
   /**
-   * Renews a lease. The answer is its time to live. No key changes: a process that got no answer
-   * goes on, and trusts the renewal before.
+   * Renews a lease. The result is its time to live. Counts as read-only because no key changes: a
+   * process that gets no response continues, and relies on the previous renewal.
    */
   record Renew(String key, long lease) implements LockOperation {}
 
   /**
-   * Gets a lock. The answer is a number that no other holder is told.
+   * Acquires a lock. The result is a number that is unique to this holder.
    *
-   * @param waits whether to stand in line for it, in a store that offers both; else the client
-   *     comes again
+   * @param waits whether to queue for the lock, if the store offers the choice; otherwise the
+   *     client tries again later
    */
   record Acquire(String key, long lease, boolean waits) implements LockOperation {}
 
-  /** Gets a lock. The answer is a token that is greater than that of each holder before. */
+  /** Acquires a lock. The result is a fencing token, greater than that of every previous holder. */
   record FencedAcquire(String key, long lease, boolean waits) implements LockOperation {}
 
-  /** Gives a lock back, if the process still has it. */
+  /** Releases a lock, if the process still holds it. */
   record Release(String key, Possession lock) implements LockOperation {}
 
-  /** Gets an office. The answer is a token, as for locks; a new leader has said the word 0. */
+  /**
+   * Campaigns for leadership. The result is a token, as for locks. A new leader's initial value is
+   * 0.
+   */
   record Campaign(String key, long lease) implements LockOperation {}
 
-  /** Has a leader say its next word. The answer is its token and the word. */
+  /** Publishes the leader's next value. The result is the leader's token and that value. */
   record Proclaim(String key, Possession office) implements LockOperation {}
 
-  /** Gives an office back. */
+  /** Resigns leadership. */
   record Resign(String key, Possession office) implements LockOperation {}
 
-  /** Asks who leads. The answer is the leader's token and its last word, or null. */
+  /**
+   * Queries the current leader. The result is its token and its latest value, or null if there is
+   * no leader.
+   */
   record Observe(String key) implements LockOperation {}
 
-  /** Follows a leader that is heard of no more, and makes way at once. The answer is a token. */
+  /**
+   * Takes over from a leader that has stopped renewing its lease, and immediately steps down. The
+   * result is a token.
+   */
   record TakeOver(String key, long ttlSeconds) implements LockOperation {}
 
   @Override

@@ -4,38 +4,42 @@ import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import java.util.concurrent.CompletionException;
 
-/** A call that did not end in a reply. */
+/** Signals that an etcd call ended with an error or without a response. */
 public final class CallFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  /** How etcd's own errors begin; a client that got one has a connection that works. */
+  /** The prefix of etcd's own error messages. Receiving one proves that the connection works. */
   private static final String SAID_BY_SERVER = "etcdserver:";
 
   private final String status;
   private final boolean sent;
 
   /**
-   * Makes one.
+   * Creates a failure.
    *
    * @param status the name of the gRPC status code, such as {@code UNAVAILABLE}
-   * @param message what the system, or the transport, said; empty if nothing
+   * @param message the error message of the server or the transport; empty if there is none
    * @param sent false only if it is certain that no byte of the request was handed to a connection,
    *     and that none ever will be
    */
   public CallFailure(String status, String message, boolean sent) {
-    // There are thousands in a run, and where they were made tells nothing.
+    // No stack trace: a run has thousands of these, and their origin is of no interest.
     super(message, null, false, false);
     this.status = status;
     this.sent = sent;
   }
 
-  /** Returns the call's failure that a stage ended with, or one of a reply that made no sense. */
+  /**
+   * Converts the exception of a failed stage into a call failure. Unrecognized exceptions, such as
+   * those caused by a malformed response, get the status {@code UNKNOWN}.
+   */
   public static CallFailure of(Throwable failure) {
     return switch (failure) {
       case CallFailure it -> it;
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
-      // A lease that is gone is told by a reply, which jetcd makes a failure of its own of.
+      // etcd reports a missing lease in a normal response, which jetcd turns into its own
+      // exception.
       case EtcdException it when it.getErrorCode() == ErrorCode.NOT_FOUND ->
           new CallFailure("NOT_FOUND", String.valueOf(it.getMessage()), true);
       default -> new CallFailure("UNKNOWN", failure.toString(), true);

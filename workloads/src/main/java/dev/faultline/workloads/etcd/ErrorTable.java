@@ -6,27 +6,26 @@ import dev.faultline.workloads.client.Outcome;
 import java.util.List;
 
 /**
- * Which errors prove that an operation had no effect. The first rule that covers a failure decides;
- * the last one covers everything and is indefinite.
+ * Classifies etcd errors as definite (the operation had no effect) or indefinite. The first rule
+ * that matches a failure applies. The last rule matches everything and is indefinite.
  *
- * <p>The rows follow etcd's server: the texts are those of its package {@code rpctypes}, and a row
- * is definite only if every path in the server that ends in this error either refuses the request
- * before it is proposed or refuses to apply it on every node alike. Two rows differ from what one
- * would guess, on purpose:
+ * <p>The rules follow etcd's server, and the messages are those of its package {@code rpctypes}. A
+ * rule is definite only if every server code path that returns the error either rejects the request
+ * before proposing it, or rejects it deterministically on every node when applying it. Two rules
+ * are deliberately counterintuitive:
  *
  * <ul>
  *   <li>{@code mvcc: database space exceeded} is <em>indefinite</em>: the apply step checks the
- *       quota, performs the put all the same, and then answers with this error ({@code
- *       quotaApplierV3}).
- *   <li>{@code UNAVAILABLE} is indefinite with any text, {@code no leader} included: etcd's own
- *       client retries writes on it only when no connection was there to send them over.
+ *       quota, performs the put anyway, and then returns this error ({@code quotaApplierV3}).
+ *   <li>{@code UNAVAILABLE} is indefinite even with the message {@code no leader}: etcd's own
+ *       client retries a write on this status only if there was no connection to send it over.
  * </ul>
  *
  * <p>Immutable.
  */
 public record ErrorTable(List<Rule> rows) {
 
-  /** Stands for every status. */
+  /** The wildcard that matches every status. */
   static final String ANY = "*";
 
   private static final ErrorTable ETCD =
@@ -40,7 +39,7 @@ public record ErrorTable(List<Rule> rows) {
               definiteUnsent("UNAVAILABLE", "not-connected", "no connection could be opened"),
               definiteUnsent(
                   ANY, "not-sent", "the call ended before it was assigned to a connection"),
-              // Refused before anything was proposed, or by every node alike when applied.
+              // Rejected before being proposed, or rejected by every node when applied.
               definite("RESOURCE_EXHAUSTED", "etcdserver: too many requests", "too-many-requests")
                   .because(
                       "rejected before being proposed, because the node is too far behind in applying its log"),
@@ -59,7 +58,7 @@ public record ErrorTable(List<Rule> rows) {
                   .because("the server does not implement the method"),
               definite("UNAVAILABLE", "rpc not supported for learner", "not-a-voter")
                   .because("the node rejected the request without proposing it"),
-              // etcd's lock and election services, which have no gRPC codes for what they refuse.
+              // Errors of etcd's lock and election services, which have no specific gRPC codes.
               definite("UNKNOWN", "mutex: session is expired", "lease-ended")
                   .because(
                       "the lease expired while the client was waiting, which removed it from the queue"),
@@ -69,7 +68,7 @@ public record ErrorTable(List<Rule> rows) {
                   .because("the leader's key no longer exists, so nothing was written"),
               definite("UNKNOWN", "election: no leader", "nobody-elected")
                   .because("the election has no leader"),
-              // In the log, perhaps, and perhaps committed later.
+              // The request may be in the log, and may be committed later.
               indefinite("UNAVAILABLE", "etcdserver: request timed out", "timeout")
                   .because("the proposal did not commit in time, but may still commit"),
               indefinite("UNAVAILABLE", "etcdserver: leader changed", "leader-changed")
@@ -101,11 +100,11 @@ public record ErrorTable(List<Rule> rows) {
               indefinite(ANY, "", "unknown").because("no other rule matches")));
 
   /**
-   * One row: which failures it is about and what is known of them.
+   * A rule that matches some failures and classifies them.
    *
    * @param status the gRPC status code's name, or {@link #ANY}
-   * @param text a text that the message contains, or empty for any message
-   * @param unsentOnly whether this is only about requests that never left the client
+   * @param text a substring that the message must contain, or empty for any message
+   * @param unsentOnly whether the rule matches only requests that never left the client
    * @param definite whether the operation had no effect and never will
    */
   public record Rule(
@@ -118,12 +117,12 @@ public record ErrorTable(List<Rule> rows) {
     }
   }
 
-  /** Returns the table for stores that answer as etcd does. */
+  /** Returns the table for etcd and stores that report errors in the same way. */
   public static ErrorTable etcd() {
     return ETCD;
   }
 
-  /** Returns what {@code failure} is called and whether it is definite. */
+  /** Returns the error code and message for {@code failure}, and whether it is definite. */
   public OperationError classify(CallFailure failure) {
     Rule rule =
         rows.stream().filter(candidate -> candidate.covers(failure)).findFirst().orElseThrow();
@@ -132,8 +131,9 @@ public record ErrorTable(List<Rule> rows) {
   }
 
   /**
-   * Returns what {@code failure} says of {@code operation}. A read that failed changed nothing, so
-   * it is a {@code fail} with any error; a write is one only if the error is definite.
+   * Returns the outcome of {@code operation} after {@code failure}. A read changes nothing, so any
+   * error makes it {@code fail}. A write is {@code fail} only if the error is definite, and
+   * otherwise {@code info}.
    */
   public Outcome outcome(Operation operation, CallFailure failure) {
     OperationError error = classify(failure);
@@ -154,7 +154,7 @@ public record ErrorTable(List<Rule> rows) {
     return why -> new Rule(status, text, false, code, false, why);
   }
 
-  /** A row that still lacks its reason. */
+  /** A builder step that requires each rule to state its reason. */
   private interface Unexplained {
     Rule because(String why);
   }

@@ -36,20 +36,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A client of one node that speaks etcd's v3 API over any transport: it makes calls of operations,
- * and outcomes of replies. It has no clock; the transport ends what takes too long.
+ * A client for one node that implements etcd's v3 API, over any transport. It translates operations
+ * into calls, and responses into outcomes. Timeouts are left to the transport.
  *
- * <p>Values are decimal numbers in the store. A value that is none was not written by any client of
- * ours: it is handed to the history as the text that it is, so that a checker sees the corruption.
+ * <p>Values are stored as decimal numbers. Any other value cannot have been written by Faultline,
+ * and is recorded in the history as a string so that a checker detects the corruption.
  *
- * @param etcd makes its calls, and is closed with it
+ * @param etcd the transport, which is closed with this client
  */
 public record EtcdClient(EtcdTransport etcd) implements Client {
 
   private static final String COMMA = ",";
   private static final Pattern COMMAS = Pattern.compile(COMMA);
 
-  /** Stands for the revision that a transaction will have. */
+  /** A placeholder for the transaction's own revision, which is not known until it commits. */
   private static final long OWN = -1;
 
   public static Set<Class<? extends Operation>> supports() {
@@ -150,7 +150,10 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
     return bytes(Long.toString(value));
   }
 
-  /** Returns the number that {@code text} is, or the text: a checker must see what is no number. */
+  /**
+   * Parses {@code text} as a number, or returns it as a string so that a checker sees the corrupt
+   * value.
+   */
   static Json number(String text) {
     try {
       return Json.of(Long.parseLong(text));
@@ -160,8 +163,9 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
   }
 
   /**
-   * Carries out a transaction. One that writes nothing is over after its read, one that only sets
-   * registers needs only the write. A list is kept as its elements with commas between them.
+   * Executes a transaction as a read followed by a guarded write. A read-only transaction needs
+   * only the read, and one that only writes registers needs only the write. Lists are stored as
+   * comma-separated elements.
    */
   private CompletionStage<Outcome> transact(Operation.Transaction transaction) {
     List<String> read =

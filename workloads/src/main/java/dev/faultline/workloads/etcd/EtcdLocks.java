@@ -29,8 +29,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Locks and offices of etcd, which its leases hold. Clients who do not stand in line for a lock get
- * it by the recipe that people copy: the client that makes the lock's key has the lock.
+ * Executes lock, election and lease operations on etcd. Clients that queue for a lock use etcd's
+ * lock service. The others use the common recipe, in which the client that creates the lock's key
+ * holds the lock.
  */
 record EtcdLocks(EtcdTransport etcd) {
 
@@ -92,8 +93,9 @@ record EtcdLocks(EtcdTransport etcd) {
   }
 
   /**
-   * Gets something that a lease is to hold. If it is unknown whether a call for it succeeded, the
-   * lease is given up, and with it all that the call got or may still get.
+   * Handles the result of a call that acquires a lock or leadership under a lease. If the call's
+   * outcome is unknown, the lease is revoked, which releases anything that the call acquired or may
+   * still acquire.
    */
   private <R> CompletionStage<Outcome> hold(
       long lease, CompletionStage<R> call, Function<R, CompletionStage<Outcome>> got) {
@@ -102,7 +104,10 @@ record EtcdLocks(EtcdTransport etcd) {
         .thenCompose(Function.identity());
   }
 
-  /** Ends an attempt to get something that a lease holds. */
+  /**
+   * Returns the outcome of a failed acquisition. After an indefinite error it revokes the lease,
+   * which makes the failure definite if the revocation succeeds.
+   */
   private CompletionStage<Outcome> leave(long lease, CallFailure failure) {
     OperationError error = ErrorTable.etcd().classify(failure);
     if (error.definite()) {
@@ -127,8 +132,8 @@ record EtcdLocks(EtcdTransport etcd) {
   }
 
   /**
-   * Looks up the revision that made the holder's key. The lock service tells one at which the lock
-   * was held, which is no token.
+   * Reads the create revision of the holder's key, to use as the fencing token. The lock service
+   * returns only some revision at which the lock was held, which is not a valid token.
    */
   private CompletionStage<Outcome> lookUp(String key, long lease) {
     return etcd.call(client -> client.getKVClient().get(bytes(key)))
@@ -161,7 +166,10 @@ record EtcdLocks(EtcdTransport etcd) {
                     : refused(LockOperation.TAKEN, "another client held the lock")));
   }
 
-  /** Deletes a key that a recipe made only if it is still that one. */
+  /**
+   * Releases a lock. A key created by the recipe is deleted only if its create revision still
+   * matches the holder's token.
+   */
   private CompletionStage<Outcome> release(String key, Possession lock) {
     if (!lock.storeKey().equals(key)) {
       return etcd.call(client -> client.getLockClient().unlock(bytes(lock.storeKey())))
@@ -174,7 +182,7 @@ record EtcdLocks(EtcdTransport etcd) {
         .thenApply(unused -> DONE);
   }
 
-  /** Until a leader has proclaimed anything, it says 0. */
+  /** Campaigns for leadership with the initial value 0. */
   private CompletionStage<Outcome> campaign(
       String key, long lease, Function<CampaignResponse, CompletionStage<Outcome>> elected) {
     return hold(
@@ -198,9 +206,9 @@ record EtcdLocks(EtcdTransport etcd) {
   }
 
   /**
-   * Resigns twice, as clients do that wait for an answer in vain: the copy that comes late must not
-   * end what its sender has won since. A copy of its last word comes late as well, and must not
-   * bring the office back.
+   * Resigns twice, like a client that retries after a timeout. The late duplicate must not end a
+   * term that its sender has won since. The leader's last value is also published again, which must
+   * not restore its leadership.
    */
   private CompletionStage<Outcome> resignTwice(LeaderKey leader, long lastWord) {
     CompletionStage<?> first = resign(leader);
@@ -225,7 +233,10 @@ record EtcdLocks(EtcdTransport etcd) {
     return etcd.call(client -> client.getElectionClient().resign(leader));
   }
 
-  /** An operation certainly did not happen only if that is certain of each of its copies. */
+  /**
+   * Returns the less definite of two failures. A duplicated operation has definitely failed only if
+   * both copies have.
+   */
   private static CallFailure lessCertain(CallFailure first, CallFailure second) {
     return ErrorTable.etcd().classify(first).definite() ? second : first;
   }

@@ -8,11 +8,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation of a workload's own that knows how it is carried out over etcd's API. Every client
- * of a system that speaks it can perform one, wherever the operation comes from.
+ * A custom operation that makes its own calls to etcd's API. Any client of an etcd-compatible
+ * system can execute it, whichever workload defines it.
  *
- * <p>It keeps no state and no time. What it has learnt, such as the number of a lease, it tells in
- * its outcome; a generator reads that there and puts it into later operations.
+ * <p>An operation has no state and no clock. It returns what it learns, such as a lease ID, in its
+ * outcome, where a generator can read it and pass it to later operations.
  *
  * <pre>{@code
  * EtcdOperation grant =
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public interface EtcdOperation extends Operation.Other {
 
   /**
-   * Carries this out. Does not block, and tries no call again that failed. If the stage fails with
-   * a {@link CallFailure}, {@link ErrorTable} says what became of the operation.
+   * Executes this operation. Must not block or retry a failed call. If the stage fails with a
+   * {@link CallFailure}, {@link ErrorTable} determines the outcome.
    */
   CompletionStage<Outcome> perform(EtcdTransport etcd);
 
-  /** Returns an operation that may change something. */
+  /** Returns an operation that may modify the store. */
   static EtcdOperation of(
       String f,
       @Nullable String key,
@@ -38,7 +38,7 @@ public interface EtcdOperation extends Operation.Other {
     return new Calls(f, key, value, false, calls);
   }
 
-  /** Returns an operation that leaves every key as it was. */
+  /** Returns a read-only operation. */
   static EtcdOperation reading(
       String f,
       @Nullable String key,
@@ -47,7 +47,9 @@ public interface EtcdOperation extends Operation.Other {
     return new Calls(f, key, value, true, calls);
   }
 
-  /** An operation of which nothing need be known but how it stands in a history. */
+  /**
+   * An operation defined by its representation in the history and a function that makes its calls.
+   */
   record Calls(
       String f,
       @Nullable String key,

@@ -25,10 +25,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes, reads and instances by etcd's revisions and leases.
+ * Executes the operations of the watch and service discovery workloads, which rely on etcd's
+ * revisions and leases.
  *
- * <p>A number is kept with blanks behind it, so that it has the length of a setting or an address,
- * and that events fill the buffers on their way as those of real watchers do.
+ * <p>Numbers are padded with trailing spaces to the size of a typical configuration value or
+ * address, so that watch events fill buffers as they would in real use.
  */
 record EtcdRevisions(EtcdTransport etcd) {
 
@@ -68,7 +69,10 @@ record EtcdRevisions(EtcdTransport etcd) {
     return bytes(number + PADDING);
   }
 
-  /** Returns the number that a key holds, or the text: a checker must see what is no number. */
+  /**
+   * Parses a key's value as a number, or returns it as a string so that a checker sees the corrupt
+   * value.
+   */
   static Json json(KeyValue held) {
     return EtcdClient.number(text(held.getValue()).stripTrailing());
   }

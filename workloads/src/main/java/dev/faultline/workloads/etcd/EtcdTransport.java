@@ -18,21 +18,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The way to one node that speaks etcd's v3 API, in the words of jetcd's {@link Client}: over gRPC,
- * or by calls in this JVM. It decides nothing: what a failure means is known by the {@link
- * EtcdClient} above it.
+ * A connection to one node that implements etcd's v3 API, exposed as jetcd's {@link Client}. Calls
+ * travel over gRPC or stay within this JVM. A transport does not interpret failures; {@link
+ * EtcdClient} does.
  */
 public interface EtcdTransport {
 
   /**
-   * Makes one call, at most once. Does not block; the stage completes on any thread, and fails with
-   * a {@link CallFailure} if no reply comes.
+   * Makes one call, at most once. Does not block. The stage may complete on any thread, and fails
+   * with a {@link CallFailure} if there is no response.
    *
-   * @param request makes the call; any other that it makes fails
+   * @param request makes the call; any further call that it makes fails
    */
   <R> CompletionStage<R> call(Function<Client, CompletableFuture<R>> request);
 
-  /** Makes {@code changes} at once, or none of them if a guard does not hold. */
+  /** Applies {@code changes} in one transaction if all {@code guards} hold. */
   default CompletionStage<TxnResponse> change(List<Cmp> guards, List<Op> changes) {
     return call(client ->
         client
@@ -48,22 +48,24 @@ public interface EtcdTransport {
     return false;
   }
 
-  /** Has {@code task} run on any thread, once {@code delay} is over. */
+  /** Schedules {@code task} to run on any thread after {@code delay}. */
   default void later(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
-  /** Releases what this holds. Idempotent; may be called while a request is under way. */
+  /**
+   * Releases this transport's resources. Idempotent; may be called while a request is in flight.
+   */
   default CompletionStage<Void> close() {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Returns the outcome of an operation that certainly did not happen. */
+  /** Returns the outcome of an operation that definitely failed. */
   static Outcome refused(String code, String why) {
     return new Outcome.Fail(new OperationError(code, why, true));
   }
 
-  /** Returns the outcome of an operation that was done at {@code revision}. */
+  /** Returns the outcome of an operation that succeeded at {@code revision}. */
   static Outcome done(Json value, long revision) {
     return new Outcome.Ok(value, new Json.Obj(Map.of("revision", Json.of(revision))));
   }

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One watch of etcd, from its beginning until enough is known. */
+/**
+ * Executes one watch operation on etcd: opens the watch and collects responses until an end
+ * condition is met.
+ */
 record EtcdWatch(Follow watch) {
 
   CompletionStage<Outcome> perform(EtcdTransport etcd) {
@@ -72,24 +75,27 @@ record EtcdWatch(Follow watch) {
         && (event.getPrevKV() == null || event.getPrevKV().getModRevision() == 0);
   }
 
-  /** Why a watch is over. */
+  /** The reason why a watch ended. */
   enum End {
     ENOUGH,
     OVER,
-    /** The node has said that it has told everything up to a revision. */
+    /**
+     * The node sent a progress notification, confirming that it has delivered all events up to a
+     * revision.
+     */
     CAUGHT_UP,
-    /** The first revision, or the next one, is compacted. */
+    /** The start revision, or the next revision to deliver, has been compacted. */
     COMPACTED,
-    /** The connection broke, or the node said nothing more in time. */
+    /** The connection broke, or the watch timed out. */
     BROKEN;
 
-    /** Returns what a history calls it. */
+    /** Returns the name recorded in the history. */
     private String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  /** What a node tells of one watch, and when that is over. Safe for use by several threads. */
+  /** Collects the responses of one watch and decides when it ends. Thread-safe. */
   static final class Session implements Watch.Listener {
 
     private final Follow watch;
@@ -103,7 +109,7 @@ record EtcdWatch(Follow watch) {
       this.watch = watch;
     }
 
-    /** Watches until it is over; fails if the watch never began. */
+    /** Opens the watch and returns why it ended. Fails if the watch was never created. */
     CompletableFuture<End> follow(Watch watches, EtcdTransport etcd) {
       WatchOption option =
           WatchOption.builder()
@@ -113,7 +119,8 @@ record EtcdWatch(Follow watch) {
               .withCreateNotify(true)
               .build();
       Watch.Watcher watcher = watches.watch(bytes(watch.prefix()), option, this);
-      // A node that is asked before it has begun answers for other watches.
+      // Wait for the watch to be created: an earlier progress request would be answered for other
+      // watches.
       var unused =
           begun.thenRun(() ->
               etcd.later(
@@ -123,11 +130,14 @@ record EtcdWatch(Follow watch) {
                       watcher.requestProgress();
                     }
                   }));
-      // jetcd would resume a watch that broke.
+      // Close the watcher, or jetcd would resume a broken watch.
       return over.whenComplete((unused2, unused3) -> watcher.close());
     }
 
-    /** Ends the time to listen; returns whether the node is now to be asked how far it has come. */
+    /**
+     * Ends the listening period, and returns whether a progress notification should now be
+     * requested.
+     */
     synchronized boolean lookUp() {
       if (!watch.bookmark()) {
         over.complete(End.OVER);
@@ -158,7 +168,7 @@ record EtcdWatch(Follow watch) {
       }
     }
 
-    /** What was heard before the end is as good as ever. */
+    /** Ends the watch. Responses received before the error remain valid. */
     @Override
     public synchronized void onError(Throwable failure) {
       if (failure instanceof CompactedException) {

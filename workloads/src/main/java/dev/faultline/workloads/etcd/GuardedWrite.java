@@ -22,20 +22,21 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The second half of an operation that writes what follows from what it has read, since etcd's own
- * transactions cannot use in a put what they read. It is refused if any key that was read has been
- * modified since, and then nothing happened.
+ * The write phase of an optimistic read-modify-write operation. Two phases are needed because a put
+ * in an etcd transaction cannot use a value that the transaction reads. The write fails without
+ * effect if any key that was read has been modified since.
  *
- * @param puts what keys are set to; none if the operation is over after its first half
- * @param outcome what is answered after the write at a revision, or the read
+ * @param puts the new values by key; empty if the operation only reads
+ * @param outcome creates the outcome from the revision of the write, or of the read if nothing is
+ *     written
  */
 record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
 
   /**
-   * Performs an operation in two halves.
+   * Reads {@code keys}, and then performs the write that {@code then} derives from them.
    *
-   * @param keys what is read first; if none, only the second half is left
-   * @param serializable whether one node may answer the read alone
+   * @param keys the keys to read; if empty, the read phase is skipped
+   * @param serializable whether a node may serve the read from its local state
    */
   static CompletionStage<Outcome> perform(
       EtcdTransport etcd,
@@ -78,24 +79,27 @@ record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
         });
   }
 
-  /** Returns what became of an operation whose first half, the read, has failed. */
+  /**
+   * Returns the outcome of an operation whose read phase failed. The failure is definite, because
+   * nothing was written.
+   */
   private static Outcome unwritten(CallFailure failure) {
     OperationError error = ErrorTable.etcd().classify(failure);
     return refused(error.code(), error.message() + " (nothing was written yet)");
   }
 
   /**
-   * What several keys held at one moment.
+   * The values of several keys at one revision.
    *
-   * @param found the keys by their names, without those that do not exist
+   * @param found the entries by key; keys that do not exist are omitted
    */
   record Snapshot(long revision, Map<String, KeyValue> found) {
 
     /**
-     * Reads {@code keys}. A single one is read by a plain range, so that a server's own path for
-     * reads is used too.
+     * Reads {@code keys} atomically. A single key is read with a plain range request instead of a
+     * transaction, so that the server's read path is also exercised.
      *
-     * @param serializable whether the node may answer from its own state, which may be old
+     * @param serializable whether the node may serve the read from its possibly stale local state
      */
     static CompletionStage<Snapshot> read(
         EtcdTransport etcd, List<String> keys, boolean serializable) {
@@ -123,7 +127,7 @@ record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
       return texts;
     }
 
-    /** Returns the revision that set {@code key} last; 0 if it does not exist. */
+    /** Returns the revision that last modified {@code key}, or 0 if the key does not exist. */
     long modRevision(String key) {
       KeyValue held = found.get(key);
       return held == null ? 0 : held.getModRevision();

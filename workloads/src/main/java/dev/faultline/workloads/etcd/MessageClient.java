@@ -58,17 +58,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * jetcd's client of a node in this JVM: it hands etcd's messages over as objects, with no gRPC,
- * socket or thread in between. It has the calls that clients make of their operations.
+ * A jetcd client for a node in the same JVM. It passes etcd's protobuf messages as objects, without
+ * gRPC, sockets or threads. Only the calls that Faultline's operations need are implemented.
  *
- * @param node answers a message of etcd's API with the reply that belongs to it
+ * @param node handles an etcd request message and returns the corresponding response
  */
 public record MessageClient(
     Function<Message, CompletableFuture<? extends Message>> node, Watch watches) implements Client {
 
   private static final ByteSequence NO_NAMESPACE = ByteSequence.EMPTY;
 
-  /** Asks the node, and makes jetcd's own response of the reply that belongs to a request. */
+  /** Sends {@code request} to the node, and converts the reply into jetcd's response type. */
   @SuppressWarnings("unchecked")
   private <R extends Message, J> CompletableFuture<J> call(
       Message request, Function<R, J> response) {
@@ -207,7 +207,7 @@ public record MessageClient(
       return call(LeaseRevokeRequest.newBuilder().setID(lease).build(), LeaseRevokeResponse::new);
     }
 
-    /** As in jetcd, the reply that there is no such lease is a failure. */
+    /** As in jetcd, a response that reports a missing lease becomes an exception. */
     @Override
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long lease) {
       return call(

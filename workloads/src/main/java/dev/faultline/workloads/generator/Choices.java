@@ -3,12 +3,15 @@ package dev.faultline.workloads.generator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The generators that {@link Generators} makes of several for all threads. */
+/**
+ * The combinators behind {@link Generators} that choose among several generators sharing the same
+ * threads.
+ */
 final class Choices {
 
   private Choices() {}
 
-  /** Done from the beginning. */
+  /** The empty generator. */
   static final Generator NOTHING = new Nothing();
 
   private record Nothing() implements Generator {
@@ -19,7 +22,7 @@ final class Choices {
     }
   }
 
-  /** One generator after the other; only the first that is left is told of events. */
+  /** Runs generators in sequence. Only the current one is notified of events. */
   record Chain(Generator inner, List<Generator> following) implements Wrapper {
 
     static Generator of(List<Generator> parts) {
@@ -40,7 +43,10 @@ final class Choices {
     }
   }
 
-  /** Whichever comes first; of those ready at once, each is tried first as often as the others. */
+  /**
+   * Emits the earliest invocation of any part. Among parts that are ready now, each is equally
+   * likely to be tried first.
+   */
   record Any(Parts parts) implements Generator {
 
     @Override
@@ -59,7 +65,7 @@ final class Choices {
     }
   }
 
-  /** Each part in turn, one operation at a time. */
+  /** Alternates between the parts in round-robin order, one operation at a time. */
   record FlipFlop(Parts parts, int turn) implements Generator {
 
     @Override
@@ -81,9 +87,10 @@ final class Choices {
   }
 
   /**
-   * A weighted choice for every operation. The choice for the next operation is drawn when one is
-   * made and kept until it is used: were it drawn whenever the generator is asked, parts with an
-   * invocation in the future would be asked more often and so chosen more often.
+   * Chooses a part at random, by weight, for each operation. The next choice is made when an
+   * operation is emitted, and is kept until it is used. Choosing again on every query would skew
+   * the distribution, because the generator is queried repeatedly while an invocation lies in the
+   * future.
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Mix(int[] weights, Parts parts, int chosen) implements Generator {
@@ -111,7 +118,8 @@ final class Choices {
       if (first == NONE) {
         return Step.DONE;
       }
-      // The part that was chosen may take its time; the others only stand in while it is pending.
+      // The chosen part wins even with an invocation in the future. The others are used only while
+      // it is pending.
       Step step =
           parts.soonest(
               first,

@@ -3,29 +3,29 @@ package dev.faultline.workloads.generator;
 import java.util.random.RandomGenerator;
 
 /**
- * The moment at which a generator is asked. Valid during the call only, because its source of
- * randomness goes on.
+ * The state of the run that is passed to a generator. Valid only during the call, because the
+ * random generator is mutable.
  *
  * @param nowNanos nanoseconds since the run began
  * @param threads every thread that the generator may use
- * @param free those of {@code threads} that have no operation under way
- * @param processes which process each thread is
- * @param random where all chance comes from
+ * @param free the subset of {@code threads} with no operation in flight
+ * @param processes the mapping from threads to logical processes
+ * @param random the only source of randomness that a generator may use
  */
 public record Context(
     long nowNanos, ThreadSet threads, ThreadSet free, Processes processes, RandomGenerator random) {
 
-  /** Returns which process {@code thread} is. */
+  /** Returns the logical process that {@code thread} is currently running. */
   public int process(int thread) {
     return processes.of(thread);
   }
 
-  /** Tells whether no thread has an operation under way. */
+  /** Reports whether no thread has an operation in flight. */
   public boolean isIdle() {
     return free.size() == threads.size();
   }
 
-  /** Returns this moment as seen by a generator that may use {@code subset} only. */
+  /** Returns this context restricted to the threads in {@code subset}. */
   public Context within(ThreadSet subset) {
     return new Context(nowNanos, threads.and(subset), free.and(subset), processes, random);
   }

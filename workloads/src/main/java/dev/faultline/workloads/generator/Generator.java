@@ -6,107 +6,120 @@ import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Decides what the threads of a run do next; an immutable value.
+ * An immutable value that decides what the client threads of a run do next.
  *
- * <p>Asking changes nothing: {@link #next} returns what to do together with the generator to ask
- * from then on. The driver of a generator keeps to these rules, which every combinator relies on:
+ * <p>Querying a generator has no side effects: {@link #next} returns the next step together with
+ * the generator's successor. Every combinator relies on the driver following these rules:
  *
  * <ul>
- *   <li>An invocation whose time has come is made, and the drive goes on with {@link
+ *   <li>An invocation that is due is executed, and the driver continues with {@link
  *       Step.Emit#rest}.
- *   <li>An invocation that lies in the future is <em>not</em> made yet. The driver waits for its
- *       time or for an event, whichever is first, and then asks <em>the generator that it already
- *       had</em> again. An invocation that was thrown away so has no effect: it uses up no limit,
- *       no value, no turn.
- *   <li>{@link Step.Pending} means: nothing now. The driver goes on with its {@code rest} and asks
- *       again after the next event, and no later than at {@code untilNanos}.
- *   <li>{@link Step.Done} is final: the generator is not asked again.
- *   <li>Every invocation that was made, and every completion, is passed to {@link #update}, with
- *       the context as it stands after that event.
+ *   <li>An invocation scheduled for the future is <em>not</em> executed yet. The driver waits for
+ *       its time or for an event, whichever comes first, and then queries <em>the original
+ *       generator</em> again. The discarded invocation has no effect: it does not count against a
+ *       limit, or consume a value or a turn.
+ *   <li>{@link Step.Pending} means that there is nothing to do now. The driver continues with its
+ *       {@code rest}, and queries that after the next event, or at {@code untilNanos} at the
+ *       latest.
+ *   <li>{@link Step.Done} is final: the generator is not queried again.
+ *   <li>Every executed invocation and every completion is passed to {@link #update}, with the
+ *       context as of after that event.
  * </ul>
  *
- * <p>All chance comes from {@link Context#random()}. Implementations must not read a clock, a
- * static, or anything else that another run with the same seed would not find the same.
+ * <p>All randomness must come from {@link Context#random()}. Implementations must not read a clock,
+ * static state, or anything else that could differ between runs with the same seed.
  */
 public interface Generator {
 
-  /** Returns what to do next, seen from {@code context}. */
+  /** Returns the next step, given the time and the free threads in {@code context}. */
   Step next(Context context);
 
   /**
-   * Returns the generator that goes on after {@code event} happened. Most generators do not care
-   * and return themselves.
+   * Returns this generator's successor after {@code event}. The default implementation ignores the
+   * event and returns this generator.
    */
   default Generator update(Context context, OperationEvent event) {
     return this;
   }
 
-  /** Stops after {@code count} invocations. */
+  /** Returns a generator that stops after {@code count} invocations. */
   default Generator limit(long count) {
     return new Wrappers.Limited(this, count);
   }
 
-  /** Makes a single invocation. */
+  /** Returns a generator that stops after one invocation. */
   default Generator once() {
     return limit(1);
   }
 
   /**
-   * Ends {@code duration} after it was first asked, even while operations are under way or the
-   * generator inside is pending.
+   * Returns a generator that finishes {@code duration} after it is first queried, even if
+   * operations are in flight or this generator is pending.
    */
   default Generator timeLimit(Duration duration) {
     return new Wrappers.TimeLimited(this, duration.toNanos(), Wrappers.TimeLimited.NOT_STARTED);
   }
 
   /**
-   * Spaces invocations at random, uniformly between nothing and twice the mean, so that {@code
-   * perSecond} are made a second, over all threads together. A stretch in which nothing could be
-   * invoked is not caught up with.
+   * Returns a generator that averages {@code perSecond} invocations per second across all threads.
+   * The gaps are uniformly distributed between zero and twice the mean. It does not catch up after
+   * a period in which nothing could be invoked.
    */
   default Generator stagger(double perSecond) {
     return Wrappers.Paced.atRate(this, perSecond);
   }
 
-  /** Leaves at least {@code gap} between one invocation and the next, over all threads together. */
+  /**
+   * Returns a generator that leaves at least {@code gap} between consecutive invocations, across
+   * all threads.
+   */
   default Generator delay(Duration gap) {
     return Wrappers.Paced.withGap(this, gap.toNanos());
   }
 
-  /** Starts again from the beginning whenever it is done, for ever. */
+  /** Returns a generator that repeats this one forever. */
   default Generator repeat() {
     return new Wrappers.Repeated(this, this, Long.MAX_VALUE);
   }
 
-  /** Goes through {@code times} times in all. */
+  /** Returns a generator that runs this one {@code times} times in total. */
   default Generator repeat(long times) {
     return new Wrappers.Repeated(this, this, times);
   }
 
-  /** Goes on with {@code following} once this is done and every thread is idle. */
+  /**
+   * Returns a generator that continues with {@code following} once this one is done and every
+   * thread is idle.
+   */
   default Generator then(Generator following) {
     return Generators.phases(this, following);
   }
 
-  /** Waits until every thread is idle before it begins. */
+  /** Returns a generator that waits until every thread is idle before it starts this one. */
   default Generator synchronize() {
     return new Wrappers.Synchronized(this);
   }
 
-  /** Uses only the threads that {@code predicate} admits; done at once if there are none. */
+  /**
+   * Returns a generator that uses only the threads that match {@code predicate}. It is done
+   * immediately if none match.
+   */
   default Generator onThreads(IntPredicate predicate) {
     return new Shares.Unassigned(threads -> new Wrappers.Within(threads.matching(predicate), this));
   }
 
-  /** Replaces every operation by what {@code function}, which must be pure, makes of it. */
+  /**
+   * Returns a generator that transforms every operation with {@code function}, which must be pure.
+   */
   default Generator map(UnaryOperator<Operation> function) {
     return new Wrappers.Mapped(this, function);
   }
 
   /**
-   * Invokes each operation again until it ends {@code ok}, at most {@code tries} times in all, with
-   * at least {@code pause} between a failure and the next try. Several operations are under way at
-   * once if there are threads for them; a retry may be made by another thread than the first try.
+   * Returns a generator that retries each operation until it completes {@code ok}. It makes at most
+   * {@code tries} attempts in total, and waits at least {@code pause} after a failure. Operations
+   * run concurrently if enough threads are free, and a retry may use a different thread than the
+   * first attempt.
    */
   default Generator untilOk(int tries, Duration pause) {
     return UntilOk.of(this, tries, pause.toNanos());

@@ -6,38 +6,45 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Where generators come from. Combinators that take one generator are methods of {@link Generator}.
+ * Static factory methods for generators. Combinators that take a single generator are methods of
+ * {@link Generator}.
  */
 public final class Generators {
 
   private Generators() {}
 
-  /** Returns a generator that is done. */
+  /** Returns a generator that emits nothing. */
   public static Generator nothing() {
     return Choices.NOTHING;
   }
 
-  /** Returns a generator of these operations, one after the other, each by any free thread. */
+  /** Returns a generator that emits {@code operations} in order, each on any free thread. */
   public static Generator of(Operation... operations) {
     return new Listed(List.of(operations), 0);
   }
 
-  /** Returns a generator of these operations, one after the other, each by any free thread. */
+  /** Returns a generator that emits {@code operations} in order, each on any free thread. */
   public static Generator of(List<? extends Operation> operations) {
     return new Listed(List.copyOf(operations), 0);
   }
 
-  /** Returns a generator that draws operations for ever, each for any free thread. */
+  /** Returns an endless generator of operations from {@code source}, each on any free thread. */
   public static Generator draw(OperationSource source) {
     return new Drawn(source);
   }
 
-  /** Goes on with the next part as soon as one is done, whether or not threads are idle. */
+  /**
+   * Returns a generator that runs {@code parts} in order, without waiting for operations in flight
+   * between parts.
+   */
   public static Generator sequence(Generator... parts) {
     return Choices.Chain.of(List.of(parts));
   }
 
-  /** Goes on with the next phase once one is done and every thread is idle. */
+  /**
+   * Returns a generator that runs {@code phases} in order, and waits until every thread is idle
+   * between phases.
+   */
   public static Generator phases(Generator... phases) {
     List<Generator> parts = new ArrayList<>();
     for (Generator phase : phases) {
@@ -46,7 +53,9 @@ public final class Generators {
     return Choices.Chain.of(parts);
   }
 
-  /** Chooses one of the parts at random for each operation, each equally often. */
+  /**
+   * Returns a generator that chooses one of {@code parts} uniformly at random for each operation.
+   */
   public static Generator mix(Generator... parts) {
     int[] weights = new int[parts.length];
     Arrays.fill(weights, 1);
@@ -54,63 +63,72 @@ public final class Generators {
   }
 
   /**
-   * Chooses one of the parts at random for each operation, in proportion to the weights. A part
-   * that is pending does not hold up the others; one that is done is chosen no more.
+   * Returns a generator that chooses one of {@code parts} at random for each operation, in
+   * proportion to {@code weights}. A pending part does not block the others, and a part that is
+   * done is no longer chosen.
    *
-   * @param weights one for each part, at least 0
+   * @param weights one non-negative weight per part
    */
   public static Generator mix(int[] weights, Generator... parts) {
     return Choices.Mix.of(weights.clone(), parts);
   }
 
-  /** Takes whichever of the parts has the soonest invocation; done when all are. */
+  /**
+   * Returns a generator that emits the earliest invocation of any of {@code parts}. It is done when
+   * all of them are.
+   */
   public static Generator any(Generator... parts) {
     return new Choices.Any(new Parts(parts.clone()));
   }
 
-  /** Takes an operation from each part in turn; done as soon as one of them is. */
+  /**
+   * Returns a generator that takes one operation from each part in turn. It is done as soon as any
+   * part is.
+   */
   public static Generator flipFlop(Generator... parts) {
     return new Choices.FlipFlop(new Parts(parts.clone()), 0);
   }
 
   /**
-   * Keeps threads for some of the work: starts a {@link Reservation} of {@code threads} threads.
+   * Starts a {@link Reservation} that dedicates the first {@code threads} threads to {@code
+   * generator}.
    */
   public static Reservation reserve(int threads, Generator generator) {
     return Reservation.of(threads, generator);
   }
 
-  /** Lets every thread go through {@code generator} for itself. */
+  /** Returns a generator that runs an independent copy of {@code generator} on each thread. */
   public static Generator eachThread(Generator generator) {
     return Shares.EachThread.of(generator, false);
   }
 
   /**
-   * Lets every process go through {@code generator} for itself: a thread whose process was retired
-   * begins again.
+   * Returns a generator that runs an independent copy of {@code generator} for each logical
+   * process. A thread whose process is retired starts a new copy.
    */
   public static Generator eachProcess(Generator generator) {
     return Shares.EachThread.of(generator, true);
   }
 
   /**
-   * Divides the threads into {@code groups} groups, as equal as can be, and lets each work on a key
-   * of its own. A group whose key's generator is done goes on to the next key at once, while other
-   * operations on the old key may still be under way. For ever; see {@link Generator#timeLimit}.
+   * Returns a generator that divides the threads into {@code groups} groups of nearly equal size,
+   * each working on its own key. When a key's generator is done, its group moves to the next key
+   * immediately, although operations on the old key may still be in flight. The result never
+   * finishes; see {@link Generator#timeLimit}.
    *
-   * <p>A key's generator is asked only while its group has a free thread, and it is told of every
-   * event of its group's threads, the late ones of the key before included.
+   * <p>A key's generator is queried only while its group has a free thread. It is notified of every
+   * event of the group's threads, including late completions for the previous key.
    */
   public static Generator perKey(int groups, KeyedGenerator keys) {
     return perKey(groups, Long.MAX_VALUE, keys);
   }
 
-  /** Like {@link #perKey(int, KeyedGenerator)}, and done after {@code keyCount} keys. */
+  /** Like {@link #perKey(int, KeyedGenerator)}, but finishes after {@code keyCount} keys. */
   public static Generator perKey(int groups, long keyCount, KeyedGenerator keys) {
     return Shares.PerKey.of(groups, keyCount, keys);
   }
 
-  /** Some operations, one after the other. */
+  /** Emits a fixed list of operations in order. */
   private record Listed(List<Operation> operations, int index) implements Supply {
 
     @Override
@@ -124,7 +142,7 @@ public final class Generators {
     }
   }
 
-  /** Operations out of a function, for ever. */
+  /** Emits operations from a function, forever. */
   private record Drawn(OperationSource source) implements Supply {
 
     @Override

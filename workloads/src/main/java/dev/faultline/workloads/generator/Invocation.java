@@ -3,10 +3,10 @@ package dev.faultline.workloads.generator;
 import dev.faultline.workloads.client.Operation;
 
 /**
- * An operation for a thread, at a time.
+ * An operation that is scheduled on a thread.
  *
  * @param timeNanos the earliest time to invoke it, in nanoseconds since the run began
  * @param thread the thread that is to perform it
- * @param operation what to perform
+ * @param operation the operation to perform
  */
 public record Invocation(long timeNanos, int thread, Operation operation) {}

@@ -2,15 +2,15 @@ package dev.faultline.workloads.generator;
 
 import java.util.random.RandomGenerator;
 
-/** Makes the generator for one key after the other; pure but for {@code random}. */
+/** Creates a generator for each new key. Must be pure, apart from its use of {@code random}. */
 @FunctionalInterface
 public interface KeyedGenerator {
 
   /**
-   * Returns the generator for a fresh key.
+   * Returns the generator for a new key.
    *
-   * @param keyNumber which key this is; they count up from 0 and no number comes twice
-   * @param random where all chance comes from
+   * @param keyNumber the key's unique sequence number, counting from 0
+   * @param random the only source of randomness that may be used
    */
   Generator forKey(long keyNumber, RandomGenerator random);
 }

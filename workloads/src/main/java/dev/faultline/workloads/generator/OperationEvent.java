@@ -3,7 +3,7 @@ package dev.faultline.workloads.generator;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 
-/** Something that generators are told of. */
+/** The invocation or completion of an operation, of which generators are notified. */
 public sealed interface OperationEvent {
 
   /** Returns when it happened, in nanoseconds since the run began. */
@@ -12,7 +12,7 @@ public sealed interface OperationEvent {
   /** Returns the thread that performs the operation. */
   int thread();
 
-  /** Returns the process that the thread was when it invoked the operation. */
+  /** Returns the logical process that invoked the operation. */
   int process();
 
   /** Returns the operation. */
@@ -22,7 +22,10 @@ public sealed interface OperationEvent {
   record Invoked(long timeNanos, int thread, int process, Operation operation)
       implements OperationEvent {}
 
-  /** An operation ended; its thread is free again, as a new process if the outcome is unknown. */
+  /**
+   * An operation completed. Its thread is free again, and continues as a new process if the outcome
+   * is indeterminate.
+   */
   record Completed(long timeNanos, int thread, int process, Operation operation, Outcome outcome)
       implements OperationEvent {}
 }

@@ -5,15 +5,15 @@ import dev.faultline.workloads.client.Outcome;
 import java.util.random.RandomGenerator;
 
 /**
- * A generator that ends the work on a key after so many operations. One that did nothing to the key
- * and told nothing of it does not count: else a key would be done with in the very outage that is
- * to be seen on it.
+ * A generator that finishes after a given number of operations on one key. Operations that neither
+ * affected nor observed the key do not count. Otherwise an outage would use up the key before its
+ * effects on that key could be observed.
  */
 public record OperationLimit(String key, Generator inner, long left) implements Wrapper {
 
   /**
-   * Returns a limit of {@code most} operations or up to a tenth less, so that keys that were begun
-   * together are not all done with at the same moment.
+   * Returns a generator with a random limit between 90% and 100% of {@code most} operations, so
+   * that keys that start together do not all finish together.
    */
   public static OperationLimit jittered(
       String key, Generator inner, int most, RandomGenerator random) {
@@ -43,7 +43,10 @@ public record OperationLimit(String key, Generator inner, long left) implements 
     return new OperationLimit(key, inner.update(context, event), left + more);
   }
 
-  /** A write of unknown outcome may still happen, and is no vain one. */
+  /**
+   * Reports whether the operation neither affected nor observed the key. An indeterminate write may
+   * still take effect.
+   */
   private static boolean isVain(OperationEvent.Completed completed) {
     return switch (completed.outcome()) {
       case Outcome.Ok unused -> false;

@@ -2,10 +2,10 @@ package dev.faultline.workloads.generator;
 
 import dev.faultline.workloads.client.Operation;
 
-/** Draws one operation after the other; pure but for the context's randomness. */
+/** Supplies operations on demand. Must be pure, apart from its use of the context's randomness. */
 @FunctionalInterface
 public interface OperationSource {
 
-  /** Returns an operation. */
+  /** Returns the next operation. */
   Operation draw(Context context);
 }

@@ -4,12 +4,14 @@ import java.util.Arrays;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** Some generators, of which those that are done are {@link Choices#NOTHING}; immutable. */
+/**
+ * An immutable array of generators, in which finished ones are replaced by {@link Choices#NOTHING}.
+ */
 final class Parts {
 
   private final Generator[] parts;
 
-  /** Takes {@code parts} over. */
+  /** Takes ownership of the array without copying it. */
   Parts(Generator... parts) {
     this.parts = parts;
   }
@@ -28,7 +30,7 @@ final class Parts {
     return new Parts(changed);
   }
 
-  /** Tells all of {@code event}. */
+  /** Notifies every part of {@code event}. */
   Parts update(Context context, OperationEvent event) {
     Generator[] updated = new Generator[parts.length];
     Arrays.setAll(updated, i -> parts[i].update(context, event));
@@ -36,12 +38,12 @@ final class Parts {
   }
 
   /**
-   * Returns the answer of all together, which is that of the soonest invocation.
+   * Queries the parts and returns their combined step, which is the earliest invocation.
    *
-   * @param first the place of the part that is asked first; the others follow in turn
-   * @param enoughNanos an invocation at this time or before will do; no other part is asked then
-   * @param ask asks the part at a place
-   * @param rebuild makes a generator of what is left
+   * @param first the index of the part to query first; the others follow in cyclic order
+   * @param enoughNanos an invocation at or before this time ends the search early
+   * @param ask queries the part at an index
+   * @param rebuild creates the successor generator from the updated parts
    */
   Step soonest(
       int first, long enoughNanos, IntFunction<Step> ask, Function<Parts, Generator> rebuild) {
@@ -72,7 +74,7 @@ final class Parts {
       return new Step.Emit(
           soonest.invocation(), rebuild.apply(left.with(soonestIndex, soonest.rest())));
     }
-    // If another generator wants to be asked before an invocation is due, it may be sooner.
+    // A pending part that wakes before the invocation is due may produce an earlier one.
     return done ? Step.DONE : new Step.Pending(rebuild.apply(left), untilNanos);
   }
 }

@@ -3,11 +3,11 @@ package dev.faultline.workloads.generator;
 import java.util.Arrays;
 
 /**
- * Which process each thread is at the moment; immutable.
+ * An immutable mapping from client threads to their current logical processes.
  *
- * <p>Thread {@code t} begins as process {@code t}. When the outcome of its operation is not known,
- * that process is over, since the operation may go on for ever; the thread goes on as process
- * {@code p + threads}.
+ * <p>Thread {@code t} starts as process {@code t}. When an operation's outcome is indeterminate,
+ * its process {@code p} is retired, because the operation may remain in flight forever. The thread
+ * continues as process {@code p + threads}.
  */
 public final class Processes {
 
@@ -17,7 +17,7 @@ public final class Processes {
     this.byThread = byThread;
   }
 
-  /** Returns the processes of {@code threads} threads that nothing has happened to. */
+  /** Returns the initial mapping for {@code threads} threads. */
   public static Processes initial(int threads) {
     if (threads < 1) {
       throw new IllegalArgumentException("threads must be at least 1, not " + threads);
@@ -27,17 +27,19 @@ public final class Processes {
     return new Processes(byThread);
   }
 
-  /** Returns the process that {@code thread} is. */
+  /** Returns the current process of {@code thread}. */
   public int of(int thread) {
     return byThread[thread];
   }
 
-  /** Returns how many threads there are. */
+  /** Returns the number of threads. */
   public int threads() {
     return byThread.length;
   }
 
-  /** Returns the processes after that of {@code thread} is over. */
+  /**
+   * Returns a mapping in which {@code thread} has retired its process and continues as a new one.
+   */
   public Processes retire(int thread) {
     int[] next = byThread.clone();
     next[thread] = Math.addExact(next[thread], next.length);

@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Threads kept for some of the work, so that a part whose operations hang cannot starve the others:
- * {@code reserve(5, reads).reserve(3, writes).rest(cas)}. Counts are of the threads that the
- * generator may use, in order, wherever it stands: inside a group, of the group's.
+ * A builder that dedicates threads to generators, so that one whose operations hang cannot starve
+ * the others: {@code reserve(5, reads).reserve(3, writes).rest(cas)}. Threads are assigned in order
+ * from those available to the resulting generator. Within a group, for example, those are the
+ * group's threads.
  */
 public final class Reservation {
 
@@ -22,7 +23,7 @@ public final class Reservation {
     return new Reservation(List.of()).reserve(threads, generator);
   }
 
-  /** Keeps the next {@code threads} threads for {@code generator}. */
+  /** Dedicates the next {@code threads} threads to {@code generator}. */
   public Reservation reserve(int threads, Generator generator) {
     if (threads < 0) {
       throw new IllegalArgumentException("cannot reserve " + threads + " threads");
@@ -32,7 +33,10 @@ public final class Reservation {
     return new Reservation(next);
   }
 
-  /** Gives all threads that are left to {@code generator}; if none are left, it does nothing. */
+  /**
+   * Assigns all remaining threads to {@code generator}, and returns the combined generator. If no
+   * threads remain, {@code generator} never runs.
+   */
   public Generator rest(Generator generator) {
     return new Shares.Unassigned(threads -> {
       Generator[] assigned = new Generator[parts.size() + 1];

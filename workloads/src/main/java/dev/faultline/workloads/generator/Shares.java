@@ -3,12 +3,17 @@ package dev.faultline.workloads.generator;
 import java.util.Arrays;
 import java.util.function.Function;
 
-/** The generators that {@link Generators} makes for threads, or groups of them, on their own. */
+/**
+ * The combinators behind {@link Generators} that give each thread, or group of threads, its own
+ * generator.
+ */
 final class Shares {
 
   private Shares() {}
 
-  /** A generator that is made when it is first asked and so learns which threads there are. */
+  /**
+   * A generator that is created lazily on the first query, when the available threads are known.
+   */
   record Unassigned(Function<ThreadSet, Generator> maker) implements Generator {
 
     @Override
@@ -17,7 +22,10 @@ final class Shares {
     }
   }
 
-  /** A copy of one generator for each thread, or for each process that a thread comes to be. */
+  /**
+   * Runs a separate copy of a generator for each thread, or for each logical process of each
+   * thread.
+   */
   record EachThread(Generator original, boolean perProcess, Groups groups, Parts copies)
       implements Generator {
 
@@ -36,7 +44,8 @@ final class Shares {
           place -> {
             Context own = context.within(groups.threads(place));
             Step step = copies.get(place).next(own);
-            // An operation under way may yet end the process, and the next one begins again.
+            // The operation in flight may still retire the process, whose successor starts a new
+            // copy.
             return perProcess && own.free().isEmpty() && step instanceof Step.Done
                 ? Step.Pending.untilEvent(Choices.NOTHING)
                 : step;
@@ -58,10 +67,10 @@ final class Shares {
   }
 
   /**
-   * Groups of threads, each at work on a key of its own.
+   * Runs groups of threads, each on its own key.
    *
-   * <p>After Jepsen's {@code independent/concurrent-generator}: many short histories of separate
-   * keys can be checked where one long history could not.
+   * <p>Modeled on Jepsen's {@code independent/concurrent-generator}: many short histories of
+   * separate keys can be checked where one long history could not.
    */
   record PerKey(Groups groups, Parts current, long nextKey, long keyCount, KeyedGenerator keys)
       implements Generator {
@@ -83,7 +92,8 @@ final class Shares {
       }
       long[] key = {nextKey};
       return current.soonest(
-          // Beginning with the group of a thread that is free gives large groups their share.
+          // Start with the group of a random free thread, so that larger groups get a proportional
+          // share.
           groups.of(context.free().any(context.random())),
           context.nowNanos(),
           group -> {
@@ -106,7 +116,10 @@ final class Shares {
     }
   }
 
-  /** Threads in groups whose sizes differ by one at most; fewer groups if threads are too few. */
+  /**
+   * A partition of threads into groups whose sizes differ by at most one. There are never more
+   * groups than threads.
+   */
   static final class Groups {
 
     private final ThreadSet[] threads;
@@ -139,14 +152,14 @@ final class Shares {
       return thread < groupOfThread.length ? groupOfThread[thread] : -1;
     }
 
-    /** Returns {@code generator} for each group. */
+    /** Returns parts in which every group starts with {@code generator}. */
     Parts parts(Generator generator) {
       Generator[] parts = new Generator[threads.length];
       Arrays.fill(parts, generator);
       return new Parts(parts);
     }
 
-    /** Tells the part of the group whose thread {@code event} is about. */
+    /** Passes {@code event} to the part of the group that contains the event's thread. */
     Parts update(Parts parts, Context context, OperationEvent event) {
       int group = of(event.thread());
       return group < 0

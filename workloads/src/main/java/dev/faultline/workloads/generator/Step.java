@@ -1,35 +1,35 @@
 package dev.faultline.workloads.generator;
 
-/** A generator's answer to the question what to do next. */
+/** The result of querying a generator: an invocation, pending, or done. */
 public sealed interface Step {
 
-  /** The only {@link Done}. */
+  /** The shared instance of {@link Done}. */
   Done DONE = new Done();
 
   /**
-   * Make this invocation, once its time has come.
+   * An invocation to execute when it is due.
    *
-   * @param invocation what to invoke, on a thread that is free; its time may lie in the future
-   * @param rest the generator to ask once the invocation was made
+   * @param invocation the invocation, on a free thread; its time may lie in the future
+   * @param rest the generator to query once the invocation has been executed
    */
   record Emit(Invocation invocation, Generator rest) implements Step {}
 
   /**
-   * Nothing now.
+   * The generator has nothing to invoke now, but may have later.
    *
-   * @param rest the generator to ask after the next event, or at {@code untilNanos} if nothing
-   *     happens before
-   * @param untilNanos when to ask again at the latest, in nanoseconds since the run began; {@link
-   *     Long#MAX_VALUE} if only an event can change the answer
+   * @param rest the generator to query after the next event, or at {@code untilNanos} if that comes
+   *     first
+   * @param untilNanos the latest time to query again, in nanoseconds since the run began; {@link
+   *     Long#MAX_VALUE} if only an event can change the result
    */
   record Pending(Generator rest, long untilNanos) implements Step {
 
-    /** Nothing until something happens. */
+    /** Returns a step that is pending until the next event. */
     public static Pending untilEvent(Generator rest) {
       return new Pending(rest, Long.MAX_VALUE);
     }
   }
 
-  /** Nothing ever again. */
+  /** The generator is exhausted. */
   record Done() implements Step {}
 }

@@ -3,18 +3,18 @@ package dev.faultline.workloads.generator;
 import dev.faultline.workloads.client.Operation;
 
 /**
- * A generator that has an operation for any free thread at any time, and may learn from what became
- * of those before.
+ * A generator that can always supply an operation for any free thread, and may adapt to the
+ * outcomes of earlier operations.
  */
 public interface Supply extends Generator {
 
-  /** An operation, and the generator that goes on once it was invoked. */
+  /** An operation, and the generator to continue with once it has been invoked. */
   record Draw(Operation operation, Generator rest) {}
 
   /** Returns the next operation of {@code thread}. */
   Draw draw(Context context, int thread);
 
-  /** Returns the generator that goes on after an operation has ended. */
+  /** Returns this generator's successor after an operation has completed. */
   default Generator after(OperationEvent.Completed completed) {
     return this;
   }

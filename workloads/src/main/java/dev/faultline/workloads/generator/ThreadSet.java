@@ -5,12 +5,12 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
-/** A set of threads by number, kept as bits; immutable. */
+/** An immutable set of thread numbers, backed by a bit set. */
 public final class ThreadSet {
 
   private static final ThreadSet EMPTY = new ThreadSet(new BitSet());
 
-  /** Never changed. */
+  /** Never modified. */
   private final BitSet bits;
 
   private final int size;
@@ -20,7 +20,7 @@ public final class ThreadSet {
     this.size = bits.cardinality();
   }
 
-  /** Returns the set of no threads. */
+  /** Returns the empty set. */
   public static ThreadSet empty() {
     return EMPTY;
   }
@@ -35,7 +35,7 @@ public final class ThreadSet {
     return new ThreadSet(range);
   }
 
-  /** Returns the set of {@code thread} alone. */
+  /** Returns the set that contains only {@code thread}. */
   public static ThreadSet of(int thread) {
     return range(thread, thread + 1);
   }
@@ -45,22 +45,22 @@ public final class ThreadSet {
     return size;
   }
 
-  /** Tells whether no thread is in this set. */
+  /** Reports whether this set is empty. */
   public boolean isEmpty() {
     return size == 0;
   }
 
-  /** Tells whether {@code thread} is in this set. */
+  /** Reports whether {@code thread} is in this set. */
   public boolean contains(int thread) {
     return thread >= 0 && bits.get(thread);
   }
 
-  /** Tells whether some thread is in both sets. */
+  /** Reports whether this set and {@code other} have a thread in common. */
   public boolean intersects(ThreadSet other) {
     return bits.intersects(other.bits);
   }
 
-  /** Returns this set and {@code thread}. */
+  /** Returns this set with {@code thread} added. */
   public ThreadSet with(int thread) {
     return contains(thread) ? this : flipped(thread);
   }
@@ -83,7 +83,7 @@ public final class ThreadSet {
     return new ThreadSet(both);
   }
 
-  /** Returns the threads of this set that {@code predicate} admits. */
+  /** Returns the threads of this set that match {@code predicate}. */
   public ThreadSet matching(IntPredicate predicate) {
     BitSet matching = new BitSet();
     bits.stream().filter(predicate).forEach(matching::set);
@@ -100,7 +100,7 @@ public final class ThreadSet {
     return bits.nextSetBit(from);
   }
 
-  /** Returns the thread that {@code rank} lower ones are in this set with. */
+  /** Returns the thread at the zero-based position {@code rank} in ascending order. */
   public int get(int rank) {
     if (rank < 0 || rank >= size) {
       throw new IndexOutOfBoundsException("rank " + rank + " of " + size + " threads");
@@ -112,7 +112,7 @@ public final class ThreadSet {
     return thread;
   }
 
-  /** Returns any thread of this set, which must not be empty; each is as likely as every other. */
+  /** Returns a thread chosen uniformly at random from this set, which must not be empty. */
   public int any(RandomGenerator random) {
     return get(size == 1 ? 0 : random.nextInt(size));
   }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Operations, each tried again until it succeeds. For the last reads of a run, not for its main
- * part: a change copies what is under way.
+ * Retries each operation until it succeeds or runs out of attempts. Intended for the final reads of
+ * a run, not the main phase, because every update copies the attempts in flight.
  *
- * @param inner the operations that were not tried yet
- * @param underWay attempts by the thread that makes them
- * @param failed attempts to repeat, oldest first
+ * @param inner the generator of operations that have not been tried yet
+ * @param underWay the attempts in flight, by thread
+ * @param failed the pending retries, oldest first
  */
 record UntilOk(
     Generator inner,
@@ -23,7 +23,7 @@ record UntilOk(
     List<Attempt> failed)
     implements Generator {
 
-  /** One of the tries of an operation, the {@code number}th, not to be made before a time. */
+  /** One attempt at an operation, with its number (from 1) and its earliest start time. */
   record Attempt(Operation operation, int number, long notBeforeNanos) {}
 
   static UntilOk of(Generator inner, int tries, long pauseNanos) {

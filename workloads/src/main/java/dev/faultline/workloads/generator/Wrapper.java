@@ -3,17 +3,20 @@ package dev.faultline.workloads.generator;
 import dev.faultline.workloads.client.Operation;
 
 /**
- * A generator that changes what another one does. Unless it says otherwise, it makes the same
- * invocations, waits as long, and tells the other of every event.
+ * A generator that decorates another. By default it emits the same invocations, is pending for as
+ * long, and forwards every event.
  */
 public interface Wrapper extends Generator {
 
   Generator inner();
 
-  /** Returns this with the generator that the one inside has become. */
+  /** Returns a copy of this wrapper with {@code next} as its inner generator. */
   Generator around(Generator next);
 
-  /** Returns what becomes of an invocation, after which the generator inside is {@code rest}. */
+  /**
+   * Returns the step for an invocation that the inner generator emitted. {@code rest} is the inner
+   * generator's successor.
+   */
   default Step emit(Context context, Invocation invocation, Generator rest) {
     return new Step.Emit(invocation, around(rest));
   }

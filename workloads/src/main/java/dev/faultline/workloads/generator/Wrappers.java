@@ -3,7 +3,7 @@ package dev.faultline.workloads.generator;
 import dev.faultline.workloads.client.Operation;
 import java.util.function.UnaryOperator;
 
-/** The generators that {@link Generator}'s methods make of one generator. */
+/** The decorators behind the combinator methods of {@link Generator}. */
 final class Wrappers {
 
   private Wrappers() {}
@@ -46,7 +46,7 @@ final class Wrappers {
     }
   }
 
-  /** A barrier: nothing until every thread is idle, and from then on what lies behind it. */
+  /** A barrier: pending until every thread is idle, and from then on the inner generator. */
   record Synchronized(Generator inner) implements Generator {
 
     @Override
@@ -56,8 +56,9 @@ final class Wrappers {
   }
 
   /**
-   * Spaced invocations. The time of the next one is drawn when one is made. Until then nothing asks
-   * what it will be: the driver comes after every completion, and an answer would be thrown away.
+   * Rate-limits invocations. The time of the next invocation is chosen when one is emitted. The
+   * inner generator is not queried before that time, because the driver polls after every
+   * completion and would discard the result.
    */
   record Paced(Generator inner, double gapNanos, boolean random, long nextNanos)
       implements Wrapper {
@@ -97,11 +98,12 @@ final class Wrappers {
   }
 
   /**
-   * Ends at a time, counted from when it was first asked.
+   * Finishes at a deadline, measured from the first query.
    *
-   * <p>It never passes on a {@link Step.Pending} that outlasts the cutoff, so that its driver asks
-   * again then, even if operations hang; and an invocation that would come too late becomes a wait
-   * for the cutoff, so that the whole time is used and not only the time up to the last invocation.
+   * <p>It never returns a {@link Step.Pending} that extends past the deadline, so the driver
+   * queries it again on time even if operations hang. An invocation that would come too late is
+   * replaced by a wait for the deadline, so that the generator lasts for the whole duration and not
+   * only until its last invocation.
    */
   record TimeLimited(Generator inner, long limitNanos, long cutoffNanos) implements Wrapper {
 
@@ -141,7 +143,7 @@ final class Wrappers {
     }
   }
 
-  /** A generator from the beginning, again and again. */
+  /** Restarts a generator whenever it is done, for a given number of passes. */
   record Repeated(Generator original, Generator inner, long times) implements Wrapper {
 
     Repeated {
@@ -156,10 +158,11 @@ final class Wrappers {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // Is it still at its beginning?
+    // Identity shows whether the generator is still in its initial state.
+    @SuppressWarnings("ReferenceEquality")
     public Step next(Context context) {
       Step step = times == 0 ? Step.DONE : Wrapper.super.next(context);
-      // It is done the last time, or if it would be done at once for ever.
+      // Finish after the last pass, or if the generator is empty and would restart endlessly.
       return step instanceof Step.Done && times > 1 && original != inner
           ? new Repeated(original, original, times == Long.MAX_VALUE ? times : times - 1)
               .next(context)
@@ -167,7 +170,7 @@ final class Wrappers {
     }
   }
 
-  /** A generator that sees some of the threads only. */
+  /** Restricts a generator to a subset of the threads. */
   record Within(ThreadSet threads, Generator inner) implements Wrapper {
 
     @Override
@@ -179,7 +182,7 @@ final class Wrappers {
     public Step next(Context context) {
       return threads.intersects(context.threads())
           ? Wrapper.super.next(context.within(threads))
-          : Step.DONE; // No thread could ever do this.
+          : Step.DONE; // None of its threads is available in this context.
     }
 
     @Override

@@ -3,34 +3,44 @@ package dev.faultline.workloads.grpc;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** What clients without threads need of their world. All that it calls, it calls one at a time. */
+/**
+ * The event loop that provides connections and timers to threadless clients. It runs callbacks one
+ * at a time.
+ */
 public interface ClientLoop {
 
-  /** One end of a connection: what is sent arrives in order. */
+  /** The client's end of a connection. Data arrives in the order in which it was sent. */
   interface Wire {
 
-    /** Sends all of {@code data}, sooner or later. */
+    /** Queues all of {@code data} for sending. */
     void send(byte[] data);
 
-    /** Ends the connection; nothing more is heard of it. */
+    /** Closes the connection. Its listener receives no further callbacks. */
     void close();
   }
 
-  /** Hears what comes of a connection. */
+  /** Receives the events of a connection. */
   interface Listener {
 
     void connected();
 
-    /** Takes the first {@code length} bytes of {@code data}, which is used again afterwards. */
+    /**
+     * Receives the first {@code length} bytes of {@code data}. The array is reused after the call.
+     */
     void received(byte[] data, int length);
 
-    /** There is no connection, or no more; {@code why} is for people. */
+    /**
+     * Reports that the connection could not be established or was lost. {@code why} is a
+     * human-readable reason.
+     */
     void broken(String why);
   }
 
-  /** Begins to connect; {@code listener} hears of it later, not before this returns. */
+  /**
+   * Starts connecting to {@code server}. {@code listener} is not called before this method returns.
+   */
   Wire dial(InetSocketAddress server, Listener listener);
 
-  /** Has {@code task} run once {@code delay} is over. Returns what prevents that. */
+  /** Schedules {@code task} to run after {@code delay}, and returns an action that cancels it. */
   Runnable after(Duration delay, Runnable task);
 }

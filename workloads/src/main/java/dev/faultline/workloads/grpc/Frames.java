@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 
-/** Frames of HTTP/2 that are still to be sent (RFC 9113, section 6). */
+/** A buffer of outgoing HTTP/2 frames (RFC 9113, section 6). */
 final class Frames {
 
   static final int DATA = 0;
@@ -29,19 +29,25 @@ final class Frames {
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** Settings, no pushes and a window for each stream that never closes; then one for all. */
+  /**
+   * A SETTINGS frame that disables push and sets the maximum stream window, then a WINDOW_UPDATE
+   * for the connection.
+   */
   private static final byte[] SETTINGS_AND_WINDOW =
       HexFormat.of()
           .parseHex("00000c04000000000000020000000000047fffffff0000040800000000007fff0000");
 
   private final ByteBuf all = Unpooled.buffer();
 
-  /** Returns what a client says first. */
+  /** Returns the client connection preface, with the initial settings. */
   static byte[] greeting() {
     return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(PREFACE, SETTINGS_AND_WINDOW));
   }
 
-  /** Begins a frame, whose {@code length} bytes are to be written to what this returns. */
+  /**
+   * Writes a frame header, and returns the buffer to which the caller must write {@code length}
+   * bytes of payload.
+   */
   ByteBuf add(int type, int flags, int stream, int length) {
     return all.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
   }
@@ -50,12 +56,12 @@ final class Frames {
     add(type, 0, stream, Integer.BYTES).writeInt(number);
   }
 
-  /** Adds the headers of a request in HPACK (RFC 7541), without a table to keep. */
+  /** Adds a request's HEADERS frame, encoded in HPACK (RFC 7541) without the dynamic table. */
   void addHeaders(int stream, String authority, String method, Duration timeout) {
     ByteBuf headers = Unpooled.buffer().writeByte(0x83).writeByte(0x86); // POST, http
     text(headers.writeByte(4), "/" + method);
     text(headers.writeByte(1), authority);
-    text(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // The type of content.
+    text(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type
     text(text(headers.writeByte(0), "te"), "trailers");
     text(text(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
     add(HEADERS, END_OF_HEADERS, stream, headers.readableBytes()).writeBytes(headers);
@@ -70,7 +76,7 @@ final class Frames {
     return !all.isReadable();
   }
 
-  /** Returns all that was added since the last time. */
+  /** Returns the buffered frames and clears the buffer. */
   byte[] take() {
     byte[] taken = ByteBufUtil.getBytes(all);
     all.clear();

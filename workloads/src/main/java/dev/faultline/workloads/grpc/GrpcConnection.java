@@ -27,14 +27,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a server that speaks gRPC over HTTP/2 (RFC 9113). Nothing is sent of any call
- * until the server has spoken, so that a call which ends before was never sent.
+ * One gRPC connection over HTTP/2 (RFC 9113). Calls are buffered until the server's SETTINGS frame
+ * arrives, so a call that fails before then was definitely never sent.
  */
 final class GrpcConnection implements ClientLoop.Listener {
 
   /**
-   * How long the answer to a ping may wait for a request that it can go with. Servers of Go send a
-   * ping with each answer, and would have to wake for each of ours.
+   * How long a PING acknowledgment may be delayed, so that it can be sent together with a request.
+   * Go servers send a ping with each response, and would otherwise have to wake up for each
+   * acknowledgment.
    */
   private static final Duration PING_PATIENCE = Duration.ofSeconds(1);
 
@@ -53,7 +54,7 @@ final class GrpcConnection implements ClientLoop.Listener {
   private long window = (1 << 16) - 1;
   private int windowOfStreams = (1 << 16) - 1;
 
-  /** How much has been received since the server was last told to go on. */
+  /** The number of bytes received since the last WINDOW_UPDATE was sent. */
   private int received;
 
   private boolean isReady;
@@ -65,19 +66,19 @@ final class GrpcConnection implements ClientLoop.Listener {
     this.wire = loop.dial(server, this);
   }
 
-  /** Tells whether it takes no more calls. */
+  /** Reports whether this connection no longer accepts calls. */
   boolean isOver() {
     return isOver;
   }
 
-  /** Ends it, and with it what is under way. */
+  /** Closes the connection, and fails all calls in flight with {@code status}. */
   void close(String status, String why) {
     isOver = true;
     wire.close();
     List.copyOf(calls.values()).forEach(call -> call.fail(status, why));
   }
 
-  /** A call: a request or several, and the responses to it. */
+  /** One gRPC call, which is an HTTP/2 stream of one or more requests and their responses. */
   final class Call<A> {
 
     private final int stream;
@@ -91,9 +92,9 @@ final class GrpcConnection implements ClientLoop.Listener {
     private boolean hasAllRequests;
 
     /**
-     * Begins one.
+     * Starts a call.
      *
-     * @param end told of the end, once; with null if it is a good one
+     * @param end called once when the call ends, with null on success
      */
     Call(
         MethodDescriptor<?, A> method,
@@ -119,7 +120,7 @@ final class GrpcConnection implements ClientLoop.Listener {
       flush();
     }
 
-    /** Sends what there is, as far as the server takes it. */
+    /** Writes as much of the buffered requests as the flow-control windows allow. */
     private void send() {
       while (requests.isReadable() && Math.min(window, room) > 0) {
         int most = (int) Math.min(MOST_BYTES, Math.min(window, room));
@@ -131,7 +132,7 @@ final class GrpcConnection implements ClientLoop.Listener {
       }
     }
 
-    /** Takes a part of the responses, which may end anywhere in one of them. */
+    /** Handles the payload of a DATA frame, which may end in the middle of a message. */
     private void hear(ByteBuf part) throws InvalidProtocolBufferException {
       response.writeBytes(part);
       while (response.readableBytes() >= MESSAGE_HEAD_BYTES) {
@@ -145,7 +146,7 @@ final class GrpcConnection implements ClientLoop.Listener {
       response.discardReadBytes();
     }
 
-    /** Ends it early, if it is not over, and tells the server. */
+    /** Resets the stream and fails the call, unless it has already ended. */
     void cancel(String status, String why) {
       if (calls.containsKey(stream)) {
         out.addNumber(RESET, stream, CANCELLED);
@@ -166,7 +167,10 @@ final class GrpcConnection implements ClientLoop.Listener {
     }
   }
 
-  /** gRPC's own marshaller makes a buffer for each stream of bytes that it reads. */
+  /**
+   * Returns the protobuf parser for responses. gRPC's own marshaller allocates a buffer for each
+   * stream that it reads.
+   */
   @SuppressWarnings("unchecked")
   private static <A> Parser<A> parser(MethodDescriptor<?, A> method) {
     var marshaller = (MethodDescriptor.PrototypeMarshaller<A>) method.getResponseMarshaller();
@@ -180,7 +184,7 @@ final class GrpcConnection implements ClientLoop.Listener {
     }
   }
 
-  // What is heard.
+  // Connection events.
 
   @Override
   public void connected() {
@@ -213,7 +217,10 @@ final class GrpcConnection implements ClientLoop.Listener {
     in.discardReadBytes();
   }
 
-  /** Padding, and headers that need more than one frame, are not used by servers of gRPC. */
+  /**
+   * Handles one incoming frame. Padding and CONTINUATION frames are not supported, because gRPC
+   * servers do not use them.
+   */
   private void take(int type, int flags, int stream, ByteBuf frame)
       throws Http2Exception, InvalidProtocolBufferException {
     Call<?> call = calls.get(stream);
@@ -251,7 +258,7 @@ final class GrpcConnection implements ClientLoop.Listener {
           loop.after(PING_PATIENCE, this::flush);
         }
       }
-      case GO_AWAY -> isOver = true; // What it does not answer ends with the connection.
+      case GO_AWAY -> isOver = true; // Unanswered calls fail when the connection closes.
       case WINDOW -> {
         int more = frame.readInt();
         if (stream == 0) {
@@ -262,7 +269,7 @@ final class GrpcConnection implements ClientLoop.Listener {
         calls.values().forEach(Call::send);
         flush();
       }
-      default -> {} // The others ask for nothing.
+      default -> {} // Other frame types need no action.
     }
   }
 

@@ -26,12 +26,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls to one node that speaks etcd's API, over a fresh connection when the last is in
- * doubt. Each call is made at most once, and ends within its time, connecting included.
+ * A threadless gRPC transport to one node that implements etcd's API. It reconnects after a failure
+ * that suggests a broken connection. Each call is made at most once, and ends within its timeout,
+ * including the time to connect.
  */
 public final class GrpcTransport implements EtcdTransport {
 
-  /** By the kind of their requests. */
+  /** The gRPC methods, by request type. */
   private static final Map<Class<?>, MethodDescriptor<?, ?>> METHODS = new LinkedHashMap<>();
 
   static {
@@ -43,7 +44,7 @@ public final class GrpcTransport implements EtcdTransport {
             ElectionGrpc.getServiceDescriptor())) {
       for (MethodDescriptor<?, ?> method : service.getMethods()) {
         var request = (PrototypeMarshaller<?>) method.getRequestMarshaller();
-        // Of the two that take a LeaderRequest, the first one answers once.
+        // Two methods take a LeaderRequest; the first is the unary one.
         METHODS.putIfAbsent(
             Objects.requireNonNull(request.getMessagePrototype()).getClass(), method);
       }
@@ -58,9 +59,9 @@ public final class GrpcTransport implements EtcdTransport {
   private boolean isClosed;
 
   /**
-   * Makes one that connects with its first call.
+   * Creates a transport that connects on its first call.
    *
-   * @param timeout what each call of a {@link Client} has
+   * @param timeout the timeout of each call made through a {@link Client}
    */
   public GrpcTransport(ClientLoop loop, InetSocketAddress node, Duration timeout) {
     this.loop = loop;
@@ -77,13 +78,16 @@ public final class GrpcTransport implements EtcdTransport {
         });
   }
 
-  @SuppressWarnings("unchecked") // All that etcd's methods answer are messages.
+  @SuppressWarnings("unchecked") // All of etcd's responses are protobuf messages.
   private CompletableFuture<? extends Message> ask(Message request) {
     var method = (MethodDescriptor<?, ? extends Message>) METHODS.get(request.getClass());
     return ask(Objects.requireNonNull(method), request, timeout);
   }
 
-  /** Asks once; fails with a {@link CallFailure} if no answer comes in time. */
+  /**
+   * Makes a unary call, once. The result fails with a {@link CallFailure} if no response arrives in
+   * time.
+   */
   public <A> CompletableFuture<A> ask(
       MethodDescriptor<?, A> method, Message request, Duration timeout) {
     CompletableFuture<A> answer = new CompletableFuture<>();
@@ -107,7 +111,7 @@ public final class GrpcTransport implements EtcdTransport {
     return answer;
   }
 
-  /** Begins a call that may have several requests, and several responses. */
+  /** Starts a bidirectional streaming call. */
   <A> void watch(
       MethodDescriptor<?, A> method,
       Consumer<A> responses,
@@ -149,7 +153,7 @@ public final class GrpcTransport implements EtcdTransport {
     loop.after(delay, task);
   }
 
-  /** Ends the calls that are under way, too. */
+  /** Closes the connection, and cancels the calls in flight. */
   @Override
   public CompletionStage<Void> close() {
     isClosed = true;

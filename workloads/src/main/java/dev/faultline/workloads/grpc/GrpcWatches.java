@@ -15,7 +15,7 @@ import io.etcd.jetcd.options.OptionsUtil;
 import io.etcd.jetcd.options.WatchOption;
 import org.jspecify.annotations.Nullable;
 
-/** Watches of all keys with a prefix, as jetcd's client has them. One that breaks stays so. */
+/** Implements jetcd's watch interface for key prefixes. A broken watch is not resumed. */
 record GrpcWatches(GrpcTransport node) implements Watch {
 
   @Override

@@ -46,15 +46,14 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens clients of a cluster that speaks the etcd v3 API.
+ * Opens jetcd-based clients for a cluster that implements the etcd v3 API.
  *
- * <p>All clients share one Vert.x, on whose event loop calls begin, and a thread on which they are
- * set up, so that neither opening nor calling works on the caller's time. Safe for use by several
- * threads.
+ * <p>All clients share one Vert.x event loop, on which calls start, and one thread on which clients
+ * are created, so that neither opening nor calling does work on the caller's thread. Thread-safe.
  */
 public final class JetcdClientFactory implements ClientFactory {
 
-  /** What gRPC is given beyond the deadline before an operation ends without it. */
+  /** How long past the deadline to wait for gRPC before timing the operation out independently. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
   private static final long TICK_MILLIS = 100;
@@ -68,13 +67,10 @@ public final class JetcdClientFactory implements ClientFactory {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("etcd-client-opener").factory());
 
-  /** Carries every connection. Calls begin there too: each change of threads takes its time. */
+  /** Serves every connection. Calls also start here, to avoid the cost of extra thread switches. */
   private final EventLoop loop = ((VertxInternal) vertx).nettyEventLoopGroup().next();
 
-  /**
-   * Ends calls that are overdue. A new call does not wake its thread, as it would wake that of the
-   * JDK's own timer.
-   */
+  /** Times out overdue calls. Unlike the JDK's timer, its thread is not woken for each new call. */
   private final HashedWheelTimer timer =
       new HashedWheelTimer(
           Thread.ofPlatform().daemon().name("etcd-client-timer").factory(),
@@ -86,9 +82,9 @@ public final class JetcdClientFactory implements ClientFactory {
   /**
    * Creates a factory for the nodes of a cluster.
    *
-   * @param deadline how long one operation may take, from invocation to outcome, connecting
-   *     included
-   * @param tls how the nodes are spoken to; null if they speak no TLS
+   * @param deadline the timeout of one operation, from invocation to outcome, including the time to
+   *     connect
+   * @param tls the TLS context for connections to the nodes, or null for plaintext
    */
   public JetcdClientFactory(
       Map<String, InetSocketAddress> endpoints, Duration deadline, @Nullable SSLContext tls) {
@@ -115,12 +111,15 @@ public final class JetcdClientFactory implements ClientFactory {
     this.scope = scope;
   }
 
-  /** Returns what makes clients speak HTTP/2 over the TLS of {@code context}. */
+  /**
+   * Returns a Netty client SSL context that wraps {@code context} and negotiates HTTP/2 through
+   * ALPN.
+   */
   public static SslContext http2(SSLContext context) {
     return new JdkSslContext(
         context,
         true,
-        null, // The JDK's own choice of ciphers, as of protocols.
+        null, // Use the JDK's default ciphers, and likewise its default protocols.
         IdentityCipherSuiteFilter.INSTANCE,
         new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,
@@ -155,7 +154,10 @@ public final class JetcdClientFactory implements ClientFactory {
                 deadline.plus(GRACE)));
   }
 
-  /** A loop that is about to end takes tasks, and may forget them. */
+  /**
+   * Runs the task on the event loop. Rejects it after close, because a loop that is shutting down
+   * may accept tasks and drop them.
+   */
   private void call(Runnable beginning) {
     if (closed) {
       throw new RejectedExecutionException("the factory is closed");
@@ -167,7 +169,10 @@ public final class JetcdClientFactory implements ClientFactory {
     }
   }
 
-  /** Ends the shared threads, and with them what was not answered. Close the clients first. */
+  /**
+   * Stops the shared threads, and times out operations that are still in flight. Close the clients
+   * first.
+   */
   @Override
   public void close() {
     closed = true;
@@ -176,7 +181,7 @@ public final class JetcdClientFactory implements ClientFactory {
     timer.stop().forEach(call -> ((Overdue) call.task()).run(call));
   }
 
-  /** A client whose operations end in time, even if their calls hang. */
+  /** A client that times out its operations even if the underlying calls hang. */
   private record Punctual(EtcdClient client, Timer timer, Duration patience) implements Client {
 
     @Override
@@ -209,7 +214,7 @@ public final class JetcdClientFactory implements ClientFactory {
     }
   }
 
-  /** Sets up a jetcd client of the node at {@code address}, which connects with its first call. */
+  /** Creates a jetcd client for the node at {@code address}. It connects on its first call. */
   private CompletableFuture<io.etcd.jetcd.Client> connect(InetSocketAddress address) {
     try {
       return CompletableFuture.supplyAsync(() -> builder(address).build(), opener);
@@ -222,7 +227,7 @@ public final class JetcdClientFactory implements ClientFactory {
     long connectMillis = Math.min(deadline.toMillis() + 1, Integer.MAX_VALUE);
     ClientBuilder builder = io.etcd.jetcd.Client.builder();
     if (tls != null) {
-      builder.sslContext(tls).authority(authority(address)); // Which the certificate has to name.
+      builder.sslContext(tls).authority(authority(address)); // The certificate must name this host.
     }
     if (scope != null) {
       // gRPC calls the interceptor that was added first last, so this one is next to the wire.
@@ -231,10 +236,10 @@ public final class JetcdClientFactory implements ClientFactory {
     return builder
         .target(target(address))
         .vertx(new SharedVertx(vertx))
-        // Calls are made on threads of ours already; without an executor, each client starts some.
+        // Calls already run on our threads; without an executor, each client would start its own.
         .executorService(MoreExecutors.newDirectExecutorService())
         .interceptor(new OneAttemptInterceptor())
-        .retryMaxAttempts(0) // Why this and what follows: see the package's description.
+        .retryMaxAttempts(0) // The package documentation explains this and the following settings.
         .waitForReady(false)
         .loadBalancerPolicy("pick_first")
         .connectTimeout(Duration.ofMillis(connectMillis))
@@ -243,7 +248,10 @@ public final class JetcdClientFactory implements ClientFactory {
         .keepaliveWithoutCalls(false);
   }
 
-  /** Returns what {@link ClientBuilder#endpoints} would make of the address, but for IPv6. */
+  /**
+   * Returns the gRPC target that {@link ClientBuilder#endpoints} would derive from the address, but
+   * also handles IPv6.
+   */
   private static String target(InetSocketAddress address) {
     try {
       return new URI("ip", "", "/" + authority(address), null, null).toString();
@@ -264,7 +272,8 @@ public final class JetcdClientFactory implements ClientFactory {
         .setWorkerPoolSize(1)
         .setInternalBlockingPoolSize(1)
         .setUseDaemonThread(true)
-        // It has nothing to watch over, and would complain of a machine that pauses.
+        // Effectively disable the blocked-thread check, which would only warn when the machine
+        // pauses.
         .setBlockedThreadCheckInterval(1)
         .setBlockedThreadCheckIntervalUnit(TimeUnit.DAYS)
         .setFileSystemOptions(
@@ -273,7 +282,7 @@ public final class JetcdClientFactory implements ClientFactory {
                 .setClassPathResolvingEnabled(false));
   }
 
-  /** A view of the Vert.x that all clients share: a client that closes it leaves that running. */
+  /** A view of the shared Vert.x instance that ignores a client's attempt to close it. */
   private static final class SharedVertx extends VertxWrapper {
 
     SharedVertx(Vertx shared) {

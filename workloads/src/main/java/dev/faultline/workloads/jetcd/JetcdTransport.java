@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes calls to one node by jetcd, over a fresh connection when the last is in doubt. Each call is
- * made at most once, and ends by its deadline.
+ * A transport to one node through jetcd. It reconnects after a failure that suggests a broken
+ * connection. Each call is made at most once, and ends by its deadline.
  */
 final class JetcdTransport implements EtcdTransport {
 
@@ -31,10 +31,11 @@ final class JetcdTransport implements EtcdTransport {
   /**
    * Creates a transport.
    *
-   * @param connector sets up a jetcd client of the node that {@link OneAttemptInterceptor} watches,
-   *     without blocking
-   * @param caller where calls begin, which may take a while if the connection is not up
-   * @param deadline what a call has from its beginning to its end, connecting included
+   * @param connector creates a jetcd client for the node, with {@link OneAttemptInterceptor}
+   *     installed, without blocking
+   * @param caller the executor on which calls start, which can be slow if the connection is not yet
+   *     established
+   * @param deadline the timeout of each call, including the time to connect
    * @param shared whether other applications use the cluster too
    */
   JetcdTransport(
@@ -86,19 +87,20 @@ final class JetcdTransport implements EtcdTransport {
     return connection;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Is it the connection of now, or one that was left?
+  // Identity distinguishes the current connection from a replaced one.
+  @SuppressWarnings("ReferenceEquality")
   private synchronized void doubt(CompletableFuture<Client> used) {
     inDoubt |= used == connection;
   }
 
   private static CallFailure failure(Throwable error, Attempt attempt) {
     if (attempt.abandon()) {
-      // It ended before jetcd came to call, as when the factory is closed already.
+      // It failed before jetcd made the call, for example because the factory is closed.
       return new CallFailure(Status.Code.CANCELLED.name(), error.toString(), false);
     }
     Status end = attempt.end();
     return end == null || end.isOk()
-        ? CallFailure.of(error) // gRPC did not fail this call; jetcd did not like the reply.
+        ? CallFailure.of(error) // gRPC did not fail this call; jetcd rejected the response.
         : new CallFailure(end.getCode().name(), describe(end), attempt.sent());
   }
 

@@ -19,19 +19,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An interceptor that lets through the one call that belongs to an {@link Attempt}, and none beside
- * it.
+ * A gRPC interceptor that allows exactly one call per {@link Attempt}, and blocks all others.
  *
- * <p>jetcd learns of every failure as {@link #FAILED}, which it neither retries nor logs; the
- * attempt keeps what gRPC said. Should jetcd try again all the same, the call is answered here and
- * nothing is sent.
+ * <p>Every failure is reported to jetcd as {@link #FAILED}, which it neither retries nor logs. The
+ * attempt records the real gRPC status. If jetcd retries anyway, the call fails here and nothing is
+ * sent.
  */
 final class OneAttemptInterceptor implements ClientInterceptor {
 
-  /** What jetcd is told of a failure: a status that is not on its lists of those to retry. */
+  /** The status reported to jetcd for any failure, chosen because jetcd does not retry it. */
   static final Status FAILED = Status.ABORTED.withDescription("the only attempt failed");
 
-  /** What a call beside the attempt ends with. */
+  /** The status of a blocked call. */
   static final Status VETOED = Status.ABORTED.withDescription("an operation has one attempt");
 
   private static final Status NO_RESPONSE =
@@ -46,7 +45,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
         .orElseGet(VetoedCall::new);
   }
 
-  /** The call that is the attempt. It says nothing twice. */
+  /** The attempt's one permitted call. It drops a message that repeats the previous one. */
   private static final class WatchedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final Attempt attempt;
@@ -62,7 +61,9 @@ final class OneAttemptInterceptor implements ClientInterceptor {
       super.start(new WatchedListener<>(listener, attempt), headers);
     }
 
-    /** jetcd renews a lease once more, in the same words, when it ends the stream of a renewal. */
+    /**
+     * Drops duplicates, because jetcd resends a lease renewal when it closes the keep-alive stream.
+     */
     @Override
     public void sendMessage(Q message) {
       if (!message.equals(said)) {
@@ -72,7 +73,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
     }
   }
 
-  /** Notes the end before jetcd hears of it. */
+  /** Records the call's final status before jetcd is notified. */
   private static final class WatchedListener<R> extends SimpleForwardingClientCallListener<R> {
 
     private final Attempt attempt;
@@ -91,14 +92,14 @@ final class OneAttemptInterceptor implements ClientInterceptor {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      // jetcd would wait for ever for the response of a call that ended well without one.
+      // jetcd would wait forever if a call ended with OK but without a response.
       Status end = status.isOk() && !responded ? NO_RESPONSE : status;
       attempt.ended(end);
       super.onClose(end.isOk() ? end : FAILED, trailers);
     }
   }
 
-  /** A call that ends where it begins. */
+  /** A call that fails immediately, without sending anything. */
   private static final class VetoedCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
@@ -120,11 +121,11 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   }
 
   /**
-   * The one attempt that an operation has, and what gRPC said of it. Thread-safe.
+   * The single attempt that an operation is allowed, and its gRPC status. Thread-safe.
    *
-   * <p>jetcd's methods have no room for options of a single call. So the attempt is bound to the
-   * thread that asks jetcd to call, for as long as it asks, and {@link OneAttemptInterceptor} takes
-   * it there.
+   * <p>jetcd's methods do not accept per-call options. The attempt is therefore kept in a
+   * thread-local variable while jetcd is being called, from which {@link OneAttemptInterceptor}
+   * claims it.
    */
   static final class Attempt {
 
@@ -135,7 +136,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
     private volatile boolean sent;
     private volatile @Nullable Status end;
 
-    /** Creates an attempt that ends at {@code deadline}, whenever it begins. */
+    /** Creates an attempt that expires at {@code deadline}, regardless of when it starts. */
     Attempt(Deadline deadline) {
       this.deadline = deadline;
     }
@@ -150,7 +151,10 @@ final class OneAttemptInterceptor implements ClientInterceptor {
       }
     }
 
-    /** Takes the attempt that this thread is to make; empty if there is none, or no more. */
+    /**
+     * Claims the current thread's attempt. Returns empty if there is none, or it has already been
+     * claimed.
+     */
     static Optional<Attempt> take() {
       Attempt current = CURRENT.get();
       return current != null && current.taken.compareAndSet(false, true)
@@ -158,7 +162,9 @@ final class OneAttemptInterceptor implements ClientInterceptor {
           : Optional.empty();
     }
 
-    /** Gives the attempt up; returns true if no call had taken it, and so none ever will. */
+    /**
+     * Abandons the attempt. Returns true if no call had claimed it, in which case none ever will.
+     */
     boolean abandon() {
       return taken.compareAndSet(false, true);
     }
@@ -167,7 +173,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
       return options
           .withDeadline(deadline)
           .withStreamTracerFactory(new SendTracer())
-          // Outcomes are handed on at once, on the event loop; nothing there blocks.
+          // Deliver outcomes directly on the event loop; the callbacks do not block.
           .withExecutor(MoreExecutors.directExecutor());
     }
 
@@ -175,17 +181,20 @@ final class OneAttemptInterceptor implements ClientInterceptor {
       end = status;
     }
 
-    /** Returns how the call ended, or null if it has not, or never began. */
+    /** Returns the call's final status, or null if it has not ended or never started. */
     @Nullable Status end() {
       return end;
     }
 
-    /** Tells whether any part of the request may have left this process. Final once it ended. */
+    /**
+     * Reports whether any part of the request may have left this process. The result is final once
+     * the call has ended.
+     */
     boolean sent() {
       return sent;
     }
 
-    /** Notes that a connection has taken the call up. */
+    /** Records that the call has been assigned to a connection. */
     private final class SendTracer extends ClientStreamTracer.Factory {
 
       @Override

@@ -1,52 +1,51 @@
 /**
- * The etcd v3 client: jetcd's {@code Client}, held to one attempt per operation.
+ * The etcd v3 client for real clusters: jetcd's {@code Client}, restricted to one attempt per
+ * operation.
  *
- * <p><b>The problem.</b> A client under test equipment must do exactly what it is told, once.
- * Client libraries do more, out of kindness: the lost update that was reported against etcd for
- * well over a year (etcd#14890) turned out to be jetcd sending writes again after {@code
+ * <p><b>The problem.</b> A test client must send each request exactly as specified, and only once.
+ * Client libraries retry for their users' convenience. A lost update that was reported against etcd
+ * for well over a year (etcd#14890) turned out to be jetcd resending writes after {@code
  * UNAVAILABLE} (etcd#18424, jetcd#1444).
  *
- * <p><b>The design.</b> Each client is a jetcd {@code Client} of its own for its one node. {@link
- * dev.faultline.workloads.jetcd.JetcdClientFactory} sets it up; what it asks for is this (jetcd
- * 0.8.7):
+ * <p><b>The design.</b> Each client has its own jetcd {@code Client} for its one node. {@link
+ * dev.faultline.workloads.jetcd.JetcdClientFactory} configures it as follows (jetcd 0.8.7):
  *
  * <ul>
- *   <li><em>No retries.</em> {@code retryMaxAttempts(0)}, and never a put's or a transaction's
- *       option to retry. That is jetcd's word; {@link
- *       dev.faultline.workloads.jetcd.OneAttemptInterceptor}, an interceptor, does not depend on
- *       it. It lets one call through per operation and answers any further one itself, without
- *       sending anything. jetcd is told of every failure as {@code ABORTED}, because on {@code
- *       UNAVAILABLE} it repeats reads in spite of their options, and logs a warning where it may
- *       not; the outcome is judged from what gRPC said.
- *   <li><em>No waiting.</em> {@code waitForReady(false)}: a call that finds its node down fails.
- *       Every call carries a deadline, counted from the operation's invocation, which also ends the
+ *   <li><em>No retries.</em> The client sets {@code retryMaxAttempts(0)}, and never enables the
+ *       retry option of a put or a transaction. {@link
+ *       dev.faultline.workloads.jetcd.OneAttemptInterceptor} does not rely on jetcd honoring that.
+ *       It lets one call per operation through, and fails any further call without sending it.
+ *       Every failure is reported to jetcd as {@code ABORTED}, because on {@code UNAVAILABLE} jetcd
+ *       retries reads regardless of their options, and logs a warning when it may not retry. The
+ *       outcome is classified from the original gRPC status.
+ *   <li><em>No waiting.</em> With {@code waitForReady(false)}, a call fails if its node is down.
+ *       Every call has a deadline, measured from the operation's invocation, which also limits the
  *       wait for a connection.
- *   <li><em>No pauses.</em> gRPC's pause between attempts to connect grows to two minutes, and
- *       would make a client call a node dead long after it is back. With {@code pick_first} a
- *       broken connection lies idle until the next operation, and after a failure that puts the
- *       connection in doubt the next operation goes over a fresh one, which has never failed.
- *   <li><em>No pings.</em> jetcd's standing order to ping every 30 seconds, idle or not, is one
- *       that servers close connections over. The deadline is what notices a silent node here.
- *   <li><em>One Vert.x</em>, small and without files, for all clients of a factory: its event loop
- *       carries every connection and hands on every outcome. Closing a client closes the Vert.x
- *       that it was given, so each is given a view that cannot be closed.
- *   <li><em>Nothing on the caller's thread.</em> Clients are set up on a thread of their own, and
- *       calls begin on the event loop, because the first call of a client also opens its
- *       connection.
+ *   <li><em>No backoff.</em> gRPC's reconnection backoff grows to two minutes, so a client would
+ *       treat a node as dead long after it had recovered. With {@code pick_first}, a broken
+ *       connection stays idle until the next operation. After a failure that suggests a broken
+ *       connection, the next operation uses a new one, which has no backoff.
+ *   <li><em>No keepalive pings.</em> By default jetcd pings every 30 seconds even when idle, which
+ *       makes servers close the connection. The deadline detects an unresponsive node instead.
+ *   <li><em>One Vert.x instance</em>, minimal and without a file cache, is shared by all clients of
+ *       a factory. Its event loop serves every connection and delivers every outcome. Closing a
+ *       jetcd client closes its Vert.x, so each gets a view that cannot be closed.
+ *   <li><em>No work on the caller's thread.</em> Clients are created on a separate thread, and
+ *       calls start on the event loop, because a client's first call also opens its connection.
  * </ul>
  *
- * <p><b>What cannot be switched off</b> through jetcd is gRPC's transparent retry. It happens
- * beneath any interceptor, and only if the request never left this process, or if the server said
- * by {@code REFUSED_STREAM} or {@code GOAWAY} that it has not looked at the stream and will not; in
- * the second case once. So a server may see two streams for an operation, but it has disowned the
- * first: at most one is processed, unless the server breaks HTTP/2 (RFC 9113, section 8.7). An
- * operation that was refused twice is not called definite for that: part of it was sent.
+ * <p><b>Transparent retries.</b> gRPC's transparent retry cannot be disabled through jetcd, and
+ * happens below all interceptors. It applies only if the request never left this process, or (once)
+ * if the server signaled with {@code REFUSED_STREAM} or {@code GOAWAY} that it has not processed
+ * the stream and never will. A server may therefore see two streams for one operation, but it
+ * processes at most one, unless it violates HTTP/2 (RFC 9113, section 8.7). An operation that was
+ * refused twice is not treated as a definite failure on that ground, because part of it was sent.
  *
- * <p><b>Was it sent?</b> gRPC reports to a stream tracer when a connection takes a call up. A call
- * that ended before that never left this process and never will: gRPC gives a cancelled call no
- * connection. This is what makes "connection refused" a definite failure, and it is the same for a
- * node that is down, one whose packets vanish, and one that is stopped between accepting a
- * connection and speaking.
+ * <p><b>Detecting unsent requests.</b> gRPC notifies a stream tracer when a call is assigned to a
+ * connection. A call that ended before then never left this process and never will, because gRPC
+ * does not assign a cancelled call. This makes "connection refused" a definite failure. It applies
+ * equally to a node that is down, one whose packets are dropped, and one that is paused between
+ * accepting a connection and responding.
  *
  * <p><b>An example.</b>
  *
@@ -58,7 +57,7 @@
  * }
  * }</pre>
  *
- * <p>Held by {@code JetcdClientTest}, against servers that answer, refuse, fall silent and die.
+ * <p>Tested by {@code JetcdClientTest}, against servers that respond, refuse, hang and crash.
  */
 @NullMarked
 package dev.faultline.workloads.jetcd;

@@ -12,50 +12,57 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * An operation on logs with offsets. Clients of systems that keep logs know them by their classes;
- * in any other store a log is a text in the key of its name, with commas between the messages.
+ * An operation on Kafka-style logs with offsets. Clients of systems with native logs recognize
+ * these operations by their classes. Any other store keeps a log as comma-separated messages under
+ * the log's name.
  */
 public sealed interface LogOperation extends StoredOperation {
 
   /**
-   * What is done to logs at one moment; the answers are made by {@link #sent} and {@link #given}.
+   * A send or a poll, which may be part of a transaction. {@link #sent} and {@link #given} create
+   * the results.
    */
   sealed interface Step extends LogOperation {}
 
   /**
-   * Has the process consume some logs from now on, and no others.
+   * Assigns logs to the process's consumer, replacing the previous assignment.
    *
-   * @param from the offset to begin with, by the log's name
+   * @param from the starting offset, by log name
    */
   record Assign(SortedMap<String, Long> from) implements LogOperation {}
 
-  /** Appends a message. The answer is its offset. */
+  /** Appends a message. The result includes its offset. */
   record Send(String log, long message) implements Step {}
 
   /**
-   * Takes the next messages of the logs that the process was assigned. The answer is some, or none.
+   * Fetches the next messages, if any, from the logs assigned to the process.
    *
-   * @param from where it stands in each, for stores that do not know
+   * @param from the consumer's offset in each log, for stores that do not track it
    */
   record Poll(SortedMap<String, Long> from) implements Step {}
 
-  /** Does all {@code steps}, in their order, or none of them. One of them at most polls. */
+  /** Performs all {@code steps} in order, atomically. At most one of them is a poll. */
   record Transaction(List<Step> steps) implements LogOperation {}
 
-  /** Returns how a {@link Send} is answered. */
+  /** Returns the result of a {@link Send} that was assigned {@code offset}. */
   static Json sent(Send send, long offset) {
     Json message = Json.array(Json.of(offset), Json.of(send.message()));
     return Json.array(Json.of("send"), Json.of(send.log()), message);
   }
 
-  /** Returns how a {@link Poll} is answered: by the log's name, each message after its offset. */
+  /**
+   * Returns the result of a {@link Poll}, given the {@code [offset, message]} pairs of each log.
+   */
   static Json given(SortedMap<String, List<Json>> messages) {
     Map<String, Json> logs = new LinkedHashMap<>();
     messages.forEach((log, given) -> logs.put(log, new Json.Array(given)));
     return Json.array(Json.of("poll"), new Json.Obj(logs));
   }
 
-  /** Returns the last offset of each log that an answer with polls has messages of. */
+  /**
+   * Returns, for each log, the offset of the last message that the polls in {@code answer}
+   * returned.
+   */
   static SortedMap<String, Long> lastGiven(Json answer) {
     SortedMap<String, Long> last = new TreeMap<>();
     if (answer instanceof Json.Array(List<Json> steps)) {
@@ -75,7 +82,7 @@ public sealed interface LogOperation extends StoredOperation {
     return last;
   }
 
-  /** Returns the steps that this consists of. */
+  /** Returns the sends and polls that make up this operation. */
   default List<Step> parts() {
     return switch (this) {
       case Assign unused -> List.of();
@@ -165,7 +172,7 @@ public sealed interface LogOperation extends StoredOperation {
     return changed.isEmpty() ? new Effect.Seen(answer) : new Effect.Changed(changed, answer);
   }
 
-  /** How many messages of a log a poll takes at most. */
+  /** The maximum number of messages that a poll returns per log. */
   int MOST_GIVEN = 100;
 
   private static Stream<Long> messages(String text) {

@@ -27,10 +27,13 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Sends to logs and polls of them, alone or in transactions; see the package's description. */
+/**
+ * The workloads that send to and poll Kafka-style logs, individually or in transactions. See the
+ * package documentation.
+ */
 public final class LogWorkload {
 
-  /** Makes the workloads that users choose as {@code log} and {@code log-transactions}. */
+  /** The factories of the {@code log} and {@code log-transactions} workloads. */
   public static final List<WorkloadFactory> FACTORIES =
       List.of(
           factory(
@@ -72,7 +75,10 @@ public final class LogWorkload {
         (nodes, keys) -> lastLook(nodes.size(), keys, transactions));
   }
 
-  /** What lies behind the last messages that were acknowledged shows whether they are there. */
+  /**
+   * Returns the final phase, which appends a marker to each log and then polls everything. A
+   * message at a later offset is needed to prove that the last acknowledged ones are missing.
+   */
   private static Generator lastLook(int nodes, Collection<String> logs, boolean transactions) {
     List<LogOperation> sends = new ArrayList<>();
     for (String log : logs) {
@@ -87,11 +93,11 @@ public final class LogWorkload {
   }
 
   /**
-   * What a process consumes.
+   * The consumer state of one process.
    *
-   * @param assigned whether it was told so, and nothing has failed since
-   * @param from where it stands in each log
-   * @param silent how many polls one after the other had no messages
+   * @param assigned whether its logs have been assigned, and no operation has failed since
+   * @param from its next offset in each log
+   * @param silent the number of consecutive polls that returned no messages
    */
   private record Consumer(boolean assigned, SortedMap<String, Long> from, int silent) {
 
@@ -105,7 +111,7 @@ public final class LogWorkload {
       return new Consumer(true, from, 0);
     }
 
-    /** Returns where it stands once one of its operations has ended. */
+    /** Returns the state after one of the process's operations has completed. */
     Consumer after(OperationEvent.Completed completed) {
       if (!(completed.outcome() instanceof Outcome.Ok(Json answer, var unused))) {
         return new Consumer(false, from, 0);
@@ -120,7 +126,7 @@ public final class LogWorkload {
     }
   }
 
-  /** Polls all logs from their beginning to where nothing more comes. */
+  /** Polls all logs from the beginning until several consecutive polls return nothing. */
   private record LastPolls(Consumer consumer, boolean transactions) implements Supply {
 
     private static final int SILENT = 3;
@@ -145,10 +151,10 @@ public final class LogWorkload {
   }
 
   /**
-   * What all processes do while the system is being broken.
+   * The generator of the main phase, for all processes.
    *
-   * @param next the next message
-   * @param consumers what each thread's process consumes
+   * @param next the next message to send
+   * @param consumers the consumer state, by thread
    */
   private record Clients(
       List<String> logs, boolean transactions, long next, SortedMap<Integer, Consumer> consumers)
@@ -156,7 +162,7 @@ public final class LogWorkload {
 
     private static final int MOST_STEPS = 4;
 
-    /** One of so many processes begins anew instead of going on where it was. */
+    /** One in this many reassignments starts from the beginning instead of resuming. */
     private static final int ANEW = 4;
 
     @Override

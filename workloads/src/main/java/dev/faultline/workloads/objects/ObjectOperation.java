@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * One operation on the object that is called {@code key}.
+ * An operation on the stored object named {@code key}.
  *
- * @param effect what it does; see {@link StoredOperation#on}
+ * @param effect computes the operation's effect; see {@link StoredOperation#on}
  */
 public record ObjectOperation(
     String f,
@@ -20,7 +20,10 @@ public record ObjectOperation(
     Function<Map<String, String>, Effect> effect)
     implements StoredOperation {
 
-  /** Returns a look at an object that is kept in the key of its name; empty at first. */
+  /**
+   * Returns a read of an object that is stored under the single key {@code key}. A missing key
+   * reads as the empty string.
+   */
   static ObjectOperation read(String key, Function<String, Json> answer) {
     return new ObjectOperation(
         "read",
@@ -31,7 +34,10 @@ public record ObjectOperation(
         texts -> new Effect.Seen(answer.apply(texts.getOrDefault(key, ""))));
   }
 
-  /** Returns a change of such an object. */
+  /**
+   * Returns an update of an object that is stored under the single key {@code key}. A missing key
+   * reads as the empty string.
+   */
   public static ObjectOperation change(
       String f, String key, Json value, Function<String, Effect> effect) {
     return new ObjectOperation(

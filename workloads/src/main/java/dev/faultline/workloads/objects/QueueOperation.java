@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An operation on a queue of numbers. Clients of systems that keep queues know them by their
- * classes; in any other store a queue is a text in the key of its name, with commas between the
- * numbers.
+ * An operation on a queue of numbers. Clients of systems with native queues recognize these
+ * operations by their classes. Any other store keeps a queue as comma-separated numbers under the
+ * queue's name.
  */
 public sealed interface QueueOperation extends StoredOperation {
 
@@ -17,7 +17,7 @@ public sealed interface QueueOperation extends StoredOperation {
   @Override
   String key();
 
-  /** Puts a number in. */
+  /** Adds a number to the queue. */
   record Enqueue(String key, long number) implements QueueOperation {
 
     @Override
@@ -31,7 +31,7 @@ public sealed interface QueueOperation extends StoredOperation {
     }
   }
 
-  /** Takes the next number out. The answer is null if there is none. */
+  /** Removes and returns the next number. The result is null if the queue is empty. */
   record Dequeue(String key) implements QueueOperation {
 
     @Override
@@ -40,7 +40,7 @@ public sealed interface QueueOperation extends StoredOperation {
     }
   }
 
-  /** Takes out all numbers that are left. The answer is a list of them. */
+  /** Removes all remaining numbers, and returns them as a list. */
   record Drain(String key) implements QueueOperation {
 
     @Override

@@ -15,12 +15,13 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * A kind of object, and what clients do with it.
+ * A type of stored object, such as a set or a queue, with the operations that clients perform on
+ * it.
  *
- * @param word the name of the workload, which is that of its objects too, with a number
- * @param promise what clients do, and what is promised, in a clause
- * @param functions what its operations are called
- * @param lastLook how clients look at what is left of an object, at the end of a run
+ * @param word the workload's name, which is also the prefix of its numbered objects' names
+ * @param promise a short description of what clients do and what is checked
+ * @param functions the names of its operations in a history
+ * @param lastLook returns the operations that read an object's final state at the end of a run
  */
 record StoredObject(
     String word,
@@ -30,18 +31,21 @@ record StoredObject(
     OperationDrawer operations,
     Function<String, List<? extends StoredOperation>> lastLook) {
 
-  /** Draws operations. */
+  /** Generates random operations. */
   interface OperationDrawer {
 
     /**
-     * Draws the next operation on the object {@code name}.
+     * Returns the next operation on the object {@code name}.
      *
-     * @param number another one for each operation on this object, from 1
+     * @param number the operation's unique sequence number on this object, from 1
      */
     StoredOperation draw(String name, long number, RandomGenerator random);
   }
 
-  /** Returns the workload for clients that can perform operations of the class {@code needed}. */
+  /**
+   * Returns the workload for this type of object. It requires clients that support operations of
+   * the class {@code needed}.
+   */
   Workload workload(Class<? extends StoredOperation> needed, Option.Values chosen) {
     int objects = chosen.of(Option.KEYS);
     int operationsPerObject = chosen.of(Option.OPERATIONS_PER_KEY);
@@ -66,7 +70,9 @@ record StoredObject(
                 nodes.size(), keys.stream().flatMap(key -> lastLook.apply(key).stream()).toList()));
   }
 
-  /** Operations on one object, of which the next has {@code number}. */
+  /**
+   * Generates the operations on one object. {@code number} is the sequence number of the next one.
+   */
   private record Operations(StoredObject object, String name, long number) implements Supply {
 
     @Override

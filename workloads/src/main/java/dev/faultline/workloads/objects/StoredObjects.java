@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** The objects that there are. All are kept as numbers, with commas between. */
+/** The built-in stored object types. All are stored as numbers, separated by commas. */
 public final class StoredObjects {
 
   private static final String COMMA = ",";
@@ -28,7 +28,10 @@ public final class StoredObjects {
 
   static final StoredObject QUEUE = queue("queue", List.of("enqueue", "dequeue"), Dequeue::new);
 
-  /** Messages may come again, and late: only a drained queue shows that one is lost. */
+  /**
+   * An at-least-once queue. Messages may be redelivered or late, so only draining the queue proves
+   * that one is lost.
+   */
   static final StoredObject DRAINED_QUEUE =
       queue("at-least-once-queue", List.of("enqueue", "dequeue", "drain"), Drain::new);
 
@@ -73,7 +76,7 @@ public final class StoredObjects {
               (name, number, random) -> generate(name),
               name -> List.of(generate(name))));
 
-  /** Makes the workloads that users choose as {@code set}, {@code counter} and so on. */
+  /** The factories of the workloads {@code set}, {@code counter} and so on. */
   public static final List<WorkloadFactory> FACTORIES =
       ALL.stream().map(StoredObjects::factory).toList();
 
@@ -111,7 +114,10 @@ public final class StoredObjects {
     return text.isEmpty() ? 0 : Long.parseLong(text);
   }
 
-  /** Returns the number that {@code text} is, or the text: a checker must see what is no number. */
+  /**
+   * Parses {@code text} as a number, or returns it as a string so that a checker sees the corrupt
+   * value.
+   */
   private static Json seen(String text) {
     try {
       return Json.of(number(text));
@@ -155,7 +161,7 @@ public final class StoredObjects {
         "add", name, value, held -> changed(name, "" + (number(held) + more), value));
   }
 
-  /** The object is the last id that was given out. */
+  /** Returns an operation that issues the next ID. The object stores the last ID issued. */
   private static ObjectOperation generate(String name) {
     return ObjectOperation.change(
         "generate",
@@ -188,7 +194,10 @@ public final class StoredObjects {
         });
   }
 
-  /** A transfer depends on its two accounts only, so that others can be made beside it. */
+  /**
+   * Returns a transfer. It is guarded only by its two accounts, so transfers between other accounts
+   * can run concurrently.
+   */
   private static ObjectOperation transfer(String bank, int from, int to, long amount) {
     String payer = account(bank, from);
     String payee = account(bank, to);

@@ -1,32 +1,30 @@
 /**
- * Workloads on objects that are more than registers: sets, counters, queues, banks and sources of
- * ids, as Jepsen has them.
+ * Workloads for data types other than registers: sets, counters, queues, banks and ID generators,
+ * as in Jepsen.
  *
  * <h2>The problem</h2>
  *
- * People build such objects on a store of keys and values: they read, think, and write back what
- * follows. That is right only if the store keeps them from writing over what others wrote
- * meanwhile. Each object is wrong in a way of its own if it does not: an element is missing, money
- * appears, an id is given out twice. The answers tell what went wrong in words that need no
- * explanation.
+ * Applications build such objects on key-value stores, using read-modify-write. That is correct
+ * only if the store prevents lost updates. If it does not, each object fails in its own easily
+ * understood way: an element is missing, money appears, or an ID is issued twice.
  *
  * <h2>The design</h2>
  *
- * An object is text in one or more keys. An operation reads them at one moment, and writes only if
- * none has changed since ({@link dev.faultline.workloads.client.StoredOperation}); one that lost
- * the race has failed, and is not tried again. So the store's own transactions are tested, and no
- * store needs a client for queues. A message broker does: it knows each {@link
- * dev.faultline.workloads.objects.QueueOperation} by its class.
+ * An object is stored as text under one or more keys. An operation reads them atomically, and
+ * writes only if none has changed since ({@link dev.faultline.workloads.client.StoredOperation}).
+ * An operation that loses the race fails, and is not retried. This tests the store's own
+ * transactions, and a key-value store needs no queue-specific client. A message broker does need
+ * one, which recognizes each {@link dev.faultline.workloads.objects.QueueOperation} by its class.
  *
- * <p>A few objects are in use at a time, each by a group of threads, until it has had its share of
- * operations. At the end every object is looked at through every node.
+ * <p>A few objects are in use at a time, each by a group of threads, until it reaches its operation
+ * limit. In the final phase, every object is read through every node.
  *
- * <h2>To add an object</h2>
+ * <h2>Adding an object</h2>
  *
- * Add it to {@code StoredObjects}: what clients do, and what that does to the text. Its model is
+ * In {@code StoredObjects}, define its operations and their effect on the stored text. Its model is
  * one of {@link dev.faultline.checkers.linearizability.Models}.
  *
- * <p>Held by {@code StoredObjectTest}: each object does what its model says, and shows a lost
+ * <p>{@code StoredObjectTest} verifies that each object conforms to its model and exposes a lost
  * write.
  */
 @NullMarked

@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Fits the operations of a key to what clients were told of it.
+ * Adapts the operations on a key to what clients have observed of it.
  *
- * <p>Every compare-and-set expects a value that the key was seen to have, because one that never
- * finds what it expects tests nothing. One that comes before anything was seen becomes a write.
+ * <p>Every compare-and-set expects a recently observed value, because one that never matches tests
+ * nothing. Until a value has been observed, a compare-and-set becomes a write.
  *
- * @param onlyReadInOutages whether the key is only read while no client gets an answer about it.
- *     Operations that wait during an outage are the first ones after it; if they were writes, they
- *     would cover up what the outage took
- * @param recent values that the key was seen to have, latest first
- * @param unanswered how many operations in a row ended without telling anything of the key
+ * @param onlyReadInOutages whether to emit only reads while no client gets a response for the key.
+ *     Operations that block during an outage are the first to run after it, and writes would hide
+ *     any data loss
+ * @param recent the recently observed values, latest first
+ * @param unanswered the number of consecutive operations that completed without observing the key
  */
 record KnownKey(
     String key, boolean onlyReadInOutages, Generator inner, List<Long> recent, int unanswered)
@@ -33,10 +33,13 @@ record KnownKey(
 
   private static final int REMEMBERED = 4;
 
-  /** How often the very latest value is expected, and not any of those remembered. */
+  /** The probability of expecting the latest value instead of a random remembered one. */
   private static final double LATEST_SHARE = 0.75;
 
-  /** One may fail beside others that succeed: where a minority is cut off, the rest goes on. */
+  /**
+   * The number of consecutive failures that indicates an outage. A single failure does not: the
+   * majority continues while a minority is partitioned.
+   */
   private static final int SILENCE = 3;
 
   KnownKey(String key, boolean onlyReadInOutages, Generator inner) {
@@ -72,7 +75,7 @@ record KnownKey(
   public Generator update(Context context, OperationEvent event) {
     Generator next = inner.update(context, event);
     if (!(event instanceof OperationEvent.Completed completed)
-        || !key.equals(event.operation().key())) { // a late answer about the key before this one
+        || !key.equals(event.operation().key())) { // a late completion for the previous key
       return around(next);
     }
     return switch (completed.outcome()) {

@@ -21,15 +21,16 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Reads, writes and compare-and-sets of single keys; see the package's description.
+ * The workload of reads, writes and compare-and-sets on single keys. See the package documentation.
  *
- * @param keys how many keys are active at once; the threads are divided among them
- * @param operationsPerKey how many operations a key gets at most, before its threads go on to a
- *     fresh one; each key gets between 90 and 100 % of it. Failures that tell nothing of the key do
- *     not count. Of several keys with unique values, some are kept for the whole run
- * @param readerShare the share of each key's threads that only read, 0 to 1; it is rounded down,
- *     and at least one thread writes
- * @param compareAndSets how many compare-and-sets the others make for two writes and a read
+ * @param keys the number of keys that are active at once; the threads are divided among them
+ * @param operationsPerKey the maximum number of operations on a key before its threads move to a
+ *     new one; each key gets between 90% and 100% of it. Failures that do not observe the key do
+ *     not count. With several keys and unique values, some keys stay in use for the whole run
+ * @param readerShare the fraction of each key's threads that only read, from 0 to 1; the number is
+ *     rounded down, and at least one thread writes
+ * @param compareAndSets the number of compare-and-sets that the other threads make per two writes
+ *     and one read
  */
 public record RegisterWorkload(
     int keys, int operationsPerKey, Values values, double readerShare, int compareAndSets)
@@ -38,11 +39,11 @@ public record RegisterWorkload(
   /** Which values are written. */
   public enum Values {
     /**
-     * Every value is written once in a run. A read tells which write it saw, so that more histories
-     * can be refuted, and faster, and a violation is easier to understand.
+     * Every value is written only once per run. A read identifies the write that it saw, so
+     * violations are detected more often and faster, and are easier to understand.
      */
     UNIQUE,
-    /** 0 to 4, so that compare-and-set often finds what it expects. */
+    /** Values from 0 to 4, so that a compare-and-set often matches. */
     SMALL;
 
     private static Values named(String word) {
@@ -87,7 +88,7 @@ public record RegisterWorkload(
           0,
           100);
 
-  /** Makes the workload that users choose as {@code register}. */
+  /** The factory of the {@code register} workload. */
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "register",
@@ -105,10 +106,10 @@ public record RegisterWorkload(
   private static final int WRITE_WEIGHT = 2;
   private static final int SMALL_VALUES = 5;
 
-  /** One in so many keys is in use from the beginning of a run to its end. */
+  /** One in this many keys stays in use for the whole run. */
   private static final int LASTING_SHARE = 4;
 
-  /** One in so many of the readers' reads goes back to a key that was in use before. */
+  /** One in this many reads by read-only threads revisits an earlier key. */
   private static final int LOOK_BACK_SHARE = 10;
 
   @Override
@@ -144,7 +145,7 @@ public record RegisterWorkload(
     return "k" + number;
   }
 
-  /** Returns what the threads of a group do with their key. */
+  /** Returns the generator for one key and its group of threads. */
   private Generator key(long number, int threads, int readers, RandomGenerator random) {
     String key = name(number);
     Generator reads = Generators.draw(unused -> new Operation.Read(key));
@@ -152,14 +153,14 @@ public record RegisterWorkload(
         Generators.draw(context -> new Operation.Read(lookedAt(number, context.random())));
     Generator writes =
         Generators.draw(context -> new Operation.Write(key, smallValue(context.random())));
-    // What these expect is filled in by KnownKey.
+    // KnownKey fills in the expected value.
     Generator sets =
         Generators.draw(
             context -> new Operation.CompareAndSet(key, 0, smallValue(context.random())));
     int[] weights = {READ_WEIGHT, WRITE_WEIGHT, compareAndSets};
-    // Who reads moves on with every key: else some nodes would only ever be read through.
+    // Rotate the readers with each key, or some nodes would never receive writes.
     IntPredicate isReader = thread -> (thread + number) % threads < readers;
-    // What writes that waited for the end of an outage do is worth seeing, too: on odd keys.
+    // Odd keys keep writing during an outage, to show what happens to delayed writes.
     Generator group =
         new KnownKey(
             key,
@@ -172,7 +173,10 @@ public record RegisterWorkload(
         : OperationLimit.jittered(key, group, operationsPerKey, random);
   }
 
-  /** Small values tell so little that a long history of them could not be judged. */
+  /**
+   * Reports whether the key stays in use for the whole run. This needs unique values, because a
+   * long history of small values is too ambiguous to check.
+   */
   private boolean isLasting(long number) {
     return values == Values.UNIQUE && keys > 1 && number < Math.max(1, keys / LASTING_SHARE);
   }
@@ -192,7 +196,7 @@ public record RegisterWorkload(
     return FinalReads.throughEach(nodes.size(), used.stream().map(Operation.Read::new).toList());
   }
 
-  /** Gives every value that is written its own number, counting up over all keys. */
+  /** Replaces each written value with a unique number, from one counter for all keys. */
   record UniqueValues(Generator inner, long nextValue) implements Wrapper {
 
     @Override

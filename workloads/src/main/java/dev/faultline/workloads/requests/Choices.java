@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Answers to questions that nobody can answer: in each round others, until each combination was
- * given once.
+ * Enumerates the outcomes of nondeterministic boolean choices by backtracking. Each round yields a
+ * different combination, until all have been tried.
  */
 final class Choices {
 
@@ -19,7 +19,7 @@ final class Choices {
     return given.get(asked++);
   }
 
-  /** Begins the next round; returns false if there is none. */
+  /** Advances to the next combination. Returns false if all have been tried. */
   boolean next() {
     asked = 0;
     while (!given.isEmpty() && given.getLast()) {

@@ -15,13 +15,15 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws requests to a group of keys that meet often: few keys, values, leases and revisions.
+ * Generates random requests for one group of keys. It uses few keys, values, leases and revisions,
+ * so that requests conflict often.
  *
- * @param leases those that the group's clients have
- * @param mortal a lease whose time ends by itself, until its key is put; else 0
- * @param revisions some that the store was told to have had, the newest last
- * @param left how many requests are still made
- * @param lost how many have got no answer: each can have happened at any time since
+ * @param leases the IDs of the leases that the group's clients hold
+ * @param mortal the ID of the short lease, until its key is put; otherwise 0
+ * @param revisions recent revisions that the store has reported, newest last
+ * @param left the number of requests still to be made
+ * @param lost the number of indeterminate requests, each of which may have taken effect at any time
+ *     since
  */
 record RandomRequests(
     String group, List<Long> leases, long mortal, List<Long> revisions, int left, int lost)
@@ -31,8 +33,8 @@ record RandomRequests(
   private static final int MOST_LOST = 1;
 
   /**
-   * When a group gets its only lease whose time ends by itself, for a key that is put once: nobody
-   * is told when it ended.
+   * The number of remaining requests at which a group gets its only short lease. Clients are not
+   * notified when it expires, and its key is put only once.
    */
   private static final int SHORT_LEASE_AT = REQUESTS - 5;
 
@@ -149,7 +151,7 @@ record RandomRequests(
     }
   }
 
-  /** Mostly of some keys, and in one of the ways in which they can be had. */
+  /** Returns a random read, usually of a range, with random options. */
   private StoreRequest get(RandomGenerator random) {
     Map<String, Json> more = new LinkedHashMap<>();
     if (random.nextInt(4) > 0) {
@@ -180,7 +182,9 @@ record RandomRequests(
     return request(StoreRequest.DELETE, key(random), more);
   }
 
-  /** These leases outlast the run, so that only a client can end them. */
+  /**
+   * Returns a random lease request. These leases outlast the run, so only a revocation ends them.
+   */
   private StoreRequest lease(RandomGenerator random) {
     if (leases.isEmpty() || random.nextBoolean()) {
       return grant(StoreModel.LONG_SECONDS);

@@ -35,9 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A request to a group of keys, carried out over etcd's API.
+ * A request on a group of keys, executed through etcd's API.
  *
- * @param group the beginning of its keys' names
+ * @param group the prefix of the group's keys
  */
 record RequestOperation(String group, StoreRequest request) implements EtcdOperation {
 
@@ -68,7 +68,10 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     return request.word().equals(StoreRequest.COMPACT);
   }
 
-  /** That a lease does not last is an answer like any other: it has to be true. */
+  /**
+   * Executes the request. "Lease not found" is recorded as an {@code ok} result, so that the model
+   * checks it like any other response.
+   */
   @Override
   public CompletionStage<Outcome> perform(EtcdTransport etcd) {
     return etcd.call(this::ask)
@@ -108,7 +111,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
                   at(
                       granted.getHeader().getRevision(),
                       NOTHING.with("lease", Json.of(granted.getID()))));
-      // With etcd the revision there may be older than the renewal.
+      // The revision in etcd's keep-alive response may predate the renewal, so it is omitted.
       case StoreRequest.RENEW ->
           client
               .getLeaseClient()
@@ -206,7 +209,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     };
   }
 
-  // ---- answers
+  // ---- responses
 
   private Json.Obj answer(PutResponse done) {
     return done.hasPrevKv() ? NOTHING.with("was", json(done.getPrevKv())) : NOTHING;
@@ -224,7 +227,10 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     return of.has("previous") ? answer.with("found", json(done.getPrevKvs())) : answer;
   }
 
-  /** jetcd keeps the answers to gets apart from those to puts; each kind is in its order. */
+  /**
+   * Restores the order of a transaction's responses. jetcd groups them by type, preserving the
+   * order within each type.
+   */
   private Json.Obj answer(StoreRequest of, TxnResponse done) {
     Iterator<PutResponse> puts = done.getPutResponses().iterator();
     Iterator<GetResponse> gets = done.getGetResponses().iterator();

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Clients who ask for all that etcd's API has for keys, leases and transactions. */
+/** A workload of random requests that cover etcd's key, lease and transaction API. */
 public record RequestsWorkload() implements Workload {
 
-  /** Makes the workload that users choose as {@code requests}. */
+  /** The factory of the {@code requests} workload. */
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "requests",
@@ -26,7 +26,7 @@ public record RequestsWorkload() implements Workload {
           List.of(),
           unused -> new RequestsWorkload());
 
-  /** More would have too many orders in which they can have taken effect. */
+  /** With more clients, there would be too many possible orders to check. */
   private static final int CLIENTS_OF_A_GROUP = 3;
 
   @Override

@@ -4,13 +4,12 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A group of keys, with the leases that its clients were granted, as they may be at a moment.
- * Immutable.
+ * One possible model state of a group of keys and the leases granted to its clients. Immutable.
  *
- * @param keys those that are there
- * @param leases those that last, by number; true for one whose time may be over at any moment
- * @param revision the least that the store's revision can be
- * @param past some moments whose revision is known, the newest last
+ * @param keys the keys that exist
+ * @param leases the live leases by ID; true for a short lease, which may expire at any time
+ * @param revision a lower bound on the store's revision
+ * @param past snapshots at recent known revisions, newest last
  */
 record Store(
     SortedMap<String, Held> keys,
@@ -18,22 +17,23 @@ record Store(
     long revision,
     List<Moment> past) {
 
-  /** Stands for an answer that did not come, and so for a revision that no client was told. */
+  /** The revision of a request that got no response. */
   static final long UNKNOWN = 0;
 
   /**
-   * What is kept of a key.
+   * A key's value and metadata.
    *
-   * @param created the revision that made it; negative if it is only known to be no less than that
-   * @param modified the revision that put it last, likewise
-   * @param lease the lease that it belongs to; 0 if none
+   * @param created the create revision; if negative, it is unknown and the absolute value is a
+   *     lower bound
+   * @param modified the mod revision, encoded in the same way
+   * @param lease the ID of the attached lease, or 0 if there is none
    */
   record Held(String value, long created, long modified, long version, long lease) {
 
-    /** What a key that is not there is compared as. */
+    /** The metadata that comparisons use for a missing key. */
     static final Held ABSENT = new Held("", 0, 0, 0, 0);
   }
 
-  /** The keys as they were after a revision. */
+  /** A snapshot of the keys at a revision. */
   record Moment(long revision, SortedMap<String, Held> keys) {}
 }

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What a group of keys promises: requests take effect one after the other, as etcd has it. */
+/** The sequential specification of etcd for one group of keys, used to check linearizability. */
 record StoreModel() implements NondeterministicModel<Store> {
 
   static final String NAME = "etcd-requests";
   static final String REVISION = "revision";
 
-  /** A shorter lease may end within a run. */
+  /** The TTL of a long lease. Any shorter lease may expire during a run. */
   static final long LONG_SECONDS = 3600;
 
   @Override
@@ -32,8 +32,9 @@ record StoreModel() implements NondeterministicModel<Store> {
   }
 
   /**
-   * A short lease lasts until an answer says that its time is over: until then all is possible that
-   * would be if it had ended, since its key is put only once.
+   * Returns the possible states after {@code call}. A short lease is assumed to exist until a
+   * response requires it to have expired. This loses no possibilities, because its key is put only
+   * once.
    */
   @Override
   public Set<Store> step(Store store, Call call) {
@@ -80,7 +81,10 @@ record StoreModel() implements NondeterministicModel<Store> {
     return turn.end();
   }
 
-  /** Tells whether an answer has all that is expected of it; it may tell more. */
+  /**
+   * Reports whether the actual response {@code told} matches {@code expected}. An expected JSON
+   * null matches anything, and the response may also contain a revision.
+   */
   private static boolean agree(@Nullable Json expected, @Nullable Json told) {
     return switch (expected) {
       case null -> told == null;
@@ -100,7 +104,10 @@ record StoreModel() implements NondeterministicModel<Store> {
     };
   }
 
-  /** Other requests tell at least how far the store's revision has come. */
+  /**
+   * Reports whether the call is a compaction. Any other request may change the model state, if only
+   * by raising the known revision.
+   */
   @Override
   public boolean isReadOnly(Call call) {
     return StoreRequest.of(call.argument()).word().equals(StoreRequest.COMPACT);

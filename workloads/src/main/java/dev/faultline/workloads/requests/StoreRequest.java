@@ -4,9 +4,9 @@ import dev.faultline.checkers.json.Json;
 import java.util.List;
 
 /**
- * A request as a history has it. Its first member says what it is: {@code put}, {@code get}, {@code
- * delete}, {@code grant}, {@code renew}, {@code revoke}, {@code compact}, or {@code if} for a
- * transaction, which has requests in {@code then} and {@code else}.
+ * A request in the JSON form used in histories. Its first member gives its type: {@code put},
+ * {@code get}, {@code delete}, {@code grant}, {@code renew}, {@code revoke}, {@code compact}, or
+ * {@code if} for a transaction, which has nested requests in {@code then} and {@code else}.
  */
 record StoreRequest(Json.Obj json) {
 
@@ -19,10 +19,10 @@ record StoreRequest(Json.Obj json) {
   static final String RENEW = "renew";
   static final String COMPACT = "compact";
 
-  /** The only key of a lease whose time ends by itself. It is put once. */
+  /** The only key that is attached to a short, expiring lease. It is put once. */
   static final String MORTAL = "e";
 
-  /** The end of a range that has all keys from its first one on. */
+  /** A range end that sorts after all of a group's keys. */
   static final String END = "~";
 
   static StoreRequest of(Json json) {
@@ -40,12 +40,12 @@ record StoreRequest(Json.Obj json) {
     return json.members().containsKey(name);
   }
 
-  /** Returns the text called {@code name}; an empty one if there is none. */
+  /** Returns the string member {@code name}, or the empty string if there is none. */
   String text(String name) {
     return json.members().get(name) instanceof Json.Text(String text) ? text : "";
   }
 
-  /** Returns the number called {@code name}; 0 if there is none. */
+  /** Returns the integer member {@code name}, or 0 if there is none. */
   long number(String name) {
     return json.members().get(name) instanceof Json.Int(long number) ? number : 0;
   }
@@ -59,10 +59,10 @@ record StoreRequest(Json.Obj json) {
   }
 
   /**
-   * A condition of a transaction.
+   * A comparison that guards a transaction.
    *
-   * @param of what of the key is compared: value, version, created or modified
-   * @param sign one of {@code = ! < >}
+   * @param of the compared attribute of the key: value, version, created or modified
+   * @param sign the operator, one of {@code = ! < >}
    */
   record Condition(String of, String key, String sign, Json than) {
 

@@ -19,13 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request that takes effect on a store: the answer that etcd gives to it, and what it leaves.
+ * Evaluates one request against a model state, and computes etcd's expected response and the next
+ * state.
  *
- * <p>In an answer {@link Json#NULL} stands for what is not known, and matches anything.
+ * <p>In an expected response, {@link Json#NULL} stands for an unknown value and matches anything.
  */
 final class Turn {
 
-  /** How many moments a store remembers. */
+  /** The number of past snapshots that a state keeps. */
   private static final int REMEMBERED = 4;
 
   private static final Json.Obj NOTHING = new Json.Obj(Map.of());
@@ -33,24 +34,24 @@ final class Turn {
   private final Store start;
   private final Choices choices;
 
-  /** The revision that was told with the answer; {@link Store#UNKNOWN} if there was none. */
+  /** The revision in the actual response, or {@link Store#UNKNOWN} if there was none. */
   private final long told;
 
   private final TreeMap<String, Held> keys;
   private final TreeMap<Long, Boolean> leases;
 
-  /** What was there before the request. */
+  /** The keys before the request. */
   private final SortedMap<String, Held> before;
 
   private boolean wrote;
 
-  /** Whether a lease that was named does not last, so that nothing is done. */
+  /** Whether the request refers to a lease that does not exist, and so has no effect. */
   private boolean refused;
 
   /**
-   * Begins one.
+   * Starts an evaluation in the state {@code start}.
    *
-   * @param ended whether the time of all short leases is over by now
+   * @param ended whether to assume that all short leases have expired
    */
   Turn(Store start, long told, boolean ended, Choices choices) {
     this.start = start;
@@ -70,7 +71,7 @@ final class Turn {
     keys.values().removeIf(held -> held.lease() == lease);
   }
 
-  /** Returns what {@code request} is answered with. To be asked once. */
+  /** Applies {@code request} and returns the expected response. Must be called at most once. */
   Json answer(StoreRequest request) {
     Json answer = carryOut(request);
     if (!refused) {
@@ -86,7 +87,7 @@ final class Turn {
     return new Json.Obj(Map.of("refused", Json.of("there is no such lease")));
   }
 
-  /** Returns what is left; null if the revision that was told contradicts it. */
+  /** Returns the resulting state, or null if the revision in the actual response is too low. */
   @Nullable Store end() {
     long least = start.revision() + (wrote ? 1 : 0);
     if (told == UNKNOWN) {
@@ -126,7 +127,7 @@ final class Turn {
     };
   }
 
-  /** Takes a lease that was granted under a number that the answer tells. */
+  /** Adds a granted lease, with the ID from the actual response. */
   void grant(long lease, boolean mortal) {
     leases.put(lease, mortal);
   }
@@ -161,7 +162,7 @@ final class Turn {
         : answer;
   }
 
-  /** Returns the keys of a request: one, or those from one on up to another. */
+  /** Returns the entries that a request addresses: a single key, or a half-open range. */
   private static SortedMap<String, Held> range(
       SortedMap<String, Held> keys, StoreRequest request, String word) {
     String from = request.text(word);
@@ -182,7 +183,8 @@ final class Turn {
               .orElse(null);
       if (then == null
           || range(then.keys(), request, StoreRequest.GET).containsKey(StoreRequest.MORTAL)) {
-        return Json.NULL; // Nobody was told whether that key was still there.
+        // The snapshot is unknown, or it is unknown whether the short lease's key still existed.
+        return Json.NULL;
       }
       seen = then.keys();
     }
@@ -231,7 +233,7 @@ final class Turn {
         entries.stream().map(entry -> json(entry.getKey(), entry.getValue(), withValues)).toList());
   }
 
-  /** Writes a key as answers have it. */
+  /** Returns the JSON form of a key-value entry in a response. */
   static Json json(String key, Held held, boolean withValue) {
     return Json.array(
         Json.of(key),
@@ -248,7 +250,10 @@ final class Turn {
 
   // ---- transactions
 
-  /** All conditions are decided before anything is written, also those of transactions inside. */
+  /**
+   * Evaluates a transaction. All conditions, including those of nested transactions, see the state
+   * before any write.
+   */
   private Json transact(StoreRequest request) {
     boolean holds = true;
     for (Condition condition : request.conditions()) {
@@ -264,7 +269,10 @@ final class Turn {
     return new Json.Obj(answer);
   }
 
-  /** A key that is not there has no value, not even an empty one. */
+  /**
+   * Evaluates a condition. Any value comparison on a missing key is false, even with the empty
+   * string.
+   */
   private boolean holds(Condition condition, Held held) {
     if (condition.of().equals("value")) {
       return held.version() != 0

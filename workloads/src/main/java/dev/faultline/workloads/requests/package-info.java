@@ -1,16 +1,17 @@
 /**
- * Requests over the whole of etcd's API for keys, leases and transactions, drawn at random, and a
- * small model of the store that says what each may be answered with.
+ * A workload of random requests that cover etcd's key, lease and transaction API, and a small model
+ * of the store that defines the valid responses.
  *
- * <p>Keys come in groups of a few, each with a few clients. A group is an object of its own: the
- * requests on it happened one after the other, and each was answered as {@link
- * dev.faultline.workloads.requests.Turn} says. So are the revisions in the answers, which all
- * groups share, and which therefore only grow.
+ * <p>Keys are divided into small groups, each with a few clients. Each group is checked for
+ * linearizability as a separate object, with the responses that {@link
+ * dev.faultline.workloads.requests.Turn} specifies. The check includes the revisions in the
+ * responses. All groups share one revision counter, so within a group the model only requires that
+ * it increases.
  *
- * <p>Revisions that no client was told match any; so does a past of which the model has kept
- * nothing. Where a comparison asks for such a revision, {@link
- * dev.faultline.workloads.requests.Choices} has it hold and not hold. A short lease lasts until an
- * answer says that its time is over.
+ * <p>A revision that no client has seen matches any value, as does a read of a past revision that
+ * the model has not kept. If a comparison depends on such a revision, {@link
+ * dev.faultline.workloads.requests.Choices} explores both results. A short lease is assumed to
+ * exist until a response shows that it has expired.
  */
 @NullMarked
 package dev.faultline.workloads.requests;

@@ -15,22 +15,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Instances that are known as long as they live, and clients who look for them. */
+/**
+ * The service discovery workload. Instances register under leases, and clients list and watch them.
+ */
 public final class DiscoveryWorkload {
 
   private static final String NAME = "discovery";
   private static final String PREFIX = "i";
 
-  /** The least that etcd grants. */
+  /** The shortest TTL that etcd grants. */
   private static final long TTL_SECONDS = 2;
 
-  /** As long as the checker grants a store to forget the last instances, and a little more. */
+  /** Slightly longer than the time that the checker allows for the last instances to expire. */
   private static final Duration UNTIL_FORGOTTEN = Duration.ofSeconds(10);
 
   private static final Duration LOOKS_EVERY = Duration.ofMillis(200);
   private static final RevisionOperation LOOK = new RevisionOperation.ListKeys(PREFIX);
 
-  /** Makes the workload that users choose as {@code discovery}. */
+  /** The factory of the {@code discovery} workload. */
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           NAME,
@@ -40,7 +42,7 @@ public final class DiscoveryWorkload {
 
   private DiscoveryWorkload() {}
 
-  /** A lease lasts as long as the leader's clock says. */
+  /** Returns the workload. It trusts clocks, because lease expiry depends on the leader's clock. */
   private static StandardWorkload watched(boolean bookmarks) {
     return new WatchedWorkload(PREFIX, LOOK, bookmarks, new Instances(1, new TreeMap<>()))
         .named(NAME, true, "register", "renew", "leave", "read", "watch");
@@ -52,20 +54,20 @@ public final class DiscoveryWorkload {
   }
 
   /**
-   * Instances that register, live, and leave or die; each thread is one at a time. In between they
-   * look who else is there.
+   * Generates the life cycle of instances, which register, renew their leases, and then leave or
+   * crash. Each thread runs one instance at a time, and lists all instances between renewals.
    */
   private record Instances(long next, SortedMap<Integer, Instance> alive) implements Supply {
 
-    /** A part of the time to live after which an instance speaks up. */
+    /** The number of renewals per TTL. */
     private static final int RENEWALS = 3;
 
     private static final int ENDS_ONE_IN = 12;
 
     /**
-     * An instance whose lease is known.
+     * A registered instance and its lease.
      *
-     * @param renewedNanos when it last said that it lives
+     * @param renewedNanos when it registered or last requested a renewal
      */
     record Instance(String name, long lease, long renewedNanos) {}
 
@@ -91,7 +93,7 @@ public final class DiscoveryWorkload {
       Operation last =
           context.random().nextBoolean()
               ? new RevisionOperation.Leave(own.name(), own.lease())
-              : LOOK; // Or it died, unheard.
+              : LOOK; // The instance crashes: it just stops renewing.
       return new Draw(last, new Instances(next, after));
     }
 

@@ -9,51 +9,52 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An operation on a store that gives each change a revision, and tells watchers of all of them.
- * Clients say by its class whether their system has it. Beside every answer stands the store's
- * {@link #REVISION}; reads answer with what each key holds.
+ * An operation on a store that assigns a revision to each change and delivers all changes to
+ * watchers. Clients declare support for each operation by its class. The metadata of a result
+ * contains the store's {@link #REVISION}, and reads return the value of each key.
  */
 public sealed interface RevisionOperation extends Operation.Other {
 
-  /** Where the revision of a change, or of what was read, is told. */
+  /** The metadata field that holds the revision of a change or a read. */
   String REVISION = "revision";
 
-  /** Where the number of a new lease is told. */
+  /** The metadata field that holds the ID of a newly granted lease. */
   String LEASE = "lease";
 
   /**
-   * Sets several keys at once, and deletes others.
+   * Atomically puts some keys and deletes others.
    *
-   * <p>A key is deleted only if it has not been changed since it was seen. So each deletion has a
-   * revision of its own: etcd gives none to one that finds nothing.
+   * <p>A key is deleted only if it has not changed since it was observed. This ensures that each
+   * deletion gets its own revision; etcd assigns none to a deletion of a missing key.
    *
-   * @param deletions the revision at which each key to be deleted was set last
+   * @param deletions the expected mod revision of each key to delete
    */
   record Change(Map<String, Long> puts, Map<String, Long> deletions) implements RevisionOperation {}
 
   /**
-   * Watches all keys with a prefix for a while.
+   * Watches all keys with a prefix for a limited time.
    *
-   * <p>It is answered with what it was told, a list of {@code [revision, changes]}, or {@code
-   * [revision, changes, previous]}; where there are no changes, all up to the revision was told.
+   * <p>The result lists the received events as {@code [revision, changes]} or {@code [revision,
+   * changes, previous]}. An entry without changes is a progress notification: all events up to its
+   * revision have been delivered.
    *
-   * @param from the first revision to be told of
-   * @param previous whether to be told too what keys held before
-   * @param events how many are enough
-   * @param patience how long to listen, from when the node has begun to watch
-   * @param bookmark whether to ask the node then how far it has come, and go on until it answers
+   * @param from the start revision
+   * @param previous whether to request the keys' previous values
+   * @param events the number of events after which the watch ends
+   * @param patience how long to listen after the node has created the watch
+   * @param bookmark whether to then request a progress notification, and continue until it arrives
    */
   record Follow(
       String prefix, long from, boolean previous, int events, Duration patience, boolean bookmark)
       implements RevisionOperation {
 
-    /** Where the reason is told why a watch is over. */
+    /** The metadata field that holds the reason why a watch ended. */
     public static final String END = "end";
 
-    /** The first revision, or the next one, is compacted. */
+    /** The end reason for a watch whose start revision, or next revision, has been compacted. */
     public static final String COMPACTED = "compacted";
 
-    /** Returns the revision after the last that {@code outcome} tells of, or {@code from}. */
+    /** Returns the revision after the last one in {@code outcome}, but at least {@code from}. */
     static long next(Outcome outcome, long from) {
       long next = from;
       if (outcome instanceof Outcome.Ok(Json.Array(List<Json> parts), var unused)) {
@@ -67,7 +68,7 @@ public sealed interface RevisionOperation extends Operation.Other {
       return next;
     }
 
-    /** Tells whether the store had forgotten the past that was asked for. */
+    /** Reports whether the watch ended because the requested revision had been compacted. */
     static boolean isTooLate(Outcome outcome) {
       return outcome instanceof Outcome.Ok ok
           && ok.meta() != null
@@ -78,8 +79,9 @@ public sealed interface RevisionOperation extends Operation.Other {
   /**
    * Reads several keys at one revision.
    *
-   * @param keys all that there are; a checker takes one that is not found for deleted
-   * @param local whether the node may answer from its own state, which may be old
+   * @param keys all of the workload's keys; the checker treats a key that is missing from the
+   *     result as deleted
+   * @param local whether the node may serve the read from its possibly stale local state
    */
   record ReadKeys(List<String> keys, boolean local) implements RevisionOperation {}
 
@@ -87,28 +89,31 @@ public sealed interface RevisionOperation extends Operation.Other {
   record ListKeys(String prefix) implements RevisionOperation {}
 
   /**
-   * Has the store forget its past. If it has done so already, by itself or for another client, that
-   * is as good.
+   * Compacts the store's history. Also succeeds if the store has already compacted that far, on its
+   * own or for another client.
    *
-   * @param revision the first that is kept
+   * @param revision the oldest revision to keep
    */
   record Compact(long revision) implements RevisionOperation {}
 
-  /** Makes an instance known, at its number as it were, for as long as its lease lasts. */
+  /**
+   * Registers a service instance for as long as its lease lasts. {@code number} stands in for its
+   * address.
+   */
   record Register(String instance, long number, long ttlSeconds) implements RevisionOperation {}
 
-  /** Says that an instance still lives, which changes no key. */
+  /** Renews an instance's lease. No key changes. */
   record Renew(String instance, long lease) implements RevisionOperation {}
 
-  /** Has an instance leave in order: its lease ends at once. */
+  /** Deregisters an instance gracefully, by revoking its lease. */
   record Leave(String instance, long lease) implements RevisionOperation {}
 
-  /** Returns the revision that was told with {@code outcome}, or 0, which stands for none. */
+  /** Returns the revision in the metadata of {@code outcome}, or 0 if there is none. */
   static long revision(Outcome outcome) {
     return told(outcome, REVISION);
   }
 
-  /** Returns a number that was told beside an answer, or 0. */
+  /** Returns the integer metadata field {@code name} of {@code outcome}, or 0 if there is none. */
   static long told(Outcome outcome, String name) {
     return outcome instanceof Outcome.Ok ok
             && ok.meta() != null

@@ -19,11 +19,12 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Writers of a few keys or settings, and watchers who follow them; see the package's description.
+ * The workloads in which some clients write a few keys and others watch them. See the package
+ * documentation.
  */
 public final class WatchWorkload {
 
-  /** Makes the workload that users choose as {@code watch}. */
+  /** The factory of the {@code watch} workload. */
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "watch",
@@ -32,12 +33,12 @@ public final class WatchWorkload {
           chosen -> of(chosen.of(Option.KEYS), chosen.of(WatchedWorkload.BOOKMARKS)));
 
   /**
-   * Makes the workload that users choose as {@code configuration}: settings that are changed
-   * together, and read and watched by many.
+   * The factory of the {@code configuration} workload, in which settings are updated together, and
+   * many clients read and watch them.
    *
-   * <p>No client sees half of a change, whether it reads or watches. A linearizable read is never
-   * older than what any client was told before it began, so that no client goes back in time. One
-   * that a single node answers alone promises no more than that it is whole.
+   * <p>No client may see a partial update, whether it reads or watches. A linearizable read must
+   * not be older than anything that any client observed before the read began. A local read, served
+   * by a single node, only has to be atomic.
    */
   public static final WorkloadFactory CONFIGURATION =
       new WorkloadFactory(
@@ -66,11 +67,11 @@ public final class WatchWorkload {
   }
 
   /**
-   * Changes of a few keys for ever, by any free thread: mostly single ones, some of several at
-   * once, some deletions, and now and then a compaction that leaves the last revisions.
+   * Generates changes to a few keys forever, on any free thread: mostly single puts, some multi-key
+   * puts, some deletions, and occasional compactions that keep the latest revisions.
    *
-   * @param nextValue no two writes set the same
-   * @param present the revision that set each key last, of those that are there as far as is known
+   * @param nextValue the next value to write, which is unique to each write
+   * @param present the mod revision of each key that is believed to exist
    */
   record Writers(List<String> keys, long nextValue, SortedMap<String, Long> present, long latest)
       implements Supply {
@@ -113,7 +114,7 @@ public final class WatchWorkload {
       return new Draw(operation, new Writers(keys, next, present, latest));
     }
 
-    /** Learns what is there from what was done, so that some of it can be deleted. */
+    /** Tracks which keys exist, so that they can be chosen for deletion. */
     @Override
     public Generator after(OperationEvent.Completed completed) {
       if (!(completed.operation() instanceof Change change)) {
@@ -131,9 +132,9 @@ public final class WatchWorkload {
   }
 
   /**
-   * Changes and reads of settings that belong together.
+   * Generates atomic updates and reads of a group of settings.
    *
-   * @param nextValue no two changes set the same
+   * @param nextValue the next value to write, which is unique to each update
    */
   private record Changes(List<String> settings, long nextValue) implements Supply {
 
@@ -151,7 +152,10 @@ public final class WatchWorkload {
       return new Draw(operation, new Changes(settings, kind < CHANGES ? nextValue + 1 : nextValue));
     }
 
-    /** Draws a change of all settings or, as often, of all but one. */
+    /**
+     * Returns an update of all settings or, with equal probability if there are more than two, of
+     * all but one.
+     */
     private Change change(RandomGenerator random) {
       List<String> changed = new ArrayList<>(settings);
       if (changed.size() > 2 && random.nextBoolean()) {

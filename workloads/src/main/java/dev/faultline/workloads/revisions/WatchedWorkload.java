@@ -22,26 +22,28 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Clients who change keys, and as many who watch them; the store's revisions judge both.
+ * The common structure of workloads in which half of the clients change keys and half watch them.
+ * Both are checked against the store's revisions.
  *
- * @param prefix what all keys begin with
- * @param look reads them all
- * @param bookmarks whether watchers ask up to which revision they were told everything
- * @param changes what those clients do who do not watch; endless
+ * @param prefix the common prefix of all keys
+ * @param look the operation that reads all keys
+ * @param bookmarks whether watchers request progress notifications
+ * @param changes the endless generator for the clients that do not watch
  */
 record WatchedWorkload(
     String prefix, RevisionOperation look, boolean bookmarks, Generator changes) {
 
   /**
-   * How many revisions a compaction leaves; who is not further behind can go on. Slow systems make
-   * that many in a few seconds, so that a watcher who was cut off for as long comes too late.
+   * The number of revisions that a compaction keeps. A watcher that is no further behind can
+   * resume. Slow systems produce this many in a few seconds, so a watcher that is partitioned for
+   * that long finds its revision compacted.
    */
   static final int KEPT = 100;
 
-  /** Stands for no revision; etcd begins with 1. */
+  /** Means "no revision"; etcd's revisions start at 1. */
   static final long NONE = 0;
 
-  /** Whether watchers ask how far they have come. */
+  /** Whether watchers request progress notifications. */
   static final Option<Boolean> BOOKMARKS =
       new Option<>(
           "bookmarks",
@@ -90,10 +92,9 @@ record WatchedWorkload(
   }
 
   /**
-   * A read of everything, and then a watch that is told once more of the last revisions up to
-   * there.
+   * The final phase: reads all keys, and then replays the latest revisions with a watch.
    *
-   * @param from where the watch begins, once the read has told it; {@link #NONE} before
+   * @param from the start revision of the watch, or {@link #NONE} until the read has succeeded
    */
   private record LastLook(WatchedWorkload of, long from, int triesLeft, boolean underWay)
       implements Supply {
@@ -136,13 +137,14 @@ record WatchedWorkload(
   }
 
   /**
-   * Watches for ever, as caches do: read everything, watch from the revision after that, and go on
-   * from the last one that was told. Who came too late for the past reads again.
+   * Generates watches forever, as a cache would: read all keys, watch from the next revision, and
+   * resume after the last revision received. A watcher whose revision has been compacted reads all
+   * keys again.
    *
-   * <p>Now and then a watcher goes on where another one was, who speaks to another node, or further
-   * back.
+   * <p>Occasionally a watcher resumes from the position of another one, which may use a different
+   * node, or from an earlier revision.
    *
-   * @param places the revision that each thread is to be told of next
+   * @param places the next revision that each thread expects
    */
   private record WatcherGenerator(
       String prefix, Operation look, boolean bookmarks, SortedMap<Integer, Long> places)

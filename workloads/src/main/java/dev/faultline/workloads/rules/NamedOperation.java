@@ -10,16 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An operation that a system's file describes. Clients find out by its name how it is done. */
+/** An operation that is defined in a system file. Clients look up its definition by name. */
 public sealed interface NamedOperation extends Operation.Other {
 
-  /** Returns the name under which the file says how this is done. */
+  /** Returns the name under which the system file defines this operation. */
   String name();
 
-  /** Returns the values of the variables in what the file says. */
+  /** Returns the values of the variables in the operation's definition. */
   Map<String, String> arguments();
 
-  /** Changes something. */
+  /** An operation that modifies the system. */
   record Change(String name, Map<String, String> arguments) implements NamedOperation {
 
     public Change {
@@ -44,7 +44,10 @@ public sealed interface NamedOperation extends Operation.Other {
     }
   }
 
-  /** Asks whether the rule called {@code name} holds: whether the answer is as {@code wanted}. */
+  /**
+   * A query for the rule {@code name}. The rule holds if the result satisfies the condition {@code
+   * wanted}.
+   */
   record Question(String name, String wanted) implements NamedOperation {
 
     @Override
@@ -73,7 +76,10 @@ public sealed interface NamedOperation extends Operation.Other {
     }
   }
 
-  /** Returns {@code text} as a history has it: as a number if it is one. */
+  /**
+   * Converts {@code text} for the history: to a JSON number if it is numeric, and otherwise to a
+   * string.
+   */
   static Json plain(String text) {
     try {
       Json read = JsonReader.parse(text);

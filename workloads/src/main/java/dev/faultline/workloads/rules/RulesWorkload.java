@@ -22,19 +22,18 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Carries out changes that a system's file names, and asks whether its rules hold.
+ * A workload that executes the operations defined in a system file, and queries the file's rules
+ * (invariants).
  *
- * @param changes each as often as the others
- * @param rules at least one, if there are changes
+ * @param changes the modifying operations, which are chosen with equal probability
+ * @param rules the rules; at least one if there are any changes
  */
 public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Workload {
 
-  /**
-   * What users choose it by; a system whose file has rules is run with it unless told otherwise.
-   */
+  /** The workload's name. It is the default workload for a system whose file defines rules. */
   public static final String NAME = RulesChecker.NAME;
 
-  /** Stands for the workload until it is known what the system's file names. */
+  /** A placeholder factory, used until the system file's operations and rules are known. */
   public static final WorkloadFactory UNSAID =
       new WorkloadFactory(
           NAME,
@@ -42,16 +41,16 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
           List.of(),
           unused -> new RulesWorkload(List.of(), List.of()));
 
-  /** Of so many operations one asks for a rule. */
+  /** The number of changes per rule query, on average. */
   private static final int CHANGES_PER_QUESTION = 4;
 
-  /** Draws the value of an argument. */
+  /** Generates random values for an argument. */
   @FunctionalInterface
   public interface Argument {
     String draw(RandomGenerator random);
   }
 
-  /** A kind of change, whose arguments are drawn for each. */
+  /** A type of modifying operation. Its arguments are generated at random for each invocation. */
   public record Kind(String name, Map<String, Argument> arguments) {
 
     private Change draw(RandomGenerator random) {
@@ -62,10 +61,10 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
   }
 
   /**
-   * A rule.
+   * An invariant that is checked with a query.
    *
-   * @param condition what every answer has to be
-   * @param always whether it holds at any time, or only once the system has recovered
+   * @param condition the condition that every result must satisfy
+   * @param always whether the rule must hold at all times, or only after the system has recovered
    */
   public record Rule(String name, Condition condition, boolean always) {
 

@@ -1,7 +1,7 @@
 /**
- * Operations and rules that the file about a system names, for people who write no Java: clients
- * carry out the operations with arguments that are drawn, and ask now and then whether the rules
- * hold. {@link dev.faultline.checkers.rules} judges the answers.
+ * A workload whose operations and invariants ("rules") are defined in a system file, so that no
+ * Java code is needed. Clients execute the operations with random arguments, and periodically query
+ * the rules. {@link dev.faultline.checkers.rules} checks the results.
  */
 @NullMarked
 package dev.faultline.workloads.rules;

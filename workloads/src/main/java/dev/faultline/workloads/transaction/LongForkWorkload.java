@@ -13,11 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Writes of single keys and reads of groups of them, as Jepsen's test of the same name has them.
+ * Jepsen's long-fork test: writes of single keys, and reads of groups of keys.
  *
- * <p>Two reads must not see two writes in opposite orders. Parallel snapshot isolation allows it,
- * snapshot isolation does not, and that is what is promised here: reads may be old. Every key is
- * written once, so that nothing but the reads is needed to tell.
+ * <p>Two reads must not observe two writes in opposite orders. Parallel snapshot isolation allows
+ * this anomaly, but snapshot isolation does not. The history is checked for snapshot isolation, so
+ * reads may be stale. Every key is written once, so the reads alone reveal a fork.
  */
 public final class LongForkWorkload {
 
@@ -32,7 +32,7 @@ public final class LongForkWorkload {
           2,
           64);
 
-  /** Makes the workloads that users choose as {@code long-fork}, and its variant. */
+  /** The factories of the {@code long-fork} workload and its variant with serializable reads. */
   public static final List<WorkloadFactory> FACTORIES =
       TransactionWorkload.factories(
           NAME,
@@ -49,14 +49,14 @@ public final class LongForkWorkload {
   private LongForkWorkload() {}
 
   /**
-   * Writes of fresh keys and reads of their groups, for ever.
+   * Generates writes of new keys and reads of their groups, forever.
    *
-   * <p>A thread that has written reads the group of its key next. Else it looks, as often as not,
-   * at the group of a key that another thread has written and not read yet: what is on its way to
-   * the nodes is what they may see in different orders.
+   * <p>After a write, a thread reads the group of the key that it wrote. Otherwise, half of the
+   * time, it reads the group of a key that another thread has just written. Writes that are still
+   * propagating are the ones that nodes may see in different orders.
    *
-   * @param group how many neighbouring keys a read covers
-   * @param written the key that each thread has written and not read yet
+   * @param group the number of adjacent keys that a read covers
+   * @param written the key that each thread has written and not yet read
    */
   record Forks(int group, boolean serializableReads, long nextKey, SortedMap<Integer, Long> written)
       implements Supply {

@@ -29,11 +29,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Transactions over lists or registers; see the package's description.
+ * A workload of transactions on lists or registers. See the package documentation.
  *
- * @param word its name, if reads are linearizable
- * @param serializableReads whether reads may be answered from the state of any one node
- * @param transactions what clients do while the system is being broken
+ * @param word the workload's name, without the suffix for serializable reads
+ * @param serializableReads whether any node may serve reads from its local state
+ * @param transactions the generator of the main phase
  */
 public record TransactionWorkload(
     String word,
@@ -43,14 +43,14 @@ public record TransactionWorkload(
     Generator transactions)
     implements Workload {
 
-  /** What the transactions read and write. */
+  /** The data type that transactions access. */
   public enum Kind {
-    /** Lists: append, and read all. */
+    /** Lists, with appends and reads of the whole list. */
     APPEND,
-    /** Registers: write and read. */
+    /** Registers, with writes and reads. */
     WR;
 
-    /** Returns what the checker calls such transactions. */
+    /** Returns the checker's name for this kind of transaction. */
     private String word() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -70,10 +70,13 @@ public record TransactionWorkload(
     }
   }
 
-  /** What is added to the name of a workload whose reads one node may answer alone. */
+  /** The name suffix of workloads in which any node may serve reads from its local state. */
   static final String SERIALIZABLE_READS = "-serializable-reads";
 
-  /** etcd takes 128 operations in a transaction unless told otherwise. */
+  /**
+   * The maximum transaction length. By default, etcd accepts at most 128 operations per
+   * transaction.
+   */
   private static final Option<Integer> LENGTH =
       Option.number(
           "txn-length",
@@ -93,7 +96,7 @@ public record TransactionWorkload(
           TransactionWorkload::promise,
           ConsistencyModel::word);
 
-  /** Makes the workloads that users choose as {@code append}, {@code wr}, and their variants. */
+  /** The factories of the {@code append} and {@code wr} workloads and their variants. */
   public static final List<WorkloadFactory> FACTORIES =
       Stream.of(factories(Kind.APPEND, "append to lists"), factories(Kind.WR, "write registers"))
           .flatMap(List::stream)
@@ -122,7 +125,9 @@ public record TransactionWorkload(
                     serializableReads)));
   }
 
-  /** Returns a workload, and the same with reads that one node may answer alone. */
+  /**
+   * Returns the factories of a workload and of its variant with serializable (node-local) reads.
+   */
   static List<WorkloadFactory> factories(
       String name,
       String description,
@@ -185,10 +190,10 @@ public record TransactionWorkload(
   }
 
   /**
-   * Transactions for ever, over a moving window of keys.
+   * Generates transactions forever, on a sliding window of keys.
    *
-   * @param writesPerKey how many writes a key gets before another takes its place
-   * @param longest how many micro-operations a transaction has at most
+   * @param writesPerKey the number of writes after which a key is replaced
+   * @param longest the maximum number of micro-operations in a transaction
    * @param nextKey the number of the key that enters the window next
    */
   record Transactions(
@@ -200,14 +205,15 @@ public record TransactionWorkload(
       long nextKey)
       implements Supply {
 
-    /** One in so many reads goes back to a key that has left the window. */
+    /** One in this many reads revisits a key that has left the window. */
     private static final int LOOK_BACK_SHARE = 16;
 
     /**
-     * A key in use.
+     * A key in the window.
      *
-     * @param writes how many writes of it were invoked; the next one is numbered after them
-     * @param refused how many of them certainly never happened, so that they do not use the key up
+     * @param writes the number of writes invoked, from which the next value is derived
+     * @param refused the number of those that definitely failed, which do not count against the
+     *     limit
      */
     record Key(long number, long writes, long refused) {
 
@@ -257,7 +263,8 @@ public record TransactionWorkload(
     }
 
     /**
-     * Returns {@code key} or, now and then, one that an outage may have taken since it was full.
+     * Returns the name of {@code key} or, occasionally, of a retired key, which may have lost data
+     * in an outage since.
      */
     private String lookedAt(Key key, RandomGenerator random) {
       long oldest = window.stream().mapToLong(Key::number).min().orElse(0);
@@ -283,7 +290,10 @@ public record TransactionWorkload(
       return keys.equals(window) ? this : with(keys, nextKey);
     }
 
-    /** Draws a place in the window, each half as often as the one before. */
+    /**
+     * Returns a random index into the window. Each is half as likely as the previous one, except
+     * that the last takes the remainder.
+     */
     private int place(RandomGenerator random) {
       int place = 0;
       while (place < window.size() - 1 && random.nextBoolean()) {
