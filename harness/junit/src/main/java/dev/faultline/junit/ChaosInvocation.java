@@ -31,12 +31,13 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.opentest4j.TestAbortedException;
 
 /**
- * One invocation of a {@link ChaosTest}: carries out the run before the test's body is called, or
- * has a cluster stand ready for it. Both come after the test's own preparations, and fail the test
- * with their errors as they are.
+ * One invocation of a {@link ChaosTest}, for one seed. It either executes a complete run before the
+ * test body, or starts a cluster for the test body to use. Both happen after the test's own setup
+ * methods, and their exceptions fail the test unchanged.
  *
- * <p>The run is part of the call of the method, as JUnit sees it, so that a {@code @Timeout} covers
- * it. Its report has to be there before that, and is filled in later.
+ * <p>The run executes inside JUnit's invocation of the test method, so that a {@code @Timeout}
+ * covers it. JUnit resolves parameters earlier, so the report parameter is created first and filled
+ * in when the run finishes.
  */
 final class ChaosInvocation
     implements TestTemplateInvocationContext,
@@ -51,7 +52,7 @@ final class ChaosInvocation
   private final CompletableFuture<Report> report = new CompletableFuture<>();
   private @Nullable Cluster cluster;
 
-  /** Held while a run goes on: JUnit may give up the thread that waits for it. */
+  /** Held during a run, because JUnit may abandon the thread that waits for the run. */
   private final Lock running = new ReentrantLock();
 
   ChaosInvocation(ChaosTest test, Seed seed) {
@@ -112,13 +113,16 @@ final class ChaosInvocation
     }
     if (!(done.verdict() instanceof Verdict.Valid)) {
       AssertionError failure = new AssertionError(done.text());
-      failure.setStackTrace(new StackTraceElement[0]); // None of it is the test's own.
+      failure.setStackTrace(new StackTraceElement[0]); // No frame belongs to the test.
       throw failure;
     }
     return done;
   }
 
-  /** An assertion of the test's own does not say how it is repeated; a run's verdict does. */
+  /**
+   * Adds the reproduction command to a failure whose message lacks it, such as one of the test's
+   * own assertions. The text of a run's verdict already includes it.
+   */
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
@@ -129,7 +133,7 @@ final class ChaosInvocation
     throw failure;
   }
 
-  /** A line below the stack trace of a failure. */
+  /** A suppressed exception that prints the reproduction command below a failure's stack trace. */
   private static final class RepeatNote extends Exception {
 
     @Serial private static final long serialVersionUID = 1L;
@@ -139,7 +143,10 @@ final class ChaosInvocation
     }
   }
 
-  /** No other test begins beside a run that was told to end, or beside a cluster. */
+  /**
+   * Waits for an interrupted run to finish and closes the cluster, so that the next test overlaps
+   * with neither.
+   */
   @Override
   public void afterTestExecution(ExtensionContext context) {
     running.lock();
@@ -175,7 +182,7 @@ final class ChaosInvocation
     return type == RecordedHistory.class && cluster != null ? cluster.history() : null;
   }
 
-  /** Returns the command that repeats this seed, for the tool that builds the project. */
+  /** Returns the Gradle or Maven command that reruns this test with this seed. */
   private String again(ExtensionContext context) {
     Class<?> type = context.getRequiredTestClass();
     String method = context.getRequiredTestMethod().getName();
@@ -184,15 +191,16 @@ final class ChaosInvocation
       return "gradle test --tests '" + type.getName() + "." + method + "'" + property;
     }
     String name = type.getName().substring(type.getName().lastIndexOf('.') + 1);
-    return name.endsWith("IT") // The tests that Failsafe runs, by its convention.
+    return name.endsWith("IT") // Failsafe's naming convention.
         ? "mvn verify -Dit.test='" + name + "#" + method + "'" + property
         : "mvn test -Dtest='" + name + "#" + method + "'" + property;
   }
 
   /**
-   * Tells those who read the test's results of the run that is kept in {@code directory}.
+   * Publishes the seed, reproduction command, verdict and files of the run in {@code directory} to
+   * JUnit's test report.
    *
-   * @param verdict null if the test's own clients made the history
+   * @param verdict the run's verdict, or null if the test ran its own clients
    */
   private void publish(ExtensionContext context, Path directory, @Nullable Verdict verdict) {
     Map<String, String> entries = new LinkedHashMap<>();
@@ -210,8 +218,9 @@ final class ChaosInvocation
   }
 
   /**
-   * JUnit keeps files of tests since 5.12, and has moved its class for media types since. With an
-   * earlier one the file is in the run's directory alone.
+   * Attaches a file to the test report. Uses reflection because JUnit added {@code publishFile} in
+   * 5.12 and later moved its media type class. With older versions, the file is only in the run
+   * directory.
    */
   private static void publishFile(ExtensionContext context, Path file, String type) {
     Optional<Method> publishFile =
@@ -226,7 +235,7 @@ final class ChaosInvocation
       Class<?> mediaType = publishFile.get().getParameterTypes()[1];
       Object media = mediaType.getMethod("parse", String.class).invoke(null, type);
       publishFile.get().invoke(context, String.valueOf(file.getFileName()), media, copy);
-    } catch (ReflectiveOperationException e) { // The verdict counts more.
+    } catch (ReflectiveOperationException e) { // Must not hide the verdict.
       context.publishReportEntry("faultline.not-published", String.valueOf(e.getCause()));
     }
   }

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a method as a test that breaks a cluster on purpose, once for each seed.
+ * Marks a method as a fault-injection test against a cluster. The test runs once per seed.
  *
- * <p><b>Without a {@link Cluster} parameter</b> the harness drives the load: before the method is
- * called, a cluster was started, used and broken, and what its clients saw was judged. If a promise
- * was broken, the test fails with the violation as text, and the method is not called. Its body
- * asserts on what else matters, and may be empty:
+ * <p><b>Without a {@link Cluster} parameter</b>, Faultline generates the load. Before the method is
+ * called, it starts a cluster, runs clients while it injects faults, and checks the recorded
+ * history. If a guarantee was violated, the test fails with a description of the violation and the
+ * method is not called. The method body can make further assertions, or be empty:
  *
  * <pre>{@code
  * @ChaosTest(system = "raft", faults = "partition:isolate-leader", runs = 3)
@@ -24,9 +24,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p><b>With a {@link Cluster} parameter</b> the test drives the load: the method gets a cluster
- * that is ready and whole, and breaks it itself. The test passes if the method does not throw. A
- * {@link RecordedHistory} beside it is kept with the run:
+ * <p><b>With a {@link Cluster} parameter</b>, the test generates the load. The method receives a
+ * ready, healthy cluster and injects faults itself. The test passes if the method does not throw.
+ * Operations recorded in a {@link RecordedHistory} parameter are saved with the run:
  *
  * <pre>{@code
  * @ChaosTest(systemClass = MyStore.class, options = "nodes=3")
@@ -41,14 +41,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>Every seed is an invocation of its own, named by it. The system property {@code
- * faultline.seed} takes the place of all seeds: {@code -Dfaultline.seed=0x2a} repeats that one. A
- * test whose cluster this machine cannot run, because a container engine or the system's program is
- * missing, is skipped and says so.
+ * <p>Each seed is a separate invocation, named after the seed. The system property {@code
+ * faultline.seed} overrides all seeds: {@code -Dfaultline.seed=0x2a} runs only that one. If this
+ * machine cannot run the cluster because a container engine or the system's executable is missing,
+ * the test is skipped with that reason.
  *
- * <p>A run leaves a directory with its report, history and logs in {@code target/faultline}, or
- * where the system property {@code faultline.runs} says. Its report is also published as a file of
- * the test, its seed and the command that repeats it as report entries.
+ * <p>Each run writes a directory with its report, history and logs under {@code target/faultline},
+ * or under the directory named by the system property {@code faultline.runs}. The report is also
+ * published as a JUnit file attachment, and the seed and reproduction command as report entries.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -58,44 +58,47 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface ChaosTest {
 
   /**
-   * A scenario file, seen from the working directory or else among the test's resources; what is
-   * said beside it here counts more.
+   * A scenario file, resolved against the working directory or else as a test resource. The other
+   * elements of this annotation override its settings.
    */
   String scenario() default "";
 
   /** The system under test: {@code raft}, {@code etcd}, or a YAML file that describes one. */
   String system() default "";
 
-  /** The system under test as a class of the test's own, instead of {@link #system}. */
+  /** The system under test as a custom class, instead of {@link #system}. */
   Class<? extends SystemUnderTest> systemClass() default SystemUnderTest.class;
 
   /** How nodes are run: {@code process}, {@code docker} or {@code simulated}. */
   String cluster() default "";
 
-  /** What is broken, such as {@code partition:isolate-leader}; {@code none} for nothing. */
+  /** The faults to inject, such as {@code partition:isolate-leader}, or {@code none}. */
   String[] faults() default {};
 
-  /** How long clients and faults run side by side, such as {@code 20s}. */
+  /** How long clients run while faults are injected, such as {@code 20s}. */
   String duration() default "";
 
-  /** Anything else that a scenario file can say, such as {@code "nodes=3", "rate=200"}. */
+  /**
+   * Any other scenario file keys, as {@code key=value} strings such as {@code "nodes=3",
+   * "rate=200"}.
+   */
   String[] options() default {};
 
-  /** How many runs, each with a fresh seed. */
+  /** The number of runs, each with a new random seed. */
   int runs() default 1;
 
-  /** The seeds to run with, instead of fresh ones. */
+  /** Fixed seeds to use instead of random ones. */
   String[] seeds() default {};
 
-  /** What becomes of a run that neither passed nor failed. */
+  /** How to treat a run whose verdict is UNKNOWN. */
   Unknown unknown() default Unknown.FAIL;
 
   /**
-   * What becomes of a test whose run could not be judged: no fault was seen to have an effect, the
-   * machine was too busy, or the check ran out of time.
+   * How to treat an inconclusive run: no fault had an observable effect, the machine was
+   * overloaded, or the check timed out.
    */
   enum Unknown {
-    /** The test fails: green results are taken for proof. */
+    /** The test fails, so that an inconclusive run is not mistaken for a pass. */
     FAIL,
     /** The test is aborted, which most tools show as skipped. */
     ABORT

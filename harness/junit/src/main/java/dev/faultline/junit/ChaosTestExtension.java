@@ -21,13 +21,13 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The extension behind {@link ChaosTest}: makes an invocation of each seed, unless this machine
- * cannot run the cluster.
+ * The JUnit extension for {@link ChaosTest}. Creates one invocation per seed, or disables the test
+ * if this machine cannot run the cluster.
  */
 final class ChaosTestExtension
     implements TestTemplateInvocationContextProvider, ExecutionCondition {
 
-  /** The system property, or configuration parameter of JUnit, that repeats one seed. */
+  /** The system property, or JUnit configuration parameter, that selects a single seed to rerun. */
   static final String SEED = "faultline.seed";
 
   private static final ExtensionContext.Namespace STORE =
@@ -35,7 +35,7 @@ final class ChaosTestExtension
 
   private static final String MISSING = "missing";
 
-  /** Looks once for each method: its invocations find the answer there. */
+  /** Checks the requirements once per test method, and caches the result for its invocations. */
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(STORE);
@@ -49,7 +49,10 @@ final class ChaosTestExtension
         : ConditionEvaluationResult.disabled(missing);
   }
 
-  /** Returns what is missing for the cluster of {@code test}, and how to get it, if anything. */
+  /**
+   * Returns what this machine lacks to run the cluster of {@code test} and how to install it, or an
+   * empty string if nothing is missing.
+   */
   private static String missing(ChaosTest test) {
     try {
       Scenario scenario = scenario(test).build();
@@ -66,11 +69,14 @@ final class ChaosTestExtension
     } catch (UserError e) {
       return e.getCause() instanceof EnvironmentException missing ? text(missing) : "";
     } catch (IllegalArgumentException unused) {
-      return ""; // A mistake in the test fails it, and must not skip it.
+      return ""; // A misconfigured test must fail, not be skipped.
     }
   }
 
-  /** A system looks for its program when it says how a node is started; nothing is started here. */
+  /**
+   * Detects a missing executable by asking the system for a node's command line, which makes it
+   * locate the executable. Starts nothing.
+   */
   private static String missingProgram(SystemUnderTest system, Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
     try {
@@ -116,7 +122,7 @@ final class ChaosTestExtension
     return Stream.generate(Seed::fresh).limit(test.runs()).toList();
   }
 
-  /** Returns what {@code test} says, without a seed. */
+  /** Returns the scenario that {@code test} configures, without a seed. */
   static ScenarioBuilder scenario(ChaosTest test) {
     ScenarioBuilder scenario = new ScenarioBuilder();
     if (!test.scenario().isEmpty()) {

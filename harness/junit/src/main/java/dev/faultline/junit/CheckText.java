@@ -10,7 +10,10 @@ import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The message of an assertion that failed: what was found, and the operations that prove it. */
+/**
+ * Formats a check result as an assertion failure message: the violation and the operations that
+ * prove it.
+ */
 final class CheckText {
 
   private static final int MOST_FINDINGS = 5;

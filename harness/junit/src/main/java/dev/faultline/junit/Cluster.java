@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /**
- * A running cluster in the hands of a test, whose own clients talk to it.
+ * A running cluster that a test accesses with its own clients and injects faults into.
  *
  * <pre>{@code
  * try (Cluster cluster = Faultline.start(scenario -> scenario.system("etcd").nodes(3))) {
@@ -35,8 +35,8 @@ import javax.net.ssl.SSLContext;
  * }
  * }</pre>
  *
- * <p>A method with {@link ChaosTest} gets one as a parameter, and does not close it. Safe for use
- * by several threads: clients go on while another thread breaks the cluster and heals it.
+ * <p>A {@link ChaosTest} method receives one as a parameter, and does not need to close it. This
+ * class is thread-safe: clients can keep running while another thread injects and heals faults.
  */
 public final class Cluster implements AutoCloseable {
 
@@ -52,7 +52,10 @@ public final class Cluster implements AutoCloseable {
     this.seed = preparation.request().scenario().seed();
   }
 
-  /** Starts the cluster of {@code scenario}, which the commands {@code again} repeat. */
+  /**
+   * Starts the cluster that {@code scenario} describes; {@code again} holds the commands that
+   * reproduce it.
+   */
   static Cluster start(ScenarioBuilder scenario, List<String> again) {
     Preparation preparation;
     try {
@@ -75,7 +78,9 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** What a violation in the cluster's history is shown with. */
+  /**
+   * Returns the line with the reproduction command or seed that is appended to assertion failures.
+   */
   private static String repeat(RunRequest run) {
     return run.again().isEmpty()
         ? ResultScreen.label("seed") + run.scenario().seed()
@@ -87,34 +92,39 @@ public final class Cluster implements AutoCloseable {
     return cluster.nodes();
   }
 
-  /** Returns where each node serves clients, by its name. They stay the same when it restarts. */
+  /**
+   * Returns each node's client address, by node name. Addresses do not change when a node restarts.
+   */
   public Map<String, InetSocketAddress> endpoints() {
     return cluster.addresses();
   }
 
   /**
-   * Returns the TLS that clients have to speak, their certificate included; empty unless the
-   * scenario says {@code tls=true}.
+   * Returns the TLS context that clients must use, including their client certificate; empty unless
+   * the scenario sets {@code tls=true}.
    */
   public Optional<SSLContext> tls() {
     return preparation.request().certificates().map(RunCertificates::client);
   }
 
-  /** Asks the nodes who leads them now; empty if none claims to, or the system does not tell. */
+  /**
+   * Queries the nodes for the current leader; empty if no node claims leadership or the system does
+   * not report it.
+   */
   public Optional<String> leader() {
     return cluster.leader();
   }
 
   /**
-   * Breaks something, and returns once that was seen to have its effect. It stays broken until
-   * {@link #heal}.
+   * Injects a fault, and returns once its effect has been verified. The fault stays active until
+   * {@link #heal} is called.
    *
-   * @param fault what a scenario calls it, such as {@code kill:leader}, {@code pause} or {@code
-   *     partition:isolate-leader}; {@code ./faultline list faults} has them all. What is left open,
-   *     such as which node is killed, is drawn from the seed
-   * @return the nodes that it is about, the leader found among them
-   * @throws IllegalArgumentException if there is no such fault, or this cluster cannot suffer it
-   * @throws IllegalStateException if it had no effect: then nothing is tested
+   * @param fault the fault as written in a scenario, such as {@code kill:leader}, {@code pause} or
+   *     {@code partition:isolate-leader}; {@code ./faultline list faults} lists them all.
+   *     Unspecified details, such as which node to kill, are chosen at random from the seed
+   * @return the targeted nodes, with the leader resolved to its node name
+   * @throws IllegalArgumentException if the fault is unknown, or this cluster does not support it
+   * @throws IllegalStateException if the fault had no observable effect, so nothing would be tested
    */
   public List<String> strike(String fault) {
     FaultRecord struck;
@@ -130,11 +140,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Mends everything that was broken, starts nodes that were killed, and returns once the cluster
-   * is as ready as it was in the beginning. Does no harm if nothing is broken.
+   * Heals all active faults, restarts killed nodes, and waits until the cluster is as ready as it
+   * was at startup. Safe to call when no fault is active.
    *
-   * @throws AssertionError if the cluster does not recover, or a node has ended by itself; says
-   *     what is missing, and where the logs are
+   * @throws AssertionError if the cluster does not recover, or a node has exited unexpectedly; the
+   *     message describes the problem and where the logs are
    */
   public void heal() {
     List<String> troubles = cluster.heal();
@@ -149,43 +159,43 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Returns the history of this cluster, for what the test does. It knows the faults too, and shows
-   * them beside the operations that prove a violation.
+   * Returns the history in which the test can record its operations on this cluster. Injected
+   * faults are recorded in it too, and are shown next to the operations that prove a violation.
    */
   public RecordedHistory history() {
     return history;
   }
 
   /**
-   * Returns random numbers for the test's own choices, which the run's seed repeats.
+   * Returns a random generator for the test's own choices, derived from the run's seed.
    *
-   * @param use what they are for; each use has a stream of its own, from its beginning at every
-   *     call. A stream belongs to one thread
+   * @param use the name of the random stream. Each name has an independent stream, and every call
+   *     returns a generator at the start of that stream. A generator is not thread-safe
    */
   public RandomGenerator random(String use) {
     return seed.fork("test " + use).random();
   }
 
-  /** Returns what everything random comes from. */
+  /** Returns the seed from which all random choices derive. */
   public String seed() {
     return seed.toString();
   }
 
-  /** Returns the directory in which the nodes' logs are. */
+  /** Returns the run directory, which contains the nodes' logs. */
   public Path directory() {
     return cluster.directory().path();
   }
 
   /**
-   * Ends the cluster. Its logs stay, with what was recorded in its {@link #history} and a page that
-   * shows both, {@code report.html}.
+   * Stops the cluster. The run directory keeps the logs, the recorded {@link #history}, and a
+   * {@code report.html} that shows both.
    *
-   * @throws AssertionError if a node had ended by itself
+   * @throws AssertionError if a node exited unexpectedly
    */
   @Override
   public void close() {
     String exits = exits();
-    boolean interrupted = Thread.interrupted(); // Files cannot be written by a thread that is.
+    boolean interrupted = Thread.interrupted(); // An interrupted thread cannot write files.
     try (preparation) {
       cluster.close();
       history.write(cluster.directory().historyNdjson());
@@ -202,7 +212,7 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Returns which nodes have ended by themselves, in words; empty if none has. */
+  /** Describes the nodes that exited unexpectedly; empty if none did. */
   private String exits() {
     List<NodeExit> exits = cluster.exits();
     return exits.isEmpty()

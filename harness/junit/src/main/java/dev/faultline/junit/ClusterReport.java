@@ -24,13 +24,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes {@code report.html} of a cluster that a test's own clients used: its faults, the logs of
- * its nodes, what the test recorded and what its assertions found.
+ * Writes {@code report.html} for a cluster that a test used with its own clients. The report shows
+ * the faults, the node logs, the recorded operations and the results of the test's checks.
  *
- * @param request the cluster
- * @param directory where it is kept
- * @param recorded what the test did, and the faults
- * @param exits which nodes ended by themselves, in words; empty if none did
+ * @param request the cluster's configuration
+ * @param directory the run directory
+ * @param recorded the test's operations and the faults
+ * @param exits a description of the nodes that exited unexpectedly; empty if none did
  */
 record ClusterReport(
     RunRequest request, RunDirectory directory, RecordedHistory recorded, String exits) {

@@ -26,20 +26,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Faultline {
 
-  /** The system property that names another directory for runs. */
+  /** The system property that overrides the directory in which runs are stored. */
   private static final String RUNS = "faultline.runs";
 
   private Faultline() {}
 
   /**
-   * Starts a cluster, breaks it while clients use it, and judges what they saw. Blocks until all of
-   * it is over; the cluster is gone then. An interrupt of the calling thread ends the run early and
-   * in order.
+   * Starts a cluster, runs clients while injecting faults, and checks the recorded history. Blocks
+   * until the run has finished and the cluster is stopped. Interrupting the calling thread ends the
+   * run early with an orderly shutdown.
    *
-   * @param scenario says what is to be run
-   * @return the report, also if the verdict is not VALID; {@link Report#assertValid} makes an
-   *     assertion of it
-   * @throws IllegalArgumentException if the scenario cannot be run; says why
+   * @param scenario configures the run
+   * @return the report, whatever the verdict; call {@link Report#assertValid} to require VALID
+   * @throws IllegalArgumentException if the scenario is invalid; the message gives the reason
    * @throws NotReadyException if the cluster cannot be started on this machine
    */
   public static Report run(Consumer<ScenarioBuilder> scenario) {
@@ -47,13 +46,15 @@ public final class Faultline {
   }
 
   /**
-   * Starts a cluster for clients of the caller's own, and waits until it is ready. The caller
-   * breaks it, heals it and closes it. What the scenario says of clients and faults is not used.
+   * Starts a cluster for the caller's own clients, and waits until it is ready. The caller injects
+   * and heals faults, and must close the cluster. The scenario's workload and fault settings are
+   * ignored.
    *
-   * @param scenario says which cluster; processes or containers, since clients cannot connect to a
-   *     simulated node
-   * @throws IllegalArgumentException if there can be no such cluster; says why
-   * @throws NotReadyException if it cannot be started on this machine
+   * @param scenario configures the cluster, which must use processes or containers because clients
+   *     cannot connect to a simulated node
+   * @throws IllegalArgumentException if the cluster configuration is invalid; the message gives the
+   *     reason
+   * @throws NotReadyException if the cluster cannot be started on this machine
    */
   public static Cluster start(Consumer<ScenarioBuilder> scenario) {
     return Cluster.start(said(scenario), List.of());
@@ -66,9 +67,10 @@ public final class Faultline {
   }
 
   /**
-   * Carries a run out.
+   * Executes a run.
    *
-   * @param again the commands that repeat it, best first; none if only its own record does
+   * @param again the commands that reproduce it, best first; empty if only the stored run can
+   *     reproduce it
    */
   static Report run(ScenarioBuilder scenario, List<String> again) {
     try (Preparation preparation = Preparation.of(scenario.build(), runs(), again)) {
@@ -78,7 +80,10 @@ public final class Faultline {
     }
   }
 
-  /** A run cannot be interrupted as a thread is: it has a cluster to end. */
+  /**
+   * Executes the run on a separate thread, and turns an interrupt of the caller into an orderly
+   * stop. The run's own thread must not be interrupted, because it has to shut down the cluster.
+   */
   private static Report await(Run run) {
     CompletableFuture<Report> report = new CompletableFuture<>();
     Thread.ofPlatform()
@@ -106,7 +111,7 @@ public final class Faultline {
     }
   }
 
-  /** Returns what a test can throw for {@code failure}, with the words that a user needs. */
+  /** Converts {@code failure} to an unchecked exception that keeps the message for the user. */
   static RuntimeException unchecked(@Nullable Throwable failure) {
     return switch (failure) {
       case UserError e -> new IllegalArgumentException(e.getMessage(), e);
@@ -117,7 +122,10 @@ public final class Faultline {
     };
   }
 
-  /** Returns where runs are kept: among what the build makes, and {@code clean} deletes. */
+  /**
+   * Returns the directory for runs. By default it is in the build output directory, which {@code
+   * clean} deletes.
+   */
   static Path runs() {
     String said = System.getProperty(RUNS, "");
     if (!said.isBlank()) {

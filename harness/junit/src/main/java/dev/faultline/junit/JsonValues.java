@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the values of a test into those of a history. */
+/** Converts a test's Java values to the JSON values that a history stores. */
 final class JsonValues {
 
   private JsonValues() {}
@@ -16,7 +16,7 @@ final class JsonValues {
   /**
    * Returns {@code value} as JSON.
    *
-   * @throws IllegalArgumentException if it is nothing that JSON can say
+   * @throws IllegalArgumentException if the value's type is not supported
    */
   static Json of(@Nullable Object value) {
     return switch (value) {

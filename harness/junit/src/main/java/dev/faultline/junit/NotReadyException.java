@@ -3,8 +3,8 @@ package dev.faultline.junit;
 import java.io.Serial;
 
 /**
- * Says that there is no cluster to test with: this machine lacks something, or the nodes did not
- * come up. The message says what to do; nothing is left running.
+ * Thrown when a cluster cannot be started, because this machine lacks a prerequisite or the nodes
+ * did not become ready. The message suggests a remedy. Nothing is left running.
  */
 public final class NotReadyException extends RuntimeException {
 

@@ -8,10 +8,12 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import dev.faultline.harness.cli.HarnessLogging;
 
 /**
- * The log of a test whose project does not configure Logback: errors only, unless {@code
- * FAULTLINE_LOG} names another level. Logback itself would print every byte that libraries see.
+ * The default logging configuration for projects that do not configure Logback: errors only, unless
+ * {@code FAULTLINE_LOG} sets another level. Logback's own default would print the libraries'
+ * wire-level debug output.
  *
- * <p>Logback asks services like this one before it looks for a file, so this one looks first.
+ * <p>Logback calls configurator services before it looks for a configuration file, so this class
+ * looks for such a file first.
  */
 @ConfiguratorRank(ConfiguratorRank.FALLBACK)
 public final class QuietLogging extends ContextAwareBase implements Configurator {
@@ -20,7 +22,7 @@ public final class QuietLogging extends ContextAwareBase implements Configurator
   public ExecutionStatus configure(LoggerContext context) {
     DefaultJoranConfigurator files = new DefaultJoranConfigurator();
     files.setContext(context);
-    if (files.configure(context) == ExecutionStatus.INVOKE_NEXT_IF_ANY) { // There is no file.
+    if (files.configure(context) == ExecutionStatus.INVOKE_NEXT_IF_ANY) { // No configuration file.
       HarnessLogging.configure(context);
     }
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -31,10 +31,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes down what a test does to any object, and proves or refutes that it was linearizable: as if
- * every operation had happened at one moment between its call and its return.
+ * Records the operations that a test performs on any object, and checks whether they are
+ * linearizable: whether each operation appears to take effect at a single instant between its
+ * invocation and its return.
  *
- * <p>It needs no cluster. The object may be a map in this JVM or a client of a database:
+ * <p>No cluster is required. The object may be a map in this JVM or a database client:
  *
  * <pre>{@code
  * var history = new RecordedHistory();
@@ -45,12 +46,12 @@ import org.jspecify.annotations.Nullable;
  * history.assertLinearizable("register");
  * }</pre>
  *
- * <p>Functions and their arguments are those of the model; {@code ./faultline list models} has them
- * all. Keys are independent of one another. Values are numbers, text, booleans, lists and maps of
- * these, or null.
+ * <p>The model defines the operation names and their arguments; {@code ./faultline list models}
+ * lists all models. Keys are independent of one another. Values are integers, strings, booleans,
+ * lists and maps of these, or null.
  *
- * <p>Safe for use by any number of threads. An operation may be completed by another thread than
- * the one that invoked it.
+ * <p>This class is thread-safe. An operation may be completed by a different thread from the one
+ * that invoked it.
  */
 public final class RecordedHistory {
 
@@ -59,8 +60,8 @@ public final class RecordedHistory {
   private final List<Event> events = new ArrayList<>();
 
   /**
-   * The processes that wait for no answer, by the thread that they stand for. The process that
-   * acquired a lock has to release it, so a thread stays the same process while it can.
+   * The logical processes that have no pending operation, by thread id. A lock must be released by
+   * the process that acquired it, so a thread reuses the same process whenever possible.
    */
   private final Map<Long, Deque<Integer>> idle = new HashMap<>();
 
@@ -68,10 +69,10 @@ public final class RecordedHistory {
   private final List<CheckResult> results = new ArrayList<>();
   private final Client anywhere = new Client(null);
 
-  /** Ends the message of every assertion that fails. */
+  /** Appended to every assertion failure message. */
   private volatile String footer = "";
 
-  /** Something that is done without a result; it may throw anything. */
+  /** An action that returns no result and may throw any exception. */
   @FunctionalInterface
   public interface Action {
 
@@ -79,14 +80,14 @@ public final class RecordedHistory {
   }
 
   /**
-   * Performs {@code action} as the operation {@code f}, whose result is what it returns. If it
-   * throws, it is not known whether it took effect, and the history says so; the exception is kept
-   * there and not thrown on. Use {@link #invoke} where more is known.
+   * Runs {@code action} and records it as the operation {@code f}, with the return value as its
+   * result. If the action throws, the outcome is recorded as unknown, together with the exception,
+   * which is not rethrown. Use {@link #invoke} to record a more precise outcome.
    *
-   * @param f what is done, such as {@code read}
-   * @param key what it is done to; null if there is only one object
-   * @param argument what the operation is given, or null
-   * @return what {@code action} returned; empty if that was null, or if it threw
+   * @param f the operation name, such as {@code read}
+   * @param key the key that it operates on; null if there is only one object
+   * @param argument the operation's argument, or null
+   * @return the value that {@code action} returned; empty if it returned null or threw
    */
   public <T> Optional<T> call(
       String f, @Nullable String key, @Nullable Object argument, Callable<T> action) {
@@ -94,35 +95,35 @@ public final class RecordedHistory {
   }
 
   /**
-   * Performs {@code action} as the operation {@code f}, which has no result, such as a write.
-   * Exceptions are dealt with as {@link #call} does.
+   * Runs {@code action} and records it as the operation {@code f}, which has no result, such as a
+   * write. Exceptions are handled as in {@link #call}.
    *
-   * @return whether it returned, and so took effect
+   * @return true if the action returned normally, and so took effect
    */
   public boolean run(String f, @Nullable String key, @Nullable Object argument, Action action) {
     return anywhere.run(f, key, argument, action);
   }
 
   /**
-   * Takes down that an operation is about to begin. What becomes of it is told to the result; if
-   * nothing is, it is not known whether it took effect.
+   * Records the invocation of an operation that is about to start. Report its outcome through the
+   * returned object; otherwise the outcome is unknown.
    *
-   * @throws IllegalArgumentException if {@code argument} is nothing that a history can hold
+   * @throws IllegalArgumentException if {@code argument} has a type that a history cannot store
    */
   public Call invoke(String f, @Nullable String key, @Nullable Object argument) {
     return anywhere.invoke(f, key, argument);
   }
 
   /**
-   * Returns what takes down operations that are sent to one node, so that a violation names it.
+   * Returns a recorder for operations sent to one node, so that violations name that node.
    *
-   * @param node its name, such as {@code n1}
+   * @param node the node's name, such as {@code n1}
    */
   public Client on(String node) {
     return new Client(node);
   }
 
-  /** Takes down the operations of a client that speaks to one node, in the same history. */
+  /** Records the operations of a client of one node in the enclosing history. */
   public final class Client {
 
     private final @Nullable String node;
@@ -131,7 +132,7 @@ public final class RecordedHistory {
       this.node = node;
     }
 
-    /** Does what {@link RecordedHistory#call} does. */
+    /** Like {@link RecordedHistory#call}, for this client's node. */
     public <T> Optional<T> call(
         String f, @Nullable String key, @Nullable Object argument, Callable<T> action) {
       Call call = invoke(f, key, argument);
@@ -146,7 +147,7 @@ public final class RecordedHistory {
       return Optional.ofNullable(result);
     }
 
-    /** Does what {@link RecordedHistory#run} does. */
+    /** Like {@link RecordedHistory#run}, for this client's node. */
     public boolean run(String f, @Nullable String key, @Nullable Object argument, Action action) {
       Call call = invoke(f, key, argument);
       try {
@@ -159,7 +160,7 @@ public final class RecordedHistory {
       return true;
     }
 
-    /** Does what {@link RecordedHistory#invoke} does. */
+    /** Like {@link RecordedHistory#invoke}, for this client's node. */
     public Call invoke(String f, @Nullable String key, @Nullable Object argument) {
       Json value = JsonValues.of(argument);
       long thread = Thread.currentThread().threadId();
@@ -173,7 +174,7 @@ public final class RecordedHistory {
     }
   }
 
-  /** An operation that was invoked. Exactly one of its methods is called, once. */
+  /** A pending operation. Complete it by calling exactly one of its methods, once. */
   public final class Call {
 
     private final Event invoked;
@@ -185,31 +186,37 @@ public final class RecordedHistory {
       this.thread = thread;
     }
 
-    /** Says that it took effect, and had no result of its own. */
+    /** Records that the operation succeeded without a result. */
     public void ok() {
       complete(invoked.ok(invoked.value()));
     }
 
-    /** Says that it took effect with {@code result}, such as the value that was read. */
+    /** Records that the operation succeeded with {@code result}, such as the value read. */
     public void ok(@Nullable Object result) {
       complete(invoked.ok(JsonValues.of(result)));
     }
 
     /**
-     * Says that it did not take effect, and never will. Where in doubt say {@link #unknown}: an
-     * operation that took effect after all is reported as a violation.
+     * Records that the operation definitely did not take effect and never will. When in doubt, use
+     * {@link #unknown}: a failed operation that did take effect is reported as a violation.
      */
     public void failed(String why) {
       complete(invoked.fail(new OperationError("failed", why, true)));
     }
 
-    /** Says that a compare-and-set found another value, which is an observation as a read is. */
+    /**
+     * Records that a compare-and-set failed because the current value differed from the expected
+     * one. Like a read, this counts as an observation of the value.
+     */
     public void refused() {
       String code = OperationError.COMPARE_FAILED;
       complete(invoked.fail(new OperationError(code, "it had another value", true)));
     }
 
-    /** Says that it is not known whether it took effect, or will, because of {@code why}. */
+    /**
+     * Records that the outcome is unknown because of {@code why}: the operation may have taken
+     * effect, or may still do so.
+     */
     public void unknown(Throwable why) {
       if (why instanceof InterruptedException) {
         Thread.currentThread().interrupt();
@@ -228,19 +235,19 @@ public final class RecordedHistory {
         }
         over = true;
         add(completion);
-        if (completion.type() != EventType.INFO) { // Else the process may still be at it.
+        if (completion.type() != EventType.INFO) { // After INFO it may still be running.
           idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).addFirst(invoked.process());
         }
       }
     }
   }
 
-  /** Appends {@code event} at the present time. */
+  /** Appends {@code event}, stamped with the current time. */
   synchronized void add(Event event) {
     events.add(event.at(System.nanoTime() - startNanos));
   }
 
-  /** Returns what was recorded by now; operations that are not over yet are in it. */
+  /** Returns a snapshot of the history, including pending operations. */
   public synchronized History history() {
     HistoryBuilder builder = new HistoryBuilder();
     events.forEach(builder::append);
@@ -251,23 +258,25 @@ public final class RecordedHistory {
     return List.copyOf(results);
   }
 
-  /** Returns the time of the wall from which the history counts. */
+  /** Returns the wall-clock time that corresponds to time zero of the history. */
   Instant begun() {
     return begun;
   }
 
-  /** Writes what was recorded by now to {@code file}, for {@code ./faultline check}. */
+  /**
+   * Writes the history so far to {@code file}, in a format that {@code ./faultline check} reads.
+   */
   public void write(Path file) throws IOException {
     HistoryExport.write(history(), file);
   }
 
   /**
-   * Requires that what was recorded is linearizable.
+   * Asserts that the recorded history is linearizable.
    *
    * @param model the name of the model, such as {@code register}, {@code cas-register}, {@code
    *     queue} or {@code owned-mutex}
-   * @throws AssertionError if it is not, with the operations that prove it; or if that cannot be
-   *     told, because no operation succeeded or the check ran out of time
+   * @throws AssertionError if it is not, with the operations that prove it; or if the check is
+   *     inconclusive because no operation succeeded or it timed out
    * @throws IllegalArgumentException if there is no such model
    */
   public void assertLinearizable(String model) {
@@ -282,12 +291,12 @@ public final class RecordedHistory {
                             String.join(", ", Models.names())))));
   }
 
-  /** Requires that what was recorded is linearizable with respect to a model of your own. */
+  /** Asserts that the recorded history is linearizable with respect to a custom model. */
   public void assertLinearizable(Model<?> model) {
     assertValid(new LinearizabilityChecker(model));
   }
 
-  /** Requires that {@code checker}, such as one of transactions, finds nothing wrong. */
+  /** Asserts that {@code checker}, such as a transaction checker, finds the history valid. */
   public void assertValid(Checker checker) {
     History history = history();
     CheckResult result = checker.check(new Recording(history, null), Budget.standard());
@@ -295,7 +304,7 @@ public final class RecordedHistory {
       results.add(result);
     }
     if (!(result.verdict() instanceof Verdict.Invalid) && OutcomeCounts.of(history).ok() == 0) {
-      // A store that answers nothing breaks no promise, and passes no test.
+      // A store that never responds violates nothing, but must not pass the test.
       throw failure(
           "UNKNOWN  no operation is known to have taken effect, so nothing was tested"
               + lastError(history));
@@ -319,7 +328,7 @@ public final class RecordedHistory {
     return new AssertionError(footer.isEmpty() ? what : what + "\n" + footer);
   }
 
-  /** Says with which lines the message of an assertion ends that fails. */
+  /** Sets the lines that are appended to every assertion failure message. */
   void endMessagesWith(String lines) {
     footer = lines;
   }

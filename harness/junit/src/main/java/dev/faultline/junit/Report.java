@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Tells how a run went: its verdict, what proves it, and where all of it is kept. Stays the same.
- */
+/** The result of a run: its verdict, the evidence, and the location of its files. Immutable. */
 public final class Report {
 
   private final Supplier<dev.faultline.harness.run.RunReport> run;
@@ -23,7 +21,9 @@ public final class Report {
     this(() -> run);
   }
 
-  /** Tells of a run that is over before anybody asks. */
+  /**
+   * Creates a report whose run is supplied lazily. The run must finish before the report is read.
+   */
   Report(Supplier<dev.faultline.harness.run.RunReport> run) {
     this.run = run;
   }
@@ -32,34 +32,38 @@ public final class Report {
     return run.get();
   }
 
-  /** Returns whether the system kept its promises. */
+  /** Returns the verdict on whether the system met its guarantees. */
   public Verdict verdict() {
     return run().verdict();
   }
 
   /**
-   * Returns what was found, worst first within each checker. Empty if there is nothing to be said.
+   * Returns the findings of all checkers, the most severe first within each checker. Empty if there
+   * are none.
    */
   public List<Finding> findings() {
     return run().results().stream().flatMap(result -> result.findings().stream()).toList();
   }
 
-  /** Returns what each checker said. */
+  /** Returns the result of each checker. */
   public List<CheckResult> results() {
     return run().results();
   }
 
-  /** Returns what clients and faults did. */
+  /** Returns the history of client operations and faults. */
   public History history() {
     return run().history();
   }
 
-  /** Returns how long the cluster took to recover once all was healed; empty if it did not. */
+  /**
+   * Returns how long the cluster took to recover after all faults were healed; empty if it did not
+   * recover.
+   */
   public Optional<Duration> recovery() {
     return Optional.ofNullable(run().summary().recoveryNanos()).map(Duration::ofNanos);
   }
 
-  /** Returns what everything random in the run came from. */
+  /** Returns the seed from which the run's random choices derived. */
   public String seed() {
     return run().about().scenario().seed().toString();
   }
@@ -69,17 +73,17 @@ public final class Report {
     return run().directory().path();
   }
 
-  /** Returns the last screen of the run, as the command line prints it. */
+  /** Returns the final summary of the run, as the command line prints it. */
   public String text() {
     return ControlCharacters.escape(run().screen(ScreenStyle.STORED)).stripTrailing();
   }
 
   /**
-   * Requires that the run was a test, and that the system passed it.
+   * Asserts that the verdict is VALID: the run was conclusive and found no violation.
    *
    * @return this report, for further assertions
-   * @throws AssertionError if a promise was broken, or that cannot be told; its message is the
-   *     {@linkplain #text last screen} with the operations that prove it
+   * @throws AssertionError if a guarantee was violated or the run was inconclusive; the message is
+   *     the {@linkplain #text final summary}, with the operations that prove a violation
    */
   public Report assertValid() {
     if (!(verdict() instanceof Verdict.Valid)) {
@@ -88,7 +92,7 @@ public final class Report {
     return this;
   }
 
-  /** Returns the last screen, as {@link #text} does. */
+  /** Returns the final summary, like {@link #text}. */
   @Override
   public String toString() {
     return text();

@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what is to be run, in the words of scenario files. What is left open gets the default that
- * {@code ./faultline run --help} tells. Not safe for use by several threads.
+ * Configures a run with the keys of scenario files. Unset keys have the defaults that {@code
+ * ./faultline run --help} lists. Not thread-safe.
  */
 public final class ScenarioBuilder {
 
@@ -30,10 +30,9 @@ public final class ScenarioBuilder {
   ScenarioBuilder() {}
 
   /**
-   * Begins with what a scenario file says; every other method counts more.
+   * Uses a scenario file as the base configuration. All other methods override its settings.
    *
-   * @param name a path seen from the working directory, or else the name of a resource on the class
-   *     path
+   * @param name a path relative to the working directory, or else the name of a class path resource
    * @throws IllegalArgumentException if there is no such file
    */
   public ScenarioBuilder file(String name) {
@@ -42,56 +41,55 @@ public final class ScenarioBuilder {
   }
 
   /**
-   * Chooses the system under test by name, such as {@code raft}, or by the file about it, which is
-   * looked for as that of a scenario is.
+   * Selects the system under test by name, such as {@code raft}, or by its system file, which is
+   * located in the same way as a scenario file.
    */
   public ScenarioBuilder system(String name) {
     return option("system", name);
   }
 
   /**
-   * Chooses a system under test that is a class of the caller's own. It is public, and has a public
-   * constructor without parameters.
+   * Selects a custom class as the system under test. The class must be public and have a public
+   * no-argument constructor.
    */
   public ScenarioBuilder system(Class<? extends SystemUnderTest> type) {
     return option("system", type.getName());
   }
 
-  /** Says how nodes are run: {@code process}, {@code docker} or {@code simulated}. */
+  /** Sets how nodes are run: {@code process}, {@code docker} or {@code simulated}. */
   public ScenarioBuilder cluster(String kind) {
     return option("cluster", kind);
   }
 
-  /** Says how many nodes there are. */
+  /** Sets the number of nodes. */
   public ScenarioBuilder nodes(int count) {
     return option("nodes", Integer.toString(count));
   }
 
-  /** Says what clients do, such as {@code register}. */
+  /** Sets the client workload, such as {@code register}. */
   public ScenarioBuilder workload(String name) {
     return option("workload", name);
   }
 
-  /** Says what is broken, such as {@code partition:isolate-leader}; {@code none} for nothing. */
+  /** Sets the faults to inject, such as {@code partition:isolate-leader}, or {@code none}. */
   public ScenarioBuilder faults(String... kinds) {
     return option("faults", String.join(",", kinds));
   }
 
-  /** Says how long clients and faults run side by side. */
+  /** Sets how long clients run while faults are injected. */
   public ScenarioBuilder duration(Duration time) {
     return option("duration", HumanDuration.format(time));
   }
 
-  /** Says what everything random comes from, such as {@code 0x2a}; fresh unless said. */
+  /** Sets the seed, such as {@code 0x2a}. The default is a new random seed. */
   public ScenarioBuilder seed(String bits) {
     return option("seed", bits);
   }
 
   /**
-   * Says anything that a scenario file can say.
+   * Sets any scenario file key.
    *
-   * @param key a key of scenario files, such as {@code rate}; what is none is refused when all is
-   *     said
+   * @param key the key, such as {@code rate}; an unknown key is rejected when the scenario is built
    * @param value its value, as text
    */
   public ScenarioBuilder option(String key, String value) {
@@ -120,9 +118,9 @@ public final class ScenarioBuilder {
   }
 
   /**
-   * Returns the scenario, everything in it decided.
+   * Returns the scenario with all defaults resolved.
    *
-   * @throws IllegalArgumentException if it cannot be understood; says where and why
+   * @throws IllegalArgumentException if it is invalid; the message says where and why
    */
   Scenario build() {
     try {

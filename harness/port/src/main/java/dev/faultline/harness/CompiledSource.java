@@ -17,17 +17,17 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /**
- * The classes of a Java source that needs no build: compiled with what it uses of the sources
- * beside it, once for each user of this machine as long as nothing of them changes.
+ * The classes compiled from a Java source file without a build tool, including the sources in the
+ * same directory that it references. They are cached per user until one of the inputs changes.
  *
- * @param directory where the classes are
- * @param mainClass the class that the source is named after
+ * @param directory the directory of the class files
+ * @param mainClass the fully qualified name of the class that the source file is named after
  */
 public record CompiledSource(Path directory, String mainClass) {
 
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package\\s+([\\w.]+)\\s*;");
 
-  /** Says what the compiler said. */
+  /** Thrown when compilation fails. The message is the compiler's output. */
   public static final class DoesNotCompileException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -37,12 +37,12 @@ public record CompiledSource(Path directory, String mainClass) {
   }
 
   /**
-   * Compiles {@code source}, unless an earlier run has.
+   * Compiles {@code source}, unless an earlier run has cached its classes.
    *
-   * @param classPath where classes are that it uses
-   * @param uses changes with these classes
-   * @param cache the directory in which its own are kept, if there is room
-   * @param more options for the compiler
+   * @param classPath the class path to compile against
+   * @param uses a fingerprint of that class path, which must change when its classes do
+   * @param cache the directory in which to cache the classes, if it is writable
+   * @param more additional compiler options
    */
   public static CompiledSource of(
       Path source, String classPath, String uses, Path cache, List<String> more)
@@ -60,7 +60,7 @@ public record CompiledSource(Path directory, String mainClass) {
     return Objects.requireNonNull(source.toAbsolutePath().getParent(), "a file has a directory");
   }
 
-  /** Names what the classes follow from: the sources, the Java, and what they use. */
+  /** Returns the cache key: a hash of the sources, the Java version and {@code uses}. */
   private static String key(Path source, String uses) throws IOException {
     StringBuilder all = new StringBuilder(source.getFileName() + " ").append(Runtime.version());
     try (Stream<Path> files = Files.list(directoryOf(source))) {
@@ -72,7 +72,10 @@ public record CompiledSource(Path directory, String mainClass) {
     return UUID.nameUUIDFromBytes(all.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** Returns where the classes are: in {@code kept}, or where they go with this JVM. */
+  /**
+   * Compiles the source and returns the output directory: {@code kept}, or else a temporary
+   * directory that is deleted when this JVM exits.
+   */
   private static Path compile(Path source, String classPath, Path kept, List<String> more)
       throws IOException, DoesNotCompileException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -102,11 +105,11 @@ public record CompiledSource(Path directory, String mainClass) {
         throw new DoesNotCompileException(said.toString());
       }
     } finally {
-      FileTree.deleteOnExit(work); // What is moved is not there any more.
+      FileTree.deleteOnExit(work); // No effect if the move below succeeds.
     }
     try {
       return Files.move(work, kept, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException unused) { // Another run was quicker, or they are in no cache.
+    } catch (IOException unused) { // Another run cached them first, or the cache is unavailable.
       return work;
     }
   }
@@ -114,7 +117,7 @@ public record CompiledSource(Path directory, String mainClass) {
   private static Path directoryIn(Path cache) throws IOException {
     try {
       return Files.createTempDirectory(Files.createDirectories(cache), ".compiled-");
-    } catch (IOException unused) { // There is no room for it; the next run compiles again.
+    } catch (IOException unused) { // The cache is not writable; the next run compiles again.
       return Files.createTempDirectory("faultline-compiled");
     }
   }

@@ -1,6 +1,9 @@
 package dev.faultline.harness;
 
-/** The machine cannot do what the run needs; nothing was started, or all of it was ended again. */
+/**
+ * Thrown when the machine lacks something that the run needs. Anything that was already started has
+ * been stopped.
+ */
 public class EnvironmentException extends Exception {
 
   private static final long serialVersionUID = 1L;
@@ -8,26 +11,26 @@ public class EnvironmentException extends Exception {
   private final String what;
   private final String remedy;
 
-  /** Makes one from what is missing and what to do about it. */
+  /** Creates an exception from a description of the problem and a suggested remedy. */
   public EnvironmentException(String what, String remedy) {
     super(what + "\n  " + remedy);
     this.what = what;
     this.remedy = remedy;
   }
 
-  /** Makes one with its cause. */
+  /** Creates an exception from a description of the problem, a suggested remedy and a cause. */
   public EnvironmentException(String what, String remedy, Throwable cause) {
     super(what + "\n  " + remedy, cause);
     this.what = what;
     this.remedy = remedy;
   }
 
-  /** Returns what is missing. */
+  /** Returns the description of the problem. */
   public String what() {
     return what;
   }
 
-  /** Returns what to do about it. */
+  /** Returns the suggested remedy. */
   public String remedy() {
     return remedy;
   }

@@ -13,12 +13,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Directories with all that is in them. */
+/** Operations on directory trees. */
 public final class FileTree {
 
   private FileTree() {}
 
-  /** Returns the directory for what can be made again, which is there for each user. */
+  /**
+   * Returns Faultline's per-user cache directory, under {@code XDG_CACHE_HOME} or {@code ~/.cache}.
+   */
   public static Path cache() {
     String named = System.getenv("XDG_CACHE_HOME");
     Path caches =
@@ -48,12 +50,12 @@ public final class FileTree {
     }
   }
 
-  /** Deletes {@code root} with all that is in it, if it is there. Links are not followed. */
+  /** Recursively deletes {@code root}, if it exists. Symbolic links are not followed. */
   public static void delete(Path root) throws IOException {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       try {
         MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
-      } catch (IOException e) { // Its own message does not say which file, or why.
+      } catch (IOException e) { // Only the suppressed exception names the file and the reason.
         throw e.getSuppressed().length > 0 && e.getSuppressed()[0] instanceof IOException first
             ? first
             : e;
@@ -62,8 +64,8 @@ public final class FileTree {
   }
 
   /**
-   * Returns how much all files in {@code root} hold. Links are not followed, and what vanishes
-   * meanwhile or cannot be read does not count.
+   * Returns the total size of the regular files under {@code root}. Symbolic links are not
+   * followed, and files that disappear or cannot be read are skipped.
    */
   public static long sizeBytes(Path root) throws IOException {
     long[] bytes = {0};
@@ -89,9 +91,9 @@ public final class FileTree {
     return bytes[0];
   }
 
-  /** Has {@code root}, with all that is in it by now, deleted when this JVM ends. */
+  /** Schedules {@code root} and its current contents for deletion when this JVM exits. */
   public static void deleteOnExit(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) { // The JVM deletes in the opposite order.
+    try (Stream<Path> files = Files.walk(root)) { // The JVM deletes in reverse order.
       files.map(Path::toFile).forEach(File::deleteOnExit);
     }
   }

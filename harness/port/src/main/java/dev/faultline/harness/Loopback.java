@@ -5,9 +5,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * The address at which nodes on this machine, and what stands between them, find one another. It is
- * that of IPv4 also in a JVM that prefers IPv6, where {@link InetAddress#getLoopbackAddress} is
- * not.
+ * The loopback address that local nodes and their proxies use. It is always the IPv4 address,
+ * whereas {@link InetAddress#getLoopbackAddress} returns the IPv6 one in a JVM that prefers IPv6.
  */
 public final class Loopback {
 
@@ -16,7 +15,7 @@ public final class Loopback {
 
   private Loopback() {}
 
-  /** Returns {@code port} at that address; 0 for any free one. */
+  /** Returns the loopback socket address with {@code port}; 0 selects any free port. */
   public static InetSocketAddress at(int port) {
     return new InetSocketAddress(ADDRESS, port);
   }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.zip.ZipFile;
 
 /**
- * Loads classes that users bring in jars and name in files and options, and says what to do about
- * those that this JVM cannot load.
+ * Loads user-supplied classes from plugin JAR files by name, and turns class loading failures into
+ * actionable error messages.
  */
 public final class Plugins {
 
@@ -23,10 +23,10 @@ public final class Plugins {
   private Plugins() {}
 
   /**
-   * Returns a loader of the classes in {@code jars}, beside those on the class path. Classes are
-   * loaded when they are first used, so it must stay open as long as any of them may be.
+   * Returns a class loader for {@code jars} that also sees the class path. Classes are loaded
+   * lazily, so it must stay open as long as any of them may be used.
    *
-   * @throws UserError if one is not there, or is no jar
+   * @throws UserError if a file does not exist or is not a JAR file
    */
   public static URLClassLoader loader(List<Path> jars) {
     ClassLoader ours = Plugins.class.getClassLoader();
@@ -37,7 +37,10 @@ public final class Plugins {
     return new URLClassLoader("plugins", places.toArray(URL[]::new), ours);
   }
 
-  /** A class loader passes over what it cannot read, and then misses a class. */
+  /**
+   * Validates a JAR file and returns its URL. A class loader would silently skip an unreadable
+   * file, and later report only a missing class.
+   */
   private static URL place(Path jar) {
     if (!Files.isRegularFile(jar)) {
       throw new UserError("plugin", "JAR file not found: " + jar);
@@ -51,7 +54,10 @@ public final class Plugins {
     }
   }
 
-  /** Has a library that looks for classes where this thread does find those of {@code driver}. */
+  /**
+   * Sets the current thread's context class loader to that of {@code driver}, for libraries that
+   * load classes through it.
+   */
   public static void showClassesOf(Object driver) {
     Thread.currentThread().setContextClassLoader(driver.getClass().getClassLoader());
   }
@@ -66,24 +72,24 @@ public final class Plugins {
   }
 
   /**
-   * Makes an object of the class called {@code name}.
+   * Instantiates the class called {@code name} with its public no-argument constructor.
    *
-   * @param type what the class has to implement
-   * @param where where the name was written, for the message if it is wrong
-   * @param loader sees the class; {@link #loader} makes one
-   * @throws UserError if there is no such class, or it is none that can be used
+   * @param type the type that the class must implement
+   * @param where the file position or option that names the class, for error messages
+   * @param loader a class loader that can load the class, such as one from {@link #loader}
+   * @throws UserError if the class does not exist or cannot be instantiated as that type
    */
   public static <T> T instance(Class<T> type, String name, String where, ClassLoader loader) {
     return instance(type, name, where, loader, found -> found.getConstructor().newInstance());
   }
 
-  /** Makes an object of a class. */
+  /** Creates an instance of a class. */
   @FunctionalInterface
   public interface Maker<T> {
     T make(Class<? extends T> type) throws ReflectiveOperationException;
   }
 
-  /** Makes such an object by {@code maker}. */
+  /** Loads the class called {@code name} and instantiates it with {@code maker}. */
   public static <T> T instance(
       Class<T> type, String name, String where, ClassLoader loader, Maker<T> maker) {
     try {
@@ -100,7 +106,7 @@ public final class Plugins {
       throw wrong(name, where, "cannot be instantiated: its constructor threw " + e.getCause());
     } catch (ReflectiveOperationException e) {
       throw wrong(name, where, "cannot be instantiated; it must be public and not abstract: " + e);
-    } catch (LinkageError e) { // A class of a later Java, or one that lacks what it extends.
+    } catch (LinkageError e) { // Compiled for a newer Java, or a supertype is missing.
       throw wrong(name, where, "cannot be loaded: " + explain(e));
     }
   }
@@ -109,7 +115,10 @@ public final class Plugins {
     return new UserError(where, "the class " + name + " " + what);
   }
 
-  /** Returns what is wrong according to {@code error} or its cause, and what to do. */
+  /**
+   * Returns a message for the user that explains {@code error} or its cause, with a remedy for
+   * common class loading failures.
+   */
   public static String explain(Throwable error) {
     Throwable wrapped = error instanceof LinkageError ? null : error.getCause();
     Throwable cause = wrapped == null ? error : wrapped;

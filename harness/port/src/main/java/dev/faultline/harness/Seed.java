@@ -7,24 +7,24 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * The 64 bits that everything random in a run comes from.
+ * The 64-bit seed from which all random choices in a run derive.
  *
- * <p>Each use takes a named {@linkplain #fork fork}, so that a new use never shifts the numbers of
- * another.
+ * <p>Each consumer of randomness uses its own named {@linkplain #fork fork}, so that adding a
+ * consumer never changes the values of another.
  *
  * @param value the seed's bits
  */
 public record Seed(long value) {
 
-  /** Draws a new seed. */
+  /** Returns a new random seed. */
   public static Seed fresh() {
     return new Seed(new SecureRandom().nextLong());
   }
 
   /**
-   * Reads a seed as people write it: {@code 0x9e3779b97f4a7c15} or {@code 42}.
+   * Parses a seed in hexadecimal or decimal, such as {@code 0x9e3779b97f4a7c15} or {@code 42}.
    *
-   * @throws IllegalArgumentException if {@code text} is no 64-bit number
+   * @throws IllegalArgumentException if {@code text} is not a 64-bit number
    */
   public static Seed parse(String text) {
     try {
@@ -41,7 +41,7 @@ public record Seed(long value) {
     }
   }
 
-  /** Returns the seed of the use called {@code name}. */
+  /** Returns the derived seed for the sub-stream called {@code name}. */
   public Seed fork(String name) {
     // FNV-1a over the name, folded into the parent by the finaliser of SplitMix64 (Steele, Lea,
     // Flood 2014).
@@ -55,14 +55,12 @@ public record Seed(long value) {
     return new Seed(z ^ (z >>> 31));
   }
 
-  /**
-   * Returns a new stream of random numbers; the same seed gives the same stream on every machine.
-   */
+  /** Returns a new random generator. The same seed yields the same sequence on every machine. */
   public RandomGenerator random() {
     return RandomGeneratorFactory.of("L64X128MixRandom").create(value);
   }
 
-  /** Returns the seed as {@link #parse} reads it. */
+  /** Returns the seed in hexadecimal, in a form that {@link #parse} accepts. */
   @Override
   public String toString() {
     return String.format("0x%016x", value);

@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the text files that people write for Faultline: scenarios, plans, descriptions of systems.
+ * Reads user-written text files, such as scenarios, fault plans and system files.
  *
- * <p>They are UTF-8, or UTF-16 where a byte-order mark says so. The mark is no part of the text.
+ * <p>Files are decoded as UTF-8, or as UTF-16 if they start with its byte-order mark. A byte-order
+ * mark is removed.
  */
 public final class TextFile {
 
@@ -25,7 +26,9 @@ public final class TextFile {
 
   private TextFile() {}
 
-  /** A file that holds no text that can be read; the message names it and says what to do. */
+  /**
+   * Thrown when a file cannot be read as text. The message names the file and suggests a remedy.
+   */
   public static final class UnreadableException extends IOException {
 
     private static final long serialVersionUID = 1L;
@@ -39,7 +42,7 @@ public final class TextFile {
    * Returns the text of {@code file}.
    *
    * @throws java.nio.file.NoSuchFileException if there is no such file
-   * @throws UnreadableException if it is a directory or no text in an encoding that is understood
+   * @throws UnreadableException if it is a directory, or is not valid text in a supported encoding
    * @throws IOException if it cannot be read
    */
   public static String read(Path file) throws IOException {
@@ -59,7 +62,10 @@ public final class TextFile {
     }
   }
 
-  /** Says that there is no {@code file}, and which one beside it has almost its name. */
+  /**
+   * Returns an error message for a missing {@code file}, which suggests a similarly named file in
+   * the same directory.
+   */
   public static String missing(Path file) {
     List<String> beside = new ArrayList<>();
     Path directory = file.toAbsolutePath().getParent();
@@ -67,7 +73,7 @@ public final class TextFile {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
         entries.forEach(entry -> beside.add(String.valueOf(entry.getFileName())));
       } catch (IOException | DirectoryIteratorException unused) {
-        // A directory that cannot be read has no names to choose from.
+        // Make no suggestion if the directory is unreadable.
       }
     }
     return "there is no file "
@@ -83,7 +89,7 @@ public final class TextFile {
     return first == BYTE_ORDER_MARK || first == Character.reverseBytes(BYTE_ORDER_MARK);
   }
 
-  /** Returns the line, counted from 1, that the bytes are read up to. */
+  /** Returns the 1-based line number at the buffer's position. */
   private static int line(ByteBuffer bytes) {
     int line = 1;
     for (int i = 0; i < bytes.position(); i++) {

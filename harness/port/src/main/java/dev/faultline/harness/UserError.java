@@ -1,8 +1,8 @@
 package dev.faultline.harness;
 
 /**
- * Something that the user wrote cannot be used: an option, a scenario, the description of a system,
- * a plugin. The message says where, what is wrong there, and what to write instead.
+ * Thrown for invalid user input: an option, a scenario, a system file or a plugin. The message
+ * gives the location, the problem and how to correct it.
  */
 public class UserError extends RuntimeException {
 
@@ -12,8 +12,8 @@ public class UserError extends RuntimeException {
   private final String what;
 
   /**
-   * Makes one from {@code where} (a file with line and column, or an option) and {@code what} is
-   * wrong there.
+   * Creates an error from its location {@code where} (an option, or a file with line and column)
+   * and the problem {@code what}.
    */
   public UserError(String where, String what) {
     super(where + ": " + what);
@@ -21,19 +21,21 @@ public class UserError extends RuntimeException {
     this.what = what;
   }
 
-  /** Makes one of what a system needs of this machine, which does not have it. */
+  /** Creates an error for a prerequisite of a system that this machine lacks. */
   public UserError(EnvironmentException missing) {
     super(missing.getMessage(), missing);
     this.where = "";
     this.what = String.valueOf(missing.getMessage());
   }
 
-  /** Returns where it is wrong: a file with line and column, or an option; empty if nowhere. */
+  /**
+   * Returns the error's location: an option, or a file with line and column. Empty if it has none.
+   */
   public String where() {
     return where;
   }
 
-  /** Returns what is wrong there. */
+  /** Returns the description of the problem. */
   public String what() {
     return what;
   }

@@ -11,25 +11,25 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A piece of YAML that knows where it was written. Everything that people write for Faultline in
- * YAML is read here: scenarios, campaigns, and descriptions of systems.
+ * A YAML node with its source position, for error messages. All of Faultline's YAML input is parsed
+ * into this form: scenarios, campaigns and system files.
  */
 public sealed interface YamlNode {
 
-  /** Returns the file, line and column of its beginning. */
+  /** Returns the file, line and column at which this node starts. */
   String where();
 
-  /** Says what is wrong here. */
+  /** Returns an error with the message {@code what} at this node's position. */
   default UserError wrong(String what) {
     return new UserError(where(), what);
   }
 
   /**
-   * Returns this as a mapping.
+   * Returns this node as a mapping.
    *
-   * @param what what it is, for errors
-   * @param keys the keys that it may have; any if there are none
-   * @throws UserError if it is no mapping, or has another key
+   * @param what a description of the node, for error messages
+   * @param keys the allowed keys; an empty list allows any key
+   * @throws UserError if this node is not a mapping, or has a key that is not allowed
    */
   default Mapping mapping(String what, List<String> keys) {
     if (!(this instanceof Mapping map)) {
@@ -45,10 +45,12 @@ public sealed interface YamlNode {
     return map;
   }
 
-  /** A scalar, as it was written; nothing at all is the empty text. */
+  /** A scalar, as it was written. A null or missing value is the empty string. */
   record Text(String where, String value) implements YamlNode {
 
-    /** Returns which of {@code among} this names. */
+    /**
+     * Returns the element of {@code among} whose name, given by {@code word}, equals this value.
+     */
     public <T> T choice(Collection<T> among, Function<T, String> word) {
       return among.stream()
           .filter(one -> word.apply(one).equals(value))
@@ -56,7 +58,7 @@ public sealed interface YamlNode {
           .orElseThrow(() -> wrong(notIn(among.stream().map(word).toList())));
     }
 
-    /** Says that this is none of {@code words}. */
+    /** Returns an error message that says this value is not one of {@code words}. */
     public String notIn(List<String> words) {
       return "'%s' is not one of %s%s"
           .formatted(value, String.join(", ", words), NearestName.hint(value, words));
@@ -66,7 +68,7 @@ public sealed interface YamlNode {
   /** A list. */
   record Items(String where, List<YamlNode> items) implements YamlNode {}
 
-  /** A mapping in the order of the file. */
+  /** A mapping, with its entries in file order. */
   record Mapping(String where, Map<String, Entry> entries) implements YamlNode {
 
     /** Returns the value of {@code key}, of any type. */
@@ -74,7 +76,7 @@ public sealed interface YamlNode {
       return Optional.ofNullable(entries.get(key)).map(Entry::value);
     }
 
-    /** Returns the text of {@code key}; empty if nothing is said of it. */
+    /** Returns the scalar value of {@code key}; empty if it is missing or blank. */
     public Optional<Text> text(String key) {
       Optional<YamlNode> value = value(key);
       return value.isEmpty()
@@ -82,12 +84,15 @@ public sealed interface YamlNode {
           : Optional.of(plain(key, value.get())).filter(text -> !text.value().isBlank());
     }
 
-    /** Returns the text of {@code key}, without which {@code why} is not known. */
+    /**
+     * Returns the scalar value of {@code key}, or throws an error that includes {@code why} if it
+     * is missing.
+     */
     public Text required(String key, String why) {
       return text(key).orElseThrow(() -> wrong("'" + key + "' is missing: " + why));
     }
 
-    /** Returns the list of {@code key}; a single text is a list of one. */
+    /** Returns the list of scalars under {@code key}. A single scalar counts as a list of one. */
     public List<Text> list(String key) {
       if (!(value(key).orElse(null) instanceof Items(String unused, List<YamlNode> items))) {
         return text(key).stream().toList();
@@ -95,7 +100,7 @@ public sealed interface YamlNode {
       return items.stream().map(item -> plain(key, item)).toList();
     }
 
-    /** Returns every key with its text, which may be empty. */
+    /** Returns every key with its scalar value, which may be empty. */
     public Map<String, Text> texts() {
       Map<String, Text> texts = new LinkedHashMap<>();
       for (Map.Entry<String, Entry> entry : entries.entrySet()) {
@@ -104,7 +109,10 @@ public sealed interface YamlNode {
       return texts;
     }
 
-    /** Returns the mapping under {@code key}, with {@code keys} or any; empty if there is none. */
+    /**
+     * Returns the mapping under {@code key}, or an empty mapping if there is none. Unless {@code
+     * keys} is empty, only those keys are allowed.
+     */
     public Mapping within(String key, List<String> keys) {
       return value(key).orElse(new Mapping(where, Map.of())).mapping("'" + key + "'", keys);
     }
@@ -124,24 +132,24 @@ public sealed interface YamlNode {
   }
 
   /**
-   * What a mapping says of one key.
+   * The value of one key in a mapping.
    *
-   * @param where where the key is
+   * @param where the position of the key
    */
   record Entry(String where, YamlNode value) {}
 
   /**
-   * Reads a file; an empty one is an empty mapping. An alias stands for what its anchor names, and
-   * {@code <<} adds the keys of other mappings that a mapping lacks.
+   * Reads and parses a file. An empty file yields an empty mapping. Aliases are resolved, and the
+   * merge key {@code <<} adds those keys of other mappings that a mapping lacks.
    *
-   * @throws IOException if it cannot be read
-   * @throws UserError if it is no YAML, or says something twice
+   * @throws IOException if the file cannot be read
+   * @throws UserError if it is not valid YAML, or has a duplicate key
    */
   static YamlNode read(Path file) throws IOException {
     return parse(file, TextFile.read(file));
   }
 
-  /** Does the same with the {@code content} of a file, which errors name. */
+  /** Parses {@code content} as {@code read} does; {@code file} is used only in error messages. */
   static YamlNode parse(Path file, String content) {
     return YamlReader.parse(file, content);
   }

@@ -20,13 +20,16 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
 
-/** Reads one file of YAML, with its anchors, and says what is wrong with it. */
+/**
+ * Parses one YAML file, resolves its anchors, and reports syntax errors in terms that its author
+ * can act on.
+ */
 final class YamlReader {
 
-  /** What YAML calls null; the parser hands it over as text. */
+  /** YAML's spellings of null, which the parser returns as plain strings. */
   private static final List<String> NOTHING = List.of("~", "null", "Null", "NULL");
 
-  /** A whole value between quotes that a word processor has made of straight ones. */
+  /** A pattern template for a whole value enclosed in typographic quotes. */
   private static final String QUOTED =
       "(?m)((?:^|[:\\[{,-]) *)[%1$s]([^%1$s\"'\n]*)[%1$s]( *(?:$|[,\\]}]| #))";
 
@@ -36,7 +39,7 @@ final class YamlReader {
 
   private static final Pattern ANCHOR = Pattern.compile("&([^\\s,\\[\\]{}]+)");
 
-  /** Adds the keys of other mappings. */
+  /** YAML's merge key, which adds the entries of other mappings. */
   private static final String MERGE = "<<";
 
   private final Path file;
@@ -69,7 +72,9 @@ final class YamlReader {
     }
   }
 
-  /** Says what the author can change; the parser says what it was doing when it gave up. */
+  /**
+   * Translates a parser error, which describes the parser's state, into advice on what to change.
+   */
   private static UserError mistake(Path file, JacksonException e) {
     String said = e.getOriginalMessage();
     List<String> places =
@@ -110,9 +115,9 @@ final class YamlReader {
   }
 
   /**
-   * Returns {@code text} as its author meant it who took it from a chat, a web page or a word
-   * processor: without a fence around it, with plain blanks, and with plain quotes around values.
-   * All lines stay where they are.
+   * Undoes damage from pasting out of a chat, a web page or a word processor: removes an enclosing
+   * code fence, normalizes Unicode spaces, and replaces typographic quotes around values. Line
+   * numbers are preserved.
    */
   private static String withoutTracesOfPasting(String text) {
     String plain =
@@ -122,7 +127,8 @@ final class YamlReader {
             .replaceFirst("(\n[ \t]*)(```|~~~)(\\s*)\\z", "$1$3")
             .replaceAll(QUOTED.formatted("\u201c\u201d\u201e"), "$1\"$2\"$3")
             .replaceAll(QUOTED.formatted("\u2018\u2019\u201a"), "$1'$2'$3");
-    // YAML knows no tabs as indentation. Where nothing else is used they leave no doubt.
+    // YAML forbids indenting with tabs, but they are unambiguous if no line is indented with
+    // spaces.
     return INDENTED_BY_BLANKS.matcher(plain).find()
         ? plain
         : INDENTING_TAB.matcher(plain).replaceAll("  ");
@@ -148,7 +154,10 @@ final class YamlReader {
     return value;
   }
 
-  /** The parser tells those of mappings and lists only. */
+  /**
+   * Returns the current node's anchor, if any. The parser reports only the anchors of mappings and
+   * lists, so those of scalars are read from the text.
+   */
   private @Nullable String anchor() {
     @Nullable String told = yaml.getObjectId();
     if (told != null) {
@@ -196,7 +205,7 @@ final class YamlReader {
     return new Mapping(where, entries);
   }
 
-  /** Returns what is merged into a mapping: another one, or several, the first before the next. */
+  /** Returns the mappings that a merge key refers to, in order of precedence. */
   private static List<Mapping> mappings(YamlNode merged) {
     List<Mapping> mappings = new ArrayList<>();
     for (YamlNode each : merged instanceof Items several ? several.items() : List.of(merged)) {

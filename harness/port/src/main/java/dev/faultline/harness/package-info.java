@@ -1,4 +1,7 @@
-/** What every part of the harness needs: seeds, files, and a machine that lacks something. */
+/**
+ * Basic types shared by all parts of the harness: seeds, file handling, and errors for invalid
+ * input or missing prerequisites.
+ */
 @NullMarked
 package dev.faultline.harness;
 

@@ -3,28 +3,28 @@ package dev.faultline.harness.cluster;
 import java.util.List;
 
 /**
- * A listener to which a cluster tells what happens by itself. Methods are called on any thread, and
+ * A listener for events that a cluster raises on its own. Methods may be called on any thread, and
  * must not block.
  */
 public interface ClusterEvents {
 
-  /** Tells what is being done that may take a while; for people. */
+  /** Reports a progress message for the user about a step that may take a while. */
   default void progress(String what) {}
 
-  /** Tells of a node that ended without being asked to. */
+  /** Reports that a node exited unexpectedly. */
   void exited(NodeExit exit);
 
   /**
-   * Tells that a simulated world has taken the power of {@code nodes} for a moment, where they
-   * cannot tell of that themselves. Only this one is called on the scheduler's thread.
+   * Reports a brief simulated power failure of {@code nodes} that cannot report it themselves.
+   * Unlike the other methods, this one is called on the scheduler's thread.
    */
   default void powerFailed(List<String> nodes) {}
 
   /**
-   * Tells that the machinery around the nodes has gone, such as the container engine: what happens
-   * from now on says nothing of the system.
+   * Reports that the cluster's infrastructure, such as the container engine, has failed. Later
+   * observations say nothing about the system under test.
    *
-   * @param why for people
+   * @param why a description for the user
    */
   void lost(String why);
 }

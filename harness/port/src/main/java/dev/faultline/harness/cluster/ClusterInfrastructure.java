@@ -6,13 +6,15 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The part of a cluster that stays while its nodes come and go.
+ * The resources of a cluster that persist while its nodes stop and restart.
  *
- * @param clients where each node serves clients, as seen from the harness
- * @param metrics where each node serves metrics, if its system does, as seen from the harness
- * @param endWithin how long all nodes together may take to end in order
- * @param rest takes away what is left of the cluster, nodes that did not end included. Blocks; is
- *     closed again if that failed. What is left stays in the ledger, for the next run's sweep
+ * @param clients each node's client address, as seen from the harness
+ * @param metrics each node's metrics address, as seen from the harness, if the system serves
+ *     metrics
+ * @param endWithin the total time allowed for the graceful shutdown of all nodes
+ * @param rest removes everything that remains of the cluster, including nodes that did not stop.
+ *     Closing it blocks, and is retried after a failure. Leftovers stay in the ledger, so that the
+ *     next run removes them
  */
 public record ClusterInfrastructure(
     Map<String, InetSocketAddress> clients,

@@ -12,39 +12,41 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** A way to run nodes. */
+/** The ways in which a cluster's nodes can be run. */
 public enum ClusterKind {
-  /** Each node a local process on 127.0.0.1. */
+  /** Each node is a local process on 127.0.0.1. */
   PROCESS,
-  /** Each node a container on a network of the cluster's own. */
+  /** Each node is a container on a network dedicated to the cluster. */
   DOCKER,
-  /** Each node a process on a machine of the user's own, which is reached by ssh. */
+  /** Each node is a process on one of the user's hosts, reached over SSH. */
   SSH,
-  /** Nodes that run already, and are neither started nor stopped. */
+  /** The nodes are already running, and are neither started nor stopped. */
   EXISTING,
-  /** Each node an object in this JVM, on a made-up machine and in a made-up time. */
+  /** Each node runs on a simulated machine, in virtual time. */
   SIMULATED;
 
-  /** Returns the word that users write for this. */
+  /** Returns the lowercase name that users write for this kind. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Returns what can stand in the links of such a cluster, what is taken unless a plan needs
-   * another first.
+   * Returns the link backends that this kind supports. The first is the default, unless the fault
+   * plan requires another.
    */
   public List<LinkBackend> backends() {
     return switch (this) {
       case PROCESS -> List.of(LinkBackend.PROXIES, LinkBackend.DIRECT);
       case DOCKER -> List.of(LinkBackend.PACKETS, LinkBackend.PROXIES);
-      case SSH -> List.of(LinkBackend.DIRECT, LinkBackend.PACKETS); // Packets take root.
+      case SSH -> List.of(LinkBackend.DIRECT, LinkBackend.PACKETS); // PACKETS requires root.
       case EXISTING -> List.of(LinkBackend.DIRECT);
       case SIMULATED -> List.of(LinkBackend.SIMULATED);
     };
   }
 
-  /** Returns what can be done to such a cluster of {@code system}. */
+  /**
+   * Returns the capabilities of a cluster of this kind that runs {@code system} with {@code links}.
+   */
   public Set<Capability> capabilities(LinkBackend links, SystemUnderTest system) {
     Set<Capability> all =
         this == EXISTING
@@ -100,12 +102,15 @@ public enum ClusterKind {
                   .image(SystemOptions.STANDARD)
                   .filter(image -> image.dataDirectory().isEmpty())
                   .isEmpty();
-      case SSH -> true; // Hosts that lack the means say so before anything starts.
+      case SSH -> true; // Each host's support is checked before anything starts.
       case EXISTING -> false;
     };
   }
 
-  /** A simulated machine has clocks of its own; those of a real one are not ours to set. */
+  /**
+   * Returns the supported clock faults. A simulated machine has its own clocks, whereas those of a
+   * real machine must not be changed.
+   */
   private Set<Capability> clocks(Timekeeping timekeeping) {
     return switch (timekeeping) {
       case SERVED -> Set.of(Capability.CLOCK_RATE);

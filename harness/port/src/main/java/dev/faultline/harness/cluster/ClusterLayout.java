@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The plan of a cluster that is to be made.
+ * The configuration of a cluster that is to be created.
  *
  * @param system the system under test
- * @param options what the system is told
- * @param nodes the nodes' names, in order
- * @param links what stands in the links
- * @param linkSeed where the chance of link proxies comes from: jitter, stalls, resets; and that of
- *     disks, when the power fails
- * @param dataDirectory where each node gets a directory for its data, if the kind of cluster keeps
- *     data on this machine's disk
- * @param logDirectory where each node gets a directory for its log
- * @param certificates makes what nodes speak TLS with, if they are to
- * @param disksCanFail whether the nodes' disks are to be such that they can be made to fail
+ * @param options the system's options
+ * @param nodes the node names, in order
+ * @param links the mechanism that injects network faults
+ * @param linkSeed the seed for the link proxies' jitter, stalls and resets, and for the disks'
+ *     behavior in a power failure
+ * @param dataDirectory the parent of the nodes' data directories, if this kind of cluster stores
+ *     data on this machine
+ * @param logDirectory the parent of the nodes' log directories
+ * @param certificates issues the nodes' TLS certificates, if they use TLS
+ * @param disksCanFail whether to set up the nodes' disks for fault injection
  */
 public record ClusterLayout(
     SystemUnderTest system,
@@ -41,28 +41,28 @@ public record ClusterLayout(
     nodes = List.copyOf(nodes);
   }
 
-  /** Returns the files in which {@code node} tells what it saw. */
+  /** Returns the files through which {@code node} reports assertions. */
   public ProgramOutput output(String node) {
     return ProgramOutput.of(logDirectory, node);
   }
 
   /**
-   * Certificates for the nodes of one cluster.
+   * The TLS certificates for the nodes of one cluster.
    *
-   * @param certificates makes them
-   * @param directory where each node gets a directory for its own
+   * @param certificates issues the certificates
+   * @param directory the parent of the nodes' certificate directories
    */
   public record NodeCertificates(RunCertificates certificates, Path directory) {
 
-    /** Returns the directory with the files of {@code node}. */
+    /** Returns the directory with the TLS files of {@code node}. */
     public Path of(String node) {
       return directory.resolve(node);
     }
 
     /**
-     * Makes the files of {@code node}, and returns what it is to be told.
+     * Writes the TLS files of {@code node}, and returns its addresses with their paths added.
      *
-     * @param seenAt the directory in which the node will find them
+     * @param seenAt the directory of the files as the node sees it
      */
     public NodeAddresses handTo(NodeAddresses node, String seenAt) throws IOException {
       certificates.writeNode(of(node.node()), node);

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The links of a cluster, and the proxies or packet filters in them. Safe for use by several
- * threads.
+ * The network links between a cluster's nodes, including any proxies or packet filters.
+ * Thread-safe.
  */
 public interface ClusterLinks extends AutoCloseable {
 
-  /** Returns the address at which {@code node} is to dial each node, itself included. */
+  /** Returns the address at which {@code node} must connect to each node, including itself. */
   Map<String, InetSocketAddress> dialledBy(String node);
 
-  /** Returns the SOCKS5 front of {@code node}, if the system needs one. */
+  /** Returns the SOCKS5 proxy of {@code node}, if the system needs one. */
   default Optional<InetSocketAddress> socksOf(String node) {
     return Optional.empty();
   }
@@ -31,7 +31,7 @@ public interface ClusterLinks extends AutoCloseable {
   /** See {@link dev.faultline.nemeses.Cluster#probePath}. */
   Set<Link> probePath(Link link);
 
-  /** Takes away what was made for the links. */
+  /** Removes the proxies or packet filters. */
   @Override
   void close();
 }

@@ -14,95 +14,99 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node that runs outside this JVM, through all its lives. Its methods block for a moment and are
- * idempotent; one thread owns it, which lives as long as the cluster.
+ * A node that runs outside this JVM, across all its restarts. Its methods are idempotent and may
+ * block briefly. They are called on a single thread, which lives as long as the cluster.
  */
 public interface ClusterNode {
 
-  /** Starts the node, with the data that it has, unless it runs. */
+  /** Starts the node with its existing data, unless it is already running. */
   void start() throws IOException;
 
-  /** How far another node must be before one that waits for it is started. */
+  /** A state that a node must reach before the nodes that depend on it are started. */
   enum Milestone {
-    /** It was started. */
+    /** The node has been started. */
     STARTED,
-    /** It says that it is fit to serve. */
+    /** The node reports that it is healthy. */
     HEALTHY,
-    /** It has ended by itself, without an error. */
+    /** The node has exited successfully. */
     COMPLETED
   }
 
-  /** Returns what this node waits for when the whole cluster starts, by the other nodes' names. */
+  /** Returns this node's dependencies at cluster startup: the required milestone, by node name. */
   default Map<String, Milestone> startsAfter() {
     return Map.of();
   }
 
   /**
-   * Tells whether the node, which was started, has got as far as {@code milestone}.
+   * Returns whether this node, which has been started, has reached {@code milestone}.
    *
-   * @throws IOException if it never will; says why
+   * @throws IOException if it never will; the message gives the reason
    */
   default boolean hasReached(Milestone milestone) throws IOException {
     return milestone == Milestone.STARTED;
   }
 
-  /** Kills the node at once and waits until it is gone. */
+  /** Kills the node immediately and waits until it has exited. */
   void kill() throws IOException;
 
-  /** Stops the node in its tracks and waits until it is stopped. */
+  /** Suspends the node and waits until it has stopped running. */
   void pause() throws IOException;
 
-  /** Lets a paused node go on. */
+  /** Resumes a paused node. */
   void resume() throws IOException;
 
-  /** Returns the condition that the node is in, observed now. */
+  /** Observes and returns the node's current condition. */
   NodeCondition condition() throws IOException;
 
-  /** Returns the place for test commands that the node is, if it is one; there may be none. */
+  /** Returns a runner for the test commands that this node may contain, if it supports them. */
   default Optional<CommandPlace> commands() {
     return Optional.empty();
   }
 
   /**
-   * Tells whether it is known of the node itself that it is healthy; else its system is asked.
+   * Returns whether the node's own health check shows it to be healthy. If false, the system's
+   * health check is used instead.
    *
-   * @throws IOException if it is known that it is not; says why
+   * @throws IOException if the node is known to be unhealthy; the message gives the reason
    */
   default boolean tellsHealth() throws IOException {
     return false;
   }
 
-  /** Returns what the node is known by on this machine while it runs; see {@link FaultedNode}. */
+  /** Returns the running node's identifiers on this machine; see {@link FaultedNode}. */
   default Map<String, String> handles() throws IOException {
     return Map.of();
   }
 
-  /** Takes the node's network away, where it has one of its own. */
+  /** Disconnects the node from the network, if it has its own network interface. */
   default void unplug() throws IOException {
     throw new UnsupportedOperationException("this node has no network of its own");
   }
 
-  /** Gives the node its network back. */
+  /** Reconnects the node to the network. */
   default void plugIn() throws IOException {
     throw new UnsupportedOperationException("this node has no network of its own");
   }
 
-  /** Returns what can be done to this node that cannot be done to every one of its kind. */
+  /** Returns this node's capabilities beyond those of its kind of cluster. */
   default Set<Capability> moreCapabilities() {
     return Set.of();
   }
 
-  /** Puts the node's clocks into {@code state}, where they can be set from outside. */
+  /** Sets the node's clocks to {@code state}, if they can be controlled externally. */
   default void setClock(ClockState state) throws IOException {
     throw new UnsupportedOperationException("the clocks of this node cannot be set");
   }
 
-  /** Reads the node's clocks, where they can be set from outside. */
+  /** Reads the node's clocks, if they can be controlled externally. */
   default ClockReading readClock() throws IOException {
     throw new UnsupportedOperationException("the clocks of this node cannot be read");
   }
 
-  /** Says whether the node may end by itself from now on, which is told of else. */
+  /**
+   * Sets whether the node is allowed to exit on its own. Otherwise an exit is reported as
+   * unexpected.
+   */
   void mayEnd(boolean may) throws IOException;
 
   /** Kills the node and erases its data. */
@@ -110,24 +114,29 @@ public interface ClusterNode {
     throw new UnsupportedOperationException("this node cannot be replaced");
   }
 
-  /** Starts the node, unless it runs, as one that joins {@code members}, itself included. */
+  /**
+   * Starts the node so that it joins {@code members}, which includes the node itself. Does nothing
+   * if it is already running.
+   */
   default void join(List<String> members) throws IOException {
     throw new UnsupportedOperationException("this node cannot be replaced");
   }
 
   /**
-   * Puts the node's disk into {@code state}, where it can fail. A node that the disk has refused
-   * something has a moment to stop because of that.
+   * Sets the node's disk to {@code state}, if it supports disk faults. A node that has received a
+   * disk error is allowed a short time in which to exit because of it.
    */
   default void setDisk(DiskState state) throws IOException {
     throw new UnsupportedOperationException("the disk of this node cannot be made to fail");
   }
 
-  /** Writes to the node's disk, where that can fail, and returns what it was like. */
+  /**
+   * Probes the node's disk with a write and returns the observed state, if it supports disk faults.
+   */
   default DiskState tryDisk() throws IOException {
     throw new UnsupportedOperationException("the disk of this node cannot be made to fail");
   }
 
-  /** Ends the node for good, in order if it can, and waits until it is gone. */
+  /** Stops the node permanently, gracefully if possible, and waits until it has exited. */
   void end() throws IOException;
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Links that nothing stands in: nodes dial one another's own addresses.
+ * Links without proxies or packet filters: nodes connect directly to each other's addresses.
  *
- * @param peers where each node listens for its peers, as they and the harness see it
+ * @param peers each node's peer address, as seen by the other nodes and the harness
  */
 public record DirectLinks(SystemUnderTest system, Map<String, InetSocketAddress> peers)
     implements ClusterLinks {
@@ -30,7 +30,7 @@ public record DirectLinks(SystemUnderTest system, Map<String, InetSocketAddress>
     return new LinkedHashMap<>(peers);
   }
 
-  /** Such links are always healthy; fails if anything else is asked of them. */
+  /** Fails unless all requested states are healthy, since direct links cannot be degraded. */
   @Override
   public CompletionStage<Long> shape(Map<Link, LinkState> states) {
     return states.values().stream().allMatch(LinkState.HEALTHY::equals)

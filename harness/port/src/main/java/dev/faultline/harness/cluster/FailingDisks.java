@@ -8,18 +8,21 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Tells whether the disks of real nodes can be made to fail on this machine. For that their data
- * lie in a file system of the harness's own, which Linux asks through {@code /dev/fuse}.
+ * Determines whether this machine supports disk faults on real nodes. They require the nodes' data
+ * to be on a FUSE file system that the harness serves through {@code /dev/fuse}.
  */
 public final class FailingDisks {
 
-  /** Mounts such a file system for users who lack the right; others do not see it then. */
+  /**
+   * The helper that mounts a FUSE file system for unprivileged users. Other users cannot access
+   * such a mount.
+   */
   public static final Program HELPER =
       new Program("fusermount3", "Debian and Ubuntu: apt install fuse3");
 
   private static final String CAPABILITIES = "CapEff:";
 
-  /** The bit of CAP_SYS_ADMIN, without which not even root may mount. */
+  /** The bit of CAP_SYS_ADMIN, without which even root cannot mount. */
   private static final long ADMINISTRATION = 1L << 21;
 
   private static final boolean HAS_DEVICE = hasDevice();
@@ -46,12 +49,15 @@ public final class FailingDisks {
     }
   }
 
-  /** Tells whether this process may mount by itself. */
+  /** Returns whether this process can mount a FUSE file system without the helper. */
   public static boolean mayMount() {
     return MAY_MOUNT;
   }
 
-  /** Returns what a cluster of {@code kind} takes for it and has not; empty if it has all. */
+  /**
+   * Returns the missing prerequisite for disk faults in a cluster of {@code kind}, or empty if
+   * there is none.
+   */
   public static Optional<String> missing(ClusterKind kind) {
     if (kind == ClusterKind.SIMULATED || MAY_MOUNT) {
       return Optional.empty();

@@ -15,21 +15,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Prepares what a system asks for beside its nodes' usual addresses, in every kind of cluster. */
+/**
+ * Prepares the additional ports and initial files that a system requires, for every kind of
+ * cluster.
+ */
 public final class FirstStart {
 
-  /** Chooses the number of a port. */
+  /** Allocates port numbers. */
   @FunctionalInterface
   public interface Numbers {
 
-    /** Returns the number that {@code port} has at {@code node}; asked once for each. */
+    /**
+     * Returns the number of the named {@code port} on {@code node}. Called once per port and node.
+     */
     int of(String port, String node) throws IOException;
   }
 
   private FirstStart() {}
 
   /**
-   * Returns the numbers of {@link SystemUnderTest#morePorts}, by the port's name and the node's.
+   * Allocates the ports of {@link SystemUnderTest#morePorts}, and returns their numbers by port
+   * name and then by node name.
    */
   public static Map<String, Map<String, Integer>> morePorts(
       SystemUnderTest system, List<String> nodes, Numbers numbers) throws IOException {
@@ -45,8 +51,8 @@ public final class FirstStart {
   }
 
   /**
-   * Returns addresses at which nothing is, to see by what command {@code system} starts the first
-   * of {@code nodes}.
+   * Returns placeholder addresses for the first of {@code nodes}, so that {@code system} can be
+   * asked for its start command without a cluster.
    */
   public static NodeAddresses nowhere(SystemUnderTest system, List<String> nodes) {
     InetSocketAddress nowhere = Loopback.at(0);
@@ -71,13 +77,15 @@ public final class FirstStart {
         .withMorePorts(more);
   }
 
-  /** Makes the data directory of {@code node}, with {@link SystemUnderTest#files} in it. */
+  /**
+   * Creates the data directory of {@code node}, and writes {@link SystemUnderTest#files} into it.
+   */
   public static void writeFiles(SystemUnderTest system, NodeAddresses node, SystemOptions options)
       throws IOException {
     writeFiles(system.files(node, options), Path.of(node.dataDirectory()));
   }
 
-  /** Makes the directory {@code data}, with {@code files} in it. */
+  /** Creates the directory {@code data}, and writes {@code files} into it. */
   public static void writeFiles(Map<String, String> files, Path data) throws IOException {
     Files.createDirectories(data);
     for (Map.Entry<String, String> file : files.entrySet()) {
@@ -85,7 +93,7 @@ public final class FirstStart {
       Files.createDirectories(place.getParent());
       Files.writeString(place, file.getValue());
       try (FileChannel written = FileChannel.open(place, StandardOpenOption.WRITE)) {
-        written.force(true); // The node does not write it again after a power cut.
+        written.force(true); // Must survive a power failure: the node does not rewrite it.
       }
     }
   }

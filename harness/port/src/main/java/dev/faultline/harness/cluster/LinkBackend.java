@@ -2,24 +2,24 @@ package dev.faultline.harness.cluster;
 
 import java.util.Locale;
 
-/** A means by which links between nodes are cut and shaped. */
+/** The mechanism that injects network faults into the links between nodes. */
 public enum LinkBackend {
   /**
-   * A TCP proxy for each directed link. Cuts messages one way or both, delays, narrows, slices and
-   * resets streams; packets it does not see.
+   * One TCP proxy per directed link. Supports one-way and two-way partitions, latency, bandwidth
+   * limits, slicing and connection resets. It operates on streams, not packets.
    */
   PROXIES,
   /**
-   * A packet filter on the network that the nodes share. Drops packets, one way or both; what is
-   * neither dropped nor passed on, such as delay, it does not know.
+   * A packet filter on the nodes' shared network, which drops packets in one or both directions.
+   * The filter itself cannot delay them.
    */
   PACKETS,
-  /** Nothing: nodes dial one another directly, and only nodes can be broken, not links. */
+  /** None: nodes connect to each other directly, so only node faults are available. */
   DIRECT,
-  /** The made-up network of a simulated cluster, which can do all of it. */
+  /** The network of a simulated cluster, which supports all of these faults. */
   SIMULATED;
 
-  /** Returns the word that users write for this. */
+  /** Returns the lowercase name that users write for this backend. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -17,40 +17,44 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A cluster, as a run sees it. Safe for use by several threads. */
+/**
+ * A cluster as a run uses it, with client endpoints and lifecycle methods in addition to fault
+ * injection. Thread-safe.
+ */
 public interface ManagedCluster extends Cluster, AutoCloseable {
 
-  /** Returns what leads to each node, for clients in the harness. */
+  /** Returns the endpoint of each node, for clients in the harness. */
   Map<String, ClientEndpoint> clientEndpoints();
 
   /**
-   * Returns clients of {@code system}, of which this is a cluster; each of their calls is over
-   * after {@code timeout}.
+   * Returns clients of this cluster, which runs {@code system}. Each of their calls completes
+   * within {@code timeout}.
    */
   default ClientFactory clients(SystemUnderTest system, Duration timeout) {
     return system.clientsOf(clientEndpoints(), timeout);
   }
 
   /**
-   * Asks {@code node} for the metrics that it serves, in Prometheus' text format; exceptionally if
-   * it serves none, or does not begin to answer within {@code timeout}.
+   * Fetches the metrics of {@code node} in Prometheus' text format. Completes exceptionally if it
+   * serves none, or does not begin to respond within {@code timeout}.
    */
   CompletionStage<String> metrics(String node, Duration timeout);
 
   /**
-   * Looks whether {@code node} is fit to serve, which is asked before a run begins; completes
-   * exceptionally with what is wrong. Where the system has no health check of its own, nothing is.
+   * Checks that {@code node} is ready to serve, before a run begins. Completes exceptionally if it
+   * is unhealthy. Always succeeds if the system has no health check.
    */
   CompletionStage<Void> checkHealth(String node);
 
   /**
-   * Asks the nodes which version of their system they run; several are divided by commas, and nodes
-   * that do not answer are left out. Empty if no node tells.
+   * Queries the nodes for their software version. Different versions are separated by commas, and
+   * unresponsive nodes are skipped. Empty if no node reports a version.
    */
   CompletionStage<Optional<String>> version();
 
   /**
-   * Returns {@code node} as a user's own fault finds it now; exceptionally if none can reach it.
+   * Returns the current view of {@code node} for a custom fault. Completes exceptionally if custom
+   * faults cannot reach it.
    */
   default CompletionStage<FaultedNode> faulted(String node) {
     return CompletableFuture.failedFuture(
@@ -58,40 +62,40 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   }
 
   /**
-   * Says whether {@code node} may end by itself from now on, because of {@code fault}, which is
-   * told of else. It may as long as any fault has it so.
+   * Sets whether {@code fault} allows {@code node} to exit on its own. An exit is reported as
+   * unexpected unless at least one fault allows it.
    */
   default CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("no fault may end " + node));
   }
 
-  /** Carries out what may block, where it finds the nodes. */
+  /** Runs a task that may block, in an environment from which it can reach the nodes. */
   default <T> CompletionStage<T> carryOut(Callable<T> task) {
     return BlockingProbe.ask(task);
   }
 
   /**
-   * Returns the files to which its programs append assertions, by the name of each program. None
-   * need be there.
+   * Returns the files to which the cluster's programs append assertions, by program name. The files
+   * need not exist.
    */
   default Map<String, Path> assertions() {
     return Map.of();
   }
 
-  /** Returns where its nodes, or what runs beside them, have test commands. */
+  /** Returns the locations of test commands in the cluster's nodes and supporting services. */
   default List<CommandPlace> commandPlaces() {
     return List.of();
   }
 
-  /** Starts every node. Completes when all of them run, which is before they are ready. */
+  /** Starts every node. Completes when all are running, which may be before they are ready. */
   CompletionStage<Void> startAll();
 
   /**
-   * Ends every node and takes away everything that was made for the cluster; the nodes' logs are
-   * complete then. Idempotent; blocks.
+   * Stops every node and removes all of the cluster's resources. The nodes' logs are complete
+   * afterwards. Idempotent; blocks.
    *
-   * @throws IOException if something is left; everything was tried
+   * @throws IOException if a resource could not be removed; all others were still attempted
    */
   @Override
   void close() throws IOException;

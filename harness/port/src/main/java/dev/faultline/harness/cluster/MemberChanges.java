@@ -15,23 +15,25 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Takes nodes out of the members of a cluster, and back in as new ones, one after the other.
+ * Removes nodes from a cluster's membership and adds them back as new members, one change at a
+ * time.
  *
- * <p>What was begun is carried through: a removal whose answer was lost may still be agreed on
- * later, so that node is removed for certain before it comes back. And data are erased only once
- * the others do without them. Else the harness would lose what the system had promised to keep.
+ * <p>Two rules keep the harness itself from destroying acknowledged data. First, a removal that has
+ * begun is always completed: a request whose response was lost may still commit later, so the node
+ * is definitely removed before it rejoins. Second, a node's data is erased only after its removal
+ * has been agreed.
  *
- * <p>Safe for use by several threads; nothing blocks, and all waiting is done by an executor, so
- * that it also works in virtual time.
+ * <p>This class is thread-safe and never blocks. All waiting is delegated to an executor, so it
+ * also works in virtual time.
  */
 public final class MemberChanges implements AutoCloseable {
 
-  /** What holds the nodes, and starts and ends them. */
+  /** Controls the nodes' processes and data. */
   public interface Hosts {
 
     /**
-     * Says whether {@code node} may end by itself from now on, as one does that is no member any
-     * more or finds no members to join.
+     * Sets whether {@code node} is allowed to exit on its own, as it may when it has been removed
+     * or finds no cluster to join.
      */
     CompletionStage<Void> mayEnd(String node, boolean may);
 
@@ -39,24 +41,24 @@ public final class MemberChanges implements AutoCloseable {
     CompletionStage<Void> erase(String node);
 
     /**
-     * Starts {@code node}, unless it runs, as one that joins {@code members}, itself included. One
-     * that is stopped goes on.
+     * Starts {@code node} so that it joins {@code members}, which includes the node itself, unless
+     * it is already running. A paused node is resumed.
      */
     CompletionStage<Void> startJoining(String node, List<String> members);
   }
 
-  /** How far a node is on its way out and back in. */
+  /** A node's progress through removal and rejoining. */
   private enum Stage {
     MEMBER,
-    /** The others were asked to do without it. */
+    /** Its removal was requested, but has not been confirmed. */
     LEAVING,
     GONE,
     ERASED,
-    /** The others let it join. It has no vote yet. */
+    /** It was added again, but is not a voter yet. */
     ADDED
   }
 
-  /** How often the others are asked to let a node go, after which the fault is given up. */
+  /** The maximum number of attempts to remove a node before the fault is abandoned. */
   private static final int MOST_TRIES = 25;
 
   private final Membership membership;
@@ -69,10 +71,10 @@ public final class MemberChanges implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Makes the changes of a cluster, all of whose nodes are members.
+   * Creates an instance for a cluster in which all nodes are members.
    *
-   * @param membership closed with this
-   * @param later carries a task out after a moment
+   * @param membership the membership client, which is closed with this object
+   * @param later runs a task after a short delay
    */
   public MemberChanges(List<String> nodes, Membership membership, Hosts hosts, Executor later) {
     this.membership = membership;
@@ -114,9 +116,12 @@ public final class MemberChanges implements AutoCloseable {
   }
 
   /**
-   * Completes if a majority of the other members answers; without one nothing would be left. Nor
-   * does one of several nodes stay alone: a power cut could have it forget that the last change was
-   * agreed on, as etcd does, and wait for a member that is gone.
+   * Succeeds if a majority of the remaining members responds, since the cluster would otherwise be
+   * unavailable after the removal.
+   *
+   * <p>It also refuses to shrink a cluster of three or more nodes to one member. After a power
+   * failure, that member could forget that the last change was committed, as etcd does, and wait
+   * for a member that is gone.
    */
   private CompletionStage<Void> enoughWithout(String node) {
     List<String> others = others(node);
@@ -143,7 +148,7 @@ public final class MemberChanges implements AutoCloseable {
     if (stage(node) == Stage.MEMBER) {
       return done();
     }
-    if (stage(node) == Stage.LEAVING) { // The others may need it to agree, on its turn too.
+    if (stage(node) == Stage.LEAVING) { // A quorum may need this node, even for an earlier change.
       var unused = hosts.startJoining(node, nodes());
     }
     CompletableFuture<Void> under = joining.get(node);
@@ -174,7 +179,10 @@ public final class MemberChanges implements AutoCloseable {
     };
   }
 
-  /** A node that finds no member to join ends, and is started again. */
+  /**
+   * Starts the node and retries until it is promoted. A node that finds no member to join exits, so
+   * each attempt starts it again.
+   */
   private CompletionStage<Void> startUntilItVotes(String node) {
     return untilDone(() -> throughOthers(node, through -> membersWith(node, through)))
         .thenCompose(members -> hosts.startJoining(node, members))
@@ -196,7 +204,7 @@ public final class MemberChanges implements AutoCloseable {
     return attempt.get().exceptionallyCompose(failure -> again(() -> untilDone(attempt), failure));
   }
 
-  /** Asks one member after the other until one has done what is asked. */
+  /** Sends the request through each other member in turn until one succeeds. */
   private <T> CompletionStage<T> throughOthers(
       String node, Function<String, CompletionStage<T>> request) {
     CompletionStage<T> asked = failed("there is no other member");
@@ -217,19 +225,22 @@ public final class MemberChanges implements AutoCloseable {
         .toList();
   }
 
-  /** Tells whether {@code node} has never been asked to leave, or has its vote again. */
+  /**
+   * Returns whether {@code node} is a full member: its removal has not begun, or it has rejoined as
+   * a voter.
+   */
   public boolean isSettled(String node) {
     return stage(node) == Stage.MEMBER;
   }
 
-  /** Tells whether all nodes are settled, and none is about to be asked to leave. */
+  /** Returns whether all nodes are full members and no removal is pending. */
   public synchronized boolean areOver() {
     return unwanted.isEmpty() && stages.keySet().stream().allMatch(this::isSettled);
   }
 
   /**
-   * Asks the others whether {@code node} is a member with a vote. If none answers, what they agreed
-   * on last counts.
+   * Asks the other members whether {@code node} is a voter. If none responds, a node whose removal
+   * was confirmed counts as a non-voter; otherwise the stage fails.
    */
   public CompletionStage<Boolean> hasVote(String node) {
     return throughOthers(node, membership::members)
@@ -248,7 +259,10 @@ public final class MemberChanges implements AutoCloseable {
     stages.put(node, stage);
   }
 
-  /** A member may have been told to stay while the others were asked for their answers. */
+  /**
+   * Marks the node as leaving, unless its removal was cancelled while the other members were being
+   * queried.
+   */
   private synchronized boolean beginsToLeave(String node) {
     if (stage(node) == Stage.MEMBER && !isUnwanted(node)) {
       return false;
@@ -265,7 +279,7 @@ public final class MemberChanges implements AutoCloseable {
     return closed;
   }
 
-  /** Carries a change out when all that were asked for before are over. */
+  /** Runs a change after all previously requested changes have finished. */
   private synchronized CompletableFuture<Void> inTurn(Supplier<CompletionStage<Void>> change) {
     CompletableFuture<Void> over =
         turn.handle((unused, unused2) -> null)
@@ -274,7 +288,7 @@ public final class MemberChanges implements AutoCloseable {
     return over;
   }
 
-  /** Goes on with {@code attempt} after a moment, unless the cluster is closed by now. */
+  /** Retries {@code attempt} after a short delay, unless the cluster has been closed. */
   private <T> CompletionStage<T> again(Supplier<CompletionStage<T>> attempt, Throwable failure) {
     return isClosed()
         ? CompletableFuture.failedFuture(failure)
@@ -289,7 +303,7 @@ public final class MemberChanges implements AutoCloseable {
     return CompletableFuture.failedFuture(new IOException(why));
   }
 
-  /** Gives up what is under way. */
+  /** Abandons the changes in progress. */
   @Override
   public void close() {
     synchronized (this) {

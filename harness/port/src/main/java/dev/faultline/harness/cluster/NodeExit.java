@@ -3,22 +3,22 @@ package dev.faultline.harness.cluster;
 import dev.faultline.checkers.About;
 
 /**
- * The end of a node that the harness did not ask for.
+ * An unexpected exit of a node.
  *
- * @param node its name
- * @param exitCode what it said; 128 and more stand for a signal
- * @param reason why, where that is known; else empty
- * @param about the promise that was broken, if a simulated node found one so, and what else that is
- *     about; else nothing
+ * @param node the node's name
+ * @param exitCode its exit code; 128 and above indicate a signal
+ * @param reason the reason, or empty if it is unknown
+ * @param about the violated invariant and its subject, if a simulated node detected a violation;
+ *     otherwise nothing
  */
 public record NodeExit(String node, int exitCode, String reason, About about) {
 
-  /** Creates one whose reason only the node's log may tell. */
+  /** Creates an exit whose reason is unknown, except perhaps from the node's log. */
   public NodeExit(String node, int exitCode) {
     this(node, exitCode, "");
   }
 
-  /** Creates one that no broken promise has to do with. */
+  /** Creates an exit that does not involve an invariant violation. */
   public NodeExit(String node, int exitCode, String reason) {
     this(node, exitCode, reason, About.NOTHING);
   }

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the nodes of a cluster how they stand, each system in its own way. Safe for use by several
- * threads; nothing blocks.
+ * Queries a cluster's nodes for their status, health, metrics, clocks and version, using the
+ * system's own probes. Thread-safe and non-blocking.
  */
 public final class NodeProbes implements AutoCloseable {
 
@@ -39,7 +39,7 @@ public final class NodeProbes implements AutoCloseable {
   /** A node that answers within this time is not paused, even if its process seems to be. */
   private static final Duration PAUSED_IF_SILENT_FOR = Duration.ofMillis(250);
 
-  /** Also a node that was just let go on after a pause has to answer by then. */
+  /** The timeout for setting a clock, which also allows for a node that was just resumed. */
   private static final Duration SET_WITHIN = Duration.ofSeconds(5);
 
   private static final int TRIES_OF_STARTING_NODES = 20;
@@ -49,16 +49,14 @@ public final class NodeProbes implements AutoCloseable {
   private final Map<String, InetSocketAddress> metrics;
   private final SystemUnderTest.@Nullable StatusProbe statusProbe;
 
-  /**
-   * For the metrics that nodes serve, and their clocks; there is none before the first question.
-   */
+  /** The client for the nodes' metrics and clock endpoints. Created on first use. */
   private @Nullable HttpClient http;
 
   /**
-   * Asks the nodes of {@code system}.
+   * Creates probes for the nodes of {@code system}.
    *
-   * @param clients where each node serves clients
-   * @param metrics where each node serves metrics, if it does
+   * @param clients each node's client address
+   * @param metrics each node's metrics address, if it serves metrics
    */
   public NodeProbes(
       SystemUnderTest system,
@@ -67,7 +65,7 @@ public final class NodeProbes implements AutoCloseable {
     this(system, clients, metrics, system.tellsStatus() ? system.statusProbe(clients) : null);
   }
 
-  /** Asks by {@code statusProbe} how nodes stand, in place of the system's own; see the other. */
+  /** Creates probes that use {@code statusProbe} instead of the system's own status probe. */
   public NodeProbes(
       SystemUnderTest system,
       Map<String, InetSocketAddress> clients,
@@ -84,7 +82,10 @@ public final class NodeProbes implements AutoCloseable {
     return status(node, TIMEOUT);
   }
 
-  /** Asks {@code node} how it stands; exceptionally without an answer within {@code timeout}. */
+  /**
+   * Queries the status of {@code node}. Completes exceptionally if there is no response within
+   * {@code timeout}.
+   */
   public CompletionStage<NodeStatus> status(String node, Duration timeout) {
     return statusProbe == null
         ? CompletableFuture.failedFuture(
@@ -94,8 +95,9 @@ public final class NodeProbes implements AutoCloseable {
   }
 
   /**
-   * Returns {@code condition}, but that {@code node} is paused only if it is silent too, where it
-   * can be asked: a connection alone is accepted for a paused process as well.
+   * Confirms an observed {@code condition}: if the system has a status probe, {@code node} counts
+   * as paused only if it also fails to respond. Connecting is not a sufficient test, because the
+   * kernel accepts connections for a paused process.
    */
   public CompletionStage<NodeCondition> believed(String node, NodeCondition condition) {
     return condition == NodeCondition.PAUSED && statusProbe != null
@@ -134,7 +136,10 @@ public final class NodeProbes implements AutoCloseable {
     return setClock(node, state.rate(), TRIES_OF_STARTING_NODES);
   }
 
-  /** A node that does not listen yet is starting; its clock is right then. */
+  /**
+   * Sets the clock rate, retrying while the node refuses connections because it is starting. A
+   * starting node already has the normal rate.
+   */
   private CompletionStage<Void> setClock(String node, double rate, int tries) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder().timeout(SET_WITHIN).POST(BodyPublishers.noBody());
@@ -145,7 +150,8 @@ public final class NodeProbes implements AutoCloseable {
           if (isStarting && rate == 1) {
             return CompletableFuture.completedFuture(null);
           }
-          // No constant has the executor: it would keep the pool of the first simulated run.
+          // The executor is not a constant, because it would retain the pool of the first simulated
+          // run.
           return isStarting && tries > 1
               ? CompletableFuture.supplyAsync(
                       () -> setClock(node, rate, tries - 1),

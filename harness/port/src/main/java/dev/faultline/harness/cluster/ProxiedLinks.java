@@ -23,22 +23,24 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The links of a cluster: a proxy for each directed pair of nodes, in an embedded server that is
- * driven through its HTTP API as a real Toxiproxy would be; and before them, for a system whose
- * nodes all know a peer by the same address, a SOCKS5 front for each node. Safe for use by several
- * threads.
+ * Cluster links with one proxy per directed pair of nodes. The proxies run in an embedded server
+ * that is controlled through its HTTP API, like a real Toxiproxy. If all of a system's nodes use
+ * the same address for a peer, each node also gets a SOCKS5 proxy in front of its link proxies.
+ * Thread-safe.
  *
- * <p>Proxies and fronts listen all the time, so it does no harm that the operating system chose
- * their ports.
+ * <p>All proxies keep listening for the cluster's lifetime, so it is safe to let the operating
+ * system choose their ports.
  */
 public final class ProxiedLinks implements ClusterLinks {
 
   /**
-   * Where nodes that dial through a front are told that their peers are. MCAST-TEST-NET of RFC
-   * 6676: no TCP connection can be made to a multicast address, so that nothing leaves this machine
-   * even if a node passes its front by. An address and no name, because nodes may look a name up
-   * (etcd 3.4.0 to 3.4.21 and 3.5.0 to 3.5.5 do, and end if there is none); and none of the
-   * loopback interface, for which Go's HTTP transport uses no proxy.
+   * The prefix of the placeholder peer addresses given to nodes that connect through a SOCKS5
+   * proxy. It is MCAST-TEST-NET (RFC 6676). TCP cannot connect to a multicast address, so no
+   * traffic leaves this machine even if a node bypasses its proxy.
+   *
+   * <p>Host names would not work, because nodes may resolve them: etcd 3.4.0 to 3.4.21 and 3.5.0 to
+   * 3.5.5 do, and exit if that fails. Nor would loopback addresses, for which Go's HTTP transport
+   * bypasses the proxy.
    */
   private static final String IMAGINED_HOSTS = "233.252.0.";
 
@@ -58,14 +60,17 @@ public final class ProxiedLinks implements ClusterLinks {
   }
 
   /**
-   * A port of every node, and the proxies before it.
+   * One peer port across all nodes, and the proxies in front of it.
    *
-   * @param nodes where each node listens
-   * @param proxies where the proxy of each link does
+   * @param nodes each node's listen address
+   * @param proxies the listen address of each link's proxy
    */
   private record Port(Map<String, InetSocketAddress> nodes, Map<Link, InetSocketAddress> proxies) {
 
-    /** Returns where {@code from} is to dial {@code to}; a node dials itself without a proxy. */
+    /**
+     * Returns the address at which {@code from} must connect to {@code to}. A node connects to
+     * itself without a proxy.
+     */
     InetSocketAddress dialled(String from, String to) {
       InetSocketAddress address = from.equals(to) ? nodes.get(to) : proxies.get(new Link(from, to));
       if (address == null) {
@@ -76,14 +81,13 @@ public final class ProxiedLinks implements ClusterLinks {
   }
 
   /**
-   * Brings up a proxy for each link.
+   * Starts a proxy for each link.
    *
-   * @param system says how its nodes find their peers
-   * @param peers where each node listens for its peers, as seen from here
-   * @param morePorts the numbers of further ports at which it does, by the port's name and the
-   *     node's
-   * @param host the local address on which proxies and fronts listen; the nodes must reach it
-   * @param seed what the random moments of stalls and resets come from
+   * @param system determines how nodes address their peers
+   * @param peers each node's peer address, as seen from the harness
+   * @param morePorts the numbers of additional peer ports, by port name and then by node name
+   * @param host the local address on which all proxies listen; the nodes must be able to reach it
+   * @param seed the seed for the timing of stalls and resets
    */
   public static ProxiedLinks create(
       SystemUnderTest system,
@@ -116,7 +120,7 @@ public final class ProxiedLinks implements ClusterLinks {
     }
   }
 
-  /** Nodes that have further ports all listen on this machine. */
+  /** Returns the nodes' common host. Nodes with additional ports all listen on this machine. */
   private static InetAddress host(Map<String, InetSocketAddress> peers) {
     return peers.values().iterator().next().getAddress();
   }
@@ -133,7 +137,8 @@ public final class ProxiedLinks implements ClusterLinks {
           upstreams.put(new Link(from, to), address);
         }
         if (!from.equals(to) && routing == PeerRouting.NAMES) {
-          // A name stands for an address alone, so a proxy has the port of the node behind it.
+          // A host name maps only to an address, so the proxy must use the same port as the node
+          // behind it.
           InetAddress host = InetAddresses.forString(PeerNames.address(names, from, to));
           listening.put(new Link(from, to), new InetSocketAddress(host, address.getPort()));
         }
@@ -163,7 +168,10 @@ public final class ProxiedLinks implements ClusterLinks {
     return ports.getFirst().nodes();
   }
 
-  /** A node's own address leads to itself: some systems look themselves up. */
+  /**
+   * Maps a SOCKS5 destination requested by {@code from} to a link proxy. A node's own address maps
+   * to the node itself, because some systems connect to themselves.
+   */
   private Optional<InetSocketAddress> route(String from, InetSocketAddress destination) {
     if (routing == PeerRouting.SOCKS) {
       return peers().keySet().stream()
@@ -180,10 +188,13 @@ public final class ProxiedLinks implements ClusterLinks {
         .or(() -> beside(destination));
   }
 
-  /** Java sends all connections through the front, also those that are none to a peer's port. */
+  /**
+   * Passes through a destination that is not a peer port. The JVM sends all connections through the
+   * SOCKS5 proxy, not only those to peers.
+   */
   private static Optional<InetSocketAddress> beside(InetSocketAddress destination) {
     return Optional.of(destination.getHostString())
-        .filter(InetAddresses::isInetAddress) // Java looks names up itself.
+        .filter(InetAddresses::isInetAddress) // The JVM resolves host names itself.
         .map(host -> new InetSocketAddress(InetAddresses.forString(host), destination.getPort()));
   }
 
@@ -219,7 +230,10 @@ public final class ProxiedLinks implements ClusterLinks {
         ports.getFirst().dialled(link.from(), link.to()), payloadBytes, PROBE_TIMEOUT);
   }
 
-  /** A request and its answer over the connections of one proxy may belong to two links. */
+  /**
+   * With two-way routing, a probe's request and response use one proxy but belong to two different
+   * links.
+   */
   @Override
   public Set<Link> probePath(Link link) {
     return routing.isTwoWay() ? new LinkedHashSet<>(List.of(link, link.reverse())) : Set.of(link);

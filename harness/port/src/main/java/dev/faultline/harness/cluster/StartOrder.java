@@ -9,25 +9,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts nodes, each as soon as those that it {@linkplain ClusterNode#startsAfter waits for} are
- * far enough. Nodes that wait for none start together.
+ * Starts nodes in dependency order, each as soon as the nodes that it {@linkplain
+ * ClusterNode#startsAfter depends on} have reached the required milestones. Nodes without
+ * dependencies start concurrently.
  */
 record StartOrder(Nodes nodes) {
 
   private static final long LOOK_AGAIN_MILLIS = 100;
 
-  /** The nodes as they are started and asked. */
+  /** Starts nodes and queries their progress. */
   interface Nodes {
 
     CompletionStage<Void> start(String node);
 
-    /** See {@link ClusterNode#hasReached}; fails if it is no use to ask again. */
+    /** See {@link ClusterNode#hasReached}. Fails if the milestone will never be reached. */
     CompletionStage<Boolean> hasReached(String node, Milestone milestone);
   }
 
   /**
-   * Starts {@code all}, none of which waits for itself. Completes when every one runs; fails as
-   * soon as one could not be started.
+   * Starts {@code all}, whose dependencies must be acyclic. Completes when every node is running,
+   * and fails as soon as one cannot be started.
    */
   CompletionStage<Void> startAll(Map<String, ? extends ClusterNode> all) {
     Map<String, CompletableFuture<String>> starts = new LinkedHashMap<>();
@@ -46,7 +47,7 @@ record StartOrder(Nodes nodes) {
               .handle((unused2, failure) ->
                   failure == null
                       ? start.complete(name)
-                      : whole.completeExceptionally(failure)); // Others would wait for ever.
+                      : whole.completeExceptionally(failure)); // Its dependents would wait forever.
     });
     var unused =
         CompletableFuture.allOf(starts.values().toArray(CompletableFuture<?>[]::new))
@@ -54,7 +55,7 @@ record StartOrder(Nodes nodes) {
     return whole.thenAccept(unused2 -> {});
   }
 
-  /** Completes with {@code node} once it is that far. */
+  /** Polls until {@code node} has reached the milestone, and completes with its name. */
   private CompletionStage<String> until(String node, Milestone milestone) {
     return nodes
         .hasReached(node, milestone)

@@ -35,13 +35,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of nodes that run outside this JVM, as processes or containers, with a thread for each
- * of them. Acts on different nodes go on side by side, those on one node one after the other. Safe
- * for use by several threads.
+ * A cluster of processes or containers, with one control thread per node. Actions on different
+ * nodes run concurrently, and actions on the same node run in order. Thread-safe.
  *
- * <p>The threads are platform threads that live as long as the cluster: on Linux a child process is
- * told of the death of the <em>thread</em> that started it, so that thread must not end before its
- * time.
+ * <p>The threads are platform threads that live as long as the cluster. On Linux, a child process
+ * receives its parent-death signal when the <em>thread</em> that started it exits, so that thread
+ * must not exit early.
  */
 public final class ThreadedCluster implements ManagedCluster {
 
@@ -55,18 +54,18 @@ public final class ThreadedCluster implements ManagedCluster {
   private final Map<String, NodeAddresses> told;
   private final @Nullable MemberChanges members;
 
-  /** Why each node may end by itself just now, by its name. */
+  /** The faults that currently allow each node to exit on its own, by node name. */
   private final Map<String, Set<String>> excuses = new ConcurrentHashMap<>();
 
   private volatile boolean ended;
   private boolean gone;
 
   /**
-   * Makes a cluster of {@code nodes}, none of which runs yet.
+   * Creates a cluster of {@code nodes}, none of which is running yet.
    *
    * @param links closed with the cluster, as is {@code infrastructure}
    * @param nodes each node of the layout
-   * @param told what each node is told of itself and the others
+   * @param told the addresses with which each node is configured
    */
   public ThreadedCluster(
       ClusterKind kind,
@@ -119,9 +118,9 @@ public final class ThreadedCluster implements ManagedCluster {
       return act(
           node,
           one -> {
-            if (!ended) { // Else nothing would end it again.
+            if (!ended) { // After close, nothing would stop the node again.
               one.join(all);
-              one.resume(); // One that was stopped as it was to leave may be needed to agree.
+              one.resume(); // A node paused during its removal may be needed for a quorum.
             }
           });
     }
@@ -267,13 +266,18 @@ public final class ThreadedCluster implements ManagedCluster {
                     : CompletableFuture.completedFuture(NodeCondition.ABSENT));
   }
 
-  /** That a node is paused is believed if it is silent too. */
+  /**
+   * Returns the condition of the node's process. It counts as paused only if it is also
+   * unresponsive.
+   */
   private CompletionStage<NodeCondition> conditionOfProcess(String node) {
     return ask(node, ClusterNode::condition)
         .thenCompose(condition -> probes.believed(node, condition));
   }
 
-  /** Only members are asked: etcd 3.4 panics at the question when it has just been removed. */
+  /**
+   * Queries only full members, because etcd 3.4 panics on a status request right after its removal.
+   */
   @Override
   public CompletionStage<NodeStatus> status(String node) {
     return members == null || members.isSettled(node)
@@ -281,7 +285,10 @@ public final class ThreadedCluster implements ManagedCluster {
         : CompletableFuture.failedFuture(new IOException(node + " is no member"));
   }
 
-  /** Each node's thread keeps its excuses. */
+  /**
+   * Updates the set of faults that allow the node to exit. Each set is confined to its node's
+   * thread.
+   */
   @Override
   public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
     return act(
@@ -360,7 +367,10 @@ public final class ThreadedCluster implements ManagedCluster {
         .thenAccept(unused -> {});
   }
 
-  /** Nothing may end a thread that is a process's parent: the process would die with it. */
+  /**
+   * Runs {@code question} on the node's thread. Catches every throwable, because the node's process
+   * would die with that thread.
+   */
   @SuppressWarnings("CatchThrowable")
   private <T> CompletableFuture<T> ask(String name, Question<T> question) {
     ClusterNode node = nodes.get(name);
@@ -387,7 +397,8 @@ public final class ThreadedCluster implements ManagedCluster {
   /**
    * {@inheritDoc}
    *
-   * <p>What one attempt has left is tried again by the next, without asking nodes to end in order.
+   * <p>After a failure, the next call retries the removal of what is left, but skips the graceful
+   * shutdown.
    */
   @Override
   public synchronized void close() throws IOException {
@@ -411,7 +422,7 @@ public final class ThreadedCluster implements ManagedCluster {
           .orTimeout(infrastructure.endWithin().toSeconds(), TimeUnit.SECONDS)
           .join();
     } catch (CompletionException unused) {
-      // The infrastructure takes away what is left, or says that it cannot.
+      // Closing the infrastructure removes the remaining nodes, or reports that it cannot.
     }
     threads.values().forEach(ExecutorService::shutdown);
     probes.close();

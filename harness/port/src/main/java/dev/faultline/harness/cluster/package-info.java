@@ -1,19 +1,20 @@
 /**
- * What every kind of cluster has in common: how it is asked for, and what the rest of the harness
- * sees of it.
+ * The parts that all kinds of cluster share: their configuration, and their interface to the rest
+ * of the harness.
  *
- * <p>The nemesis sees a {@link dev.faultline.nemeses.Cluster}; a run sees a {@link
- * dev.faultline.harness.cluster.ManagedCluster}, which also tells addresses and has to be closed.
- * Processes and containers are both driven by a {@link
- * dev.faultline.harness.cluster.ThreadedCluster}: a kind of them brings a {@link
- * dev.faultline.harness.cluster.ClusterNode} for each node, and a {@link
- * dev.faultline.harness.cluster.ClusterInfrastructure} for all.
+ * <p>The nemesis uses a {@link dev.faultline.nemeses.Cluster}. A run uses a {@link
+ * dev.faultline.harness.cluster.ManagedCluster}, which also provides addresses and must be closed.
+ * Clusters of processes and of containers are both implemented by {@link
+ * dev.faultline.harness.cluster.ThreadedCluster}. Each kind supplies one {@link
+ * dev.faultline.harness.cluster.ClusterNode} per node, and a shared {@link
+ * dev.faultline.harness.cluster.ClusterInfrastructure}.
  *
- * <p>What can be done to a cluster follows from its {@linkplain
- * dev.faultline.harness.cluster.ClusterKind kind} and from what stands in its {@linkplain
- * dev.faultline.harness.cluster.LinkBackend links}, and is known before anything is started.
+ * <p>The faults that a cluster supports depend on its {@linkplain
+ * dev.faultline.harness.cluster.ClusterKind kind} and its {@linkplain
+ * dev.faultline.harness.cluster.LinkBackend link backend}, and are known before anything is
+ * started.
  *
- * <p>{@code ThreadedClusterTest} and {@code NodeProbesTest} hold it.
+ * <p>Tested by {@code ThreadedClusterTest} and {@code NodeProbesTest}.
  */
 @NullMarked
 package dev.faultline.harness.cluster;

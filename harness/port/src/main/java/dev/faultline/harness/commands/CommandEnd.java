@@ -1,14 +1,15 @@
 package dev.faultline.harness.commands;
 
 /**
- * What became of a test command.
+ * The result of a test command.
  *
- * @param exitCode 0 if all was well; for one that a signal ended, 128 and the signal's number
- * @param output what it printed to either stream, or the last {@value #MOST_OUTPUT} characters
+ * @param exitCode 0 on success; 128 plus the signal number if a signal killed it
+ * @param output its combined standard output and error, truncated to the last {@value #MOST_OUTPUT}
+ *     characters
  */
 public record CommandEnd(int exitCode, String output) {
 
-  /** How much of a command's output is kept. */
+  /** The maximum number of output characters that are kept. */
   public static final int MOST_OUTPUT = 16_384;
 
   public CommandEnd {

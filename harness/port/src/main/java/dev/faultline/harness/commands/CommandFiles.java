@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A folder of test commands on this machine, those of one template or a folder for each template,
- * and what they leave beside the nodes' logs. What a command prints is kept unless all was well.
- * Not thread-safe.
+ * A local directory of test commands, and their output files in the run's log directory. The
+ * directory contains either the commands of one template or one subdirectory per template. A
+ * command's output is kept only if it fails. Not thread-safe.
  */
 public final class CommandFiles {
 
-  /** The name of the place, and of its directory among the logs. */
+  /** The name of this command location, and of its subdirectory in the log directory. */
   public static final String NAME = "commands";
 
   private final Path folder;
@@ -34,10 +34,10 @@ public final class CommandFiles {
   private int runs;
 
   /**
-   * Makes one.
+   * Creates an instance for the commands in {@code folder}.
    *
-   * @param told variables for all commands
-   * @param logs the directory with one for each program
+   * @param told the environment variables for all commands
+   * @param logs the log directory, which has one subdirectory per program
    */
   public CommandFiles(Path folder, Map<String, String> told, Path logs) {
     this.folder = folder.toAbsolutePath();
@@ -45,7 +45,7 @@ public final class CommandFiles {
     this.output = ProgramOutput.of(logs.toAbsolutePath(), NAME);
   }
 
-  /** Returns what tells commands where the nodes are. */
+  /** Returns the environment variables that give commands the nodes' names and client addresses. */
   public static Map<String, String> addresses(Map<String, ClientEndpoint> clientEndpoints) {
     Map<String, String> nodes = new LinkedHashMap<>();
     clientEndpoints.forEach((node, endpoint) -> {
@@ -99,21 +99,21 @@ public final class CommandFiles {
     return files;
   }
 
-  /** Returns the folder in which a command works, and lies. */
+  /** Returns the directory that contains a command, which is also its working directory. */
   public Path folder(TestCommand command) {
     return folder.resolve(command.template());
   }
 
-  /** Returns the files in which commands tell what they saw. */
+  /** Returns the files through which commands report assertions and histories. */
   public ProgramOutput output() {
     return output;
   }
 
   /**
-   * Returns the variables of a command.
+   * Returns the environment variables of a command.
    *
-   * @param seenAt where it finds the directory of {@link #output}
-   * @param more those that are its own
+   * @param seenAt the directory of {@link #output} as the command sees it
+   * @param more variables specific to this command
    */
   public Map<String, String> variables(String seenAt, Map<String, String> more) {
     Map<String, String> all = new LinkedHashMap<>(told);
@@ -122,13 +122,16 @@ public final class CommandFiles {
     return all;
   }
 
-  /** Returns a file for what a command is about to print; its directory is there. */
+  /** Returns the path of a new log file for a command's output, after creating its directory. */
   public Path newLog(TestCommand command) throws IOException {
     output.create(/* withHistories= */ true);
     return output.directory().resolve(command.file() + "-" + ++runs + ".log");
   }
 
-  /** Returns how a command ended that has printed into {@code log}. */
+  /**
+   * Returns the result of a command whose output is in {@code log}. Deletes the log if the command
+   * succeeded.
+   */
   public static CommandEnd end(int exitCode, Path log) {
     try {
       String tail = tail(log);

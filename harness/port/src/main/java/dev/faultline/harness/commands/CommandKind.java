@@ -3,21 +3,26 @@ package dev.faultline.harness.commands;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** When a test command runs. Its file's name begins with the {@linkplain #prefix prefix}. */
+/**
+ * The kind of a test command, which determines when it runs. It is selected by the {@linkplain
+ * #prefix prefix} of the command's file name.
+ */
 public enum CommandKind {
-  /** Once, before all others and without faults; of several, one is drawn. */
+  /**
+   * Runs once, before all others and without faults. If there are several, one is chosen at random.
+   */
   FIRST("first_"),
-  /** Under faults, any number at once, also several of the same. */
+  /** Runs during faults, with any number in parallel, including copies of the same command. */
   PARALLEL_DRIVER("parallel_driver_"),
-  /** Under faults, never beside another driver. */
+  /** Runs during faults, but never concurrently with another driver. */
   SERIAL_DRIVER("serial_driver_"),
-  /** Under faults, as the only driver of its run. */
+  /** Runs during faults, as the only driver of its run. */
   SINGLETON_DRIVER("singleton_driver_"),
-  /** Under faults, beside all others. */
+  /** Runs during faults, concurrently with any other command. */
   ANYTIME("anytime_"),
-  /** After faults and drivers were ended: has the system recovered? */
+  /** Runs after faults and drivers have been stopped, to check that the system recovers. */
   EVENTUALLY("eventually_"),
-  /** Without faults, once all drivers have ended by themselves. */
+  /** Runs without faults, after all drivers have finished on their own. */
   FINALLY("finally_");
 
   private final String prefix;
@@ -26,19 +31,19 @@ public enum CommandKind {
     this.prefix = prefix;
   }
 
-  /** Returns the beginning of the names of such commands, such as {@code parallel_driver_}. */
+  /** Returns the file name prefix of this kind, such as {@code parallel_driver_}. */
   public String prefix() {
     return prefix;
   }
 
-  /** Returns the kind of the command in {@code file}; empty if that is no test command. */
+  /** Returns the kind for the file name {@code file}, or empty if it is not a test command. */
   public static Optional<CommandKind> of(String file) {
     return Arrays.stream(values())
         .filter(kind -> file.startsWith(kind.prefix) && file.length() > kind.prefix.length())
         .findFirst();
   }
 
-  /** Tells whether such commands make the load of a run. */
+  /** Returns whether commands of this kind are drivers, which generate a run's load. */
   public boolean isDriver() {
     return this == PARALLEL_DRIVER || this == SERIAL_DRIVER || this == SINGLETON_DRIVER;
   }

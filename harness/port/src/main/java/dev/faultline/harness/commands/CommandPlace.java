@@ -5,27 +5,25 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A place with test commands, such as a folder on this machine or a container. Safe for use by
- * several threads; nothing blocks.
+ * A location that contains and runs test commands, such as a local directory or a container.
+ * Thread-safe and non-blocking.
  *
- * <p>A place tells its commands by variables what only it knows: where the nodes are, and the
- * {@linkplain dev.faultline.harness.system.ProgramOutput files} that Faultline reads.
+ * <p>It passes location-specific settings to its commands as environment variables: the nodes'
+ * addresses, and the {@linkplain dev.faultline.harness.system.ProgramOutput files} that Faultline
+ * reads.
  */
 public interface CommandPlace {
 
-  /** Returns its name, such as that of the container; other places of the run have other names. */
+  /** Returns a name that is unique within the run, such as the container's name. */
   String name();
 
-  /**
-   * Looks for its commands; completes with them in an order that is the same in each run, on any
-   * thread.
-   */
+  /** Lists the commands, in the same order in every run. May complete on any thread. */
   CompletionStage<List<TestCommand>> list();
 
   /**
-   * Starts {@code command}, which is one of its own.
+   * Starts {@code command}, which must be one of this location's commands.
    *
-   * @param environment variables for this command beside those of the place
+   * @param environment additional environment variables for this command
    */
   RunningCommand start(TestCommand command, Map<String, String> environment);
 }

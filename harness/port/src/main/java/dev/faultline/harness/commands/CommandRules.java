@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Says which test commands may start now: who may run beside whom, and in which part of a run. It
- * starts nothing and knows neither time nor chance. Not thread-safe.
+ * Determines which test commands may start, given the stage of the run and the commands that are
+ * running. It starts nothing itself, and uses neither time nor randomness. Not thread-safe.
  */
 public final class CommandRules {
 
-  /** The parts of a run, in order. Either of the last two ends it. */
+  /** The stages of a run, in order. A run ends in one of the last two. */
   public enum Stage {
-    /** The system is ready, and nothing is broken. */
+    /** The system is ready, and no faults have been injected. */
     BEGINNING,
-    /** Faults and drivers are at work. */
+    /** Faults are injected and drivers run. */
     DRIVING,
-    /** What drivers have begun ends by itself; nothing new begins. */
+    /** Running commands are allowed to finish, and no new ones start. */
     ENDING,
-    /** Nothing is broken, and the drivers were ended. */
+    /** All faults are healed, and the drivers were stopped. */
     AFTER_FAULTS,
-    /** Nothing is broken, and the drivers have ended by themselves. */
+    /** All faults are healed, and the drivers finished on their own. */
     AFTER_DRIVERS
   }
 
@@ -30,12 +30,12 @@ public final class CommandRules {
   private final Set<TestCommand> begun = new HashSet<>();
   private Stage stage = Stage.BEGINNING;
 
-  /** Makes the rules for {@code commands} of one template, none of which runs. */
+  /** Creates the rules for the {@code commands} of one template, none of which is running. */
   public CommandRules(List<TestCommand> commands) {
     this.commands = List.copyOf(commands);
   }
 
-  /** Goes on to a later part of the run. What runs goes on, too. */
+  /** Advances to a later stage. Running commands are not affected. */
   public void enter(Stage next) {
     if (next.compareTo(stage) < 0) {
       throw new IllegalArgumentException("stage " + next + " cannot follow stage " + stage);
@@ -74,12 +74,12 @@ public final class CommandRules {
     return begun.stream().noneMatch(other -> other.kind() == kind);
   }
 
-  /** Tells whether a driver runs. */
+  /** Returns whether a driver is running. */
   public boolean isDriven() {
     return running.stream().anyMatch(other -> other.kind().isDriver());
   }
 
-  /** Takes notice that {@code command} begins, which is {@link #startable}. */
+  /** Records that {@code command} has started. It must be {@link #startable}. */
   public void began(TestCommand command) {
     if (!mayStart(command)) {
       throw new IllegalArgumentException(command + " must not start now");
@@ -88,7 +88,7 @@ public final class CommandRules {
     running.add(command);
   }
 
-  /** Takes notice that {@code command} has ended, of which several may run. */
+  /** Records that one running instance of {@code command} has ended. */
   public void ended(TestCommand command) {
     running.remove(command);
   }

@@ -18,33 +18,34 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the test commands of one template, as its rules allow. What runs when, and how many at once,
- * is drawn by chance. Owned by the thread of its scheduler.
+ * Schedules and runs the test commands of one template, within the rules for their kinds. The
+ * choice of commands, their timing and their concurrency are random. Confined to its scheduler's
+ * thread.
  */
 public final class Composer {
 
   private static final int MOST_AT_ONCE = 6;
   private static final long LONGEST_PAUSE_NANOS = 200_000_000;
 
-  /** Told of what happens, on the scheduler. */
+  /** A listener for command executions, called on the scheduler. */
   public interface Log {
 
     /**
-     * A command begins.
+     * Reports that a command is starting.
      *
-     * @param slot the lowest number from 0 that no other running command has
+     * @param slot the lowest non-negative number that no other running command uses
      */
     void began(int slot, CommandPlace place, TestCommand command);
 
     /**
-     * It has ended.
+     * Reports that a command has ended.
      *
-     * @param end how; null if Faultline ended it, or it could not be run
-     * @param why why there is no such end; empty if there is one
+     * @param end its result; null if Faultline stopped it or it could not be run
+     * @param why the reason that there is no result; empty if there is one
      */
     void ended(int slot, TestCommand command, @Nullable CommandEnd end, String why);
 
-    /** A command that should have run at the end did not. */
+    /** Reports that a command that should have run at the end of the run was skipped. */
     void missed(TestCommand command, String why);
   }
 
@@ -64,9 +65,9 @@ public final class Composer {
   private boolean isOver;
 
   /**
-   * Makes one for commands of the same template.
+   * Creates a composer for the commands of one template.
    *
-   * @param places where each command is
+   * @param places the locations that contain each command
    */
   Composer(
       Map<TestCommand, List<CommandPlace>> places,
@@ -89,8 +90,9 @@ public final class Composer {
   }
 
   /**
-   * Looks for the commands in {@code places}, and draws a template; completes on the scheduler.
-   * Fails with an {@link EnvironmentException} if there is none that makes a load.
+   * Lists the commands in {@code places} and picks a template at random. Completes on the
+   * scheduler. Fails with an {@link EnvironmentException} if no template has a command that
+   * generates load.
    */
   public static CompletionStage<Composer> of(
       List<CommandPlace> places, Scheduler scheduler, RandomGenerator random, Log log) {
@@ -130,13 +132,15 @@ public final class Composer {
         scheduler::post);
   }
 
-  /** Runs one of the commands that come before all others; completes when it has ended. */
+  /** Runs one of the {@code first_} commands, if there are any. Completes when it has ended. */
   public CompletionStage<@Nullable Void> prepare() {
     startOne();
     return idle();
   }
 
-  /** Begins the drivers, and goes on until {@link #end}. Faults may begin now. */
+  /**
+   * Starts running drivers, and continues until {@link #end}. Faults may be injected from now on.
+   */
   public void drive() {
     rules.enter(Stage.DRIVING);
     driveOn();
@@ -152,10 +156,10 @@ public final class Composer {
   }
 
   /**
-   * Ends the drivers, or waits until they end by themselves, if commands are to run after that.
-   * Nothing must be broken any more.
+   * Stops the drivers or, if {@code finally_} commands are to follow, waits for them to finish on
+   * their own. All faults must have been healed.
    *
-   * @param patienceNanos how long drivers may take to end by themselves
+   * @param patienceNanos how long to wait for drivers to finish
    */
   public CompletionStage<@Nullable Void> end(long patienceNanos) {
     if (!driversEndThemselves) {
@@ -187,12 +191,12 @@ public final class Composer {
     return idle();
   }
 
-  /** Runs the commands that end a run, one after the other; completes when none is left. */
+  /** Runs the final commands of a run sequentially. Completes when none is left. */
   public CompletionStage<@Nullable Void> conclude() {
     return startOne() ? idle().thenCompose(unused -> conclude()) : idle();
   }
 
-  /** Ends everything, and starts nothing any more. */
+  /** Stops all running commands, and starts no more. */
   public void cancel() {
     isOver = true;
     cancelRunning();
@@ -215,7 +219,7 @@ public final class Composer {
     return idle;
   }
 
-  /** Starts a command that may start now; returns false if there is none. */
+  /** Starts a randomly chosen eligible command; returns false if there is none. */
   private boolean startOne() {
     List<TestCommand> startable = isOver ? List.of() : rules.startable();
     if (startable.isEmpty()) {

@@ -2,15 +2,19 @@ package dev.faultline.harness.commands;
 
 import java.util.concurrent.CompletionStage;
 
-/** A test command that was started. Safe for use by several threads; nothing blocks. */
+/** A handle to a started test command. Thread-safe and non-blocking. */
 public interface RunningCommand {
 
   /**
-   * Completes when the command has ended, on any thread; exceptionally if it could not be run, such
-   * as when its place is gone. That says nothing of the system.
+   * Completes, on any thread, when the command has exited. Completes exceptionally if it could not
+   * be run, for example because its container is gone. That is not a failure of the system under
+   * test.
    */
   CompletionStage<CommandEnd> end();
 
-  /** Ends the command with all that it has started, if it still runs. {@link #end} completes. */
+  /**
+   * Kills the command and all processes that it started, if it is still running. {@link #end} then
+   * completes.
+   */
   void cancel();
 }

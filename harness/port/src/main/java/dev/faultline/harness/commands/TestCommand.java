@@ -3,15 +3,15 @@ package dev.faultline.harness.commands;
 import java.util.Optional;
 
 /**
- * A test command.
+ * An executable test command.
  *
- * @param template the folder that it lies in; commands of one template belong together, in whatever
- *     places they are
- * @param file the name of its file, such as {@code parallel_driver_transfers.sh}
+ * @param template the name of its directory. Commands with the same template form one test, even if
+ *     they are in different locations
+ * @param file its file name, such as {@code parallel_driver_transfers.sh}
  */
 public record TestCommand(String template, CommandKind kind, String file) {
 
-  /** Returns the command in {@code file}; empty if its name is not that of a test command. */
+  /** Returns the command for {@code file}, or empty if the name is not that of a test command. */
   public static Optional<TestCommand> of(String template, String file) {
     return CommandKind.of(file).map(kind -> new TestCommand(template, kind, file));
   }

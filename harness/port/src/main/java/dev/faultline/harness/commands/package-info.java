@@ -1,11 +1,11 @@
 /**
- * Test commands: executables that use a system, look at it or check it, and tell by their exit code
- * whether a promise was kept.
+ * Test commands: executables that exercise, observe or check a system, and report through their
+ * exit code whether its guarantees held.
  *
- * <p><b>Design.</b> A {@link dev.faultline.harness.commands.CommandPlace} knows which commands
- * there are and runs one of them: a folder on this machine, or a container. The first word of a
- * command's name ({@link dev.faultline.harness.commands.CommandKind}) says when it may run. A place
- * decides nothing of that.
+ * <p>A {@link dev.faultline.harness.commands.CommandPlace} lists and runs the commands in one
+ * location, such as a local directory or a container. It does not decide when they run. That
+ * depends on the prefix of a command's file name ({@link
+ * dev.faultline.harness.commands.CommandKind}).
  */
 @NullMarked
 package dev.faultline.harness.commands;

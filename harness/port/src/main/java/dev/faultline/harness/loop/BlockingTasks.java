@@ -8,15 +8,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Does what may block apart from a scheduler, and comes back to it with the result: every stage
- * that is returned completes as a task of the scheduler. In virtual time, where nothing blocks, the
- * executor can be {@code Runnable::run}.
+ * Runs blocking work outside a scheduler's thread, and completes each returned stage as a task of
+ * the scheduler. In virtual time, where nothing blocks, the executor can be {@code Runnable::run}.
  *
- * @param executor runs what may block
+ * @param executor runs the blocking work
  */
 public record BlockingTasks(Scheduler scheduler, Executor executor) {
 
-  /** Closes something; may block. */
+  /** Closes a resource; may block. */
   @FunctionalInterface
   public interface Closing<R> {
 
@@ -24,7 +23,7 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
     void close(R resource) throws Exception;
   }
 
-  /** Does {@code task}; completes with what it returns or throws. */
+  /** Runs {@code task} on the executor, and completes with its result or exception. */
   public <T> CompletionStage<T> call(Callable<T> task) {
     return CompletableFuture.supplyAsync(
             () -> {
@@ -41,8 +40,9 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
   }
 
   /**
-   * Opens something, uses it on the scheduler, and closes it however that ended. Completes as
-   * {@code use} does, after the closing; exceptionally if opening or closing failed.
+   * An asynchronous try-with-resources: opens a resource, uses it on the scheduler, and always
+   * closes it. After closing, completes with the result of {@code use}, or exceptionally if opening
+   * or closing failed.
    */
   public <R, T> CompletionStage<T> using(
       Callable<R> open, Function<R, CompletionStage<T>> use, Closing<R> closing) {

@@ -13,15 +13,15 @@ import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * The loop in real time: one platform thread, which is not a virtual one because those are not
- * time-sliced, and two busy ones would stall every timer on a small machine.
+ * A real-time event loop on one platform thread. It does not use a virtual thread because those are
+ * not time-sliced: on a small machine, two busy ones would stall every timer.
  *
- * <p>What was posted runs before any timer that is due, however late the loop is. So after a pause
- * of the whole process, an answer that had arrived in time is still taken before its deadline.
+ * <p>Posted tasks run before any due timer, however late the loop is. After a pause of the whole
+ * process, a response that arrived in time is therefore still handled before its timeout.
  *
- * <p>The loop watches itself. A heartbeat every ten milliseconds and every other timer tells how
- * late the loop was; see {@link #lateness()}. A task that throws does not end the loop: what it
- * threw goes to the handler given at the start.
+ * <p>The loop measures how late each timer fires, including a heartbeat every ten milliseconds; see
+ * {@link #lateness()}. An exception in a task does not stop the loop, and is passed to the handler
+ * given at startup.
  */
 public final class RealScheduler implements Scheduler, AutoCloseable {
 
@@ -32,7 +32,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   private final Queue<Runnable> posted = new ConcurrentLinkedQueue<>();
   private final TimerHeap timers = new TimerHeap();
 
-  /** By how much timers ran late, in nanoseconds; written by the loop, read by any thread. */
+  /** How late timers fired, in nanoseconds. Written by the loop, read by any thread. */
   private volatile Histogram lateness = nothingLate();
 
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -46,10 +46,10 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
-   * Starts a loop; its time begins now.
+   * Starts a loop whose clock begins at zero now.
    *
    * @param name the name of its thread
-   * @param defects is called on the loop with everything that a task throws
+   * @param defects called on the loop with every exception that a task throws
    */
   public static RealScheduler start(String name, Consumer<Throwable> defects) {
     RealScheduler scheduler = new RealScheduler(name, defects);
@@ -66,7 +66,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   /**
    * {@inheritDoc}
    *
-   * @throws IllegalStateException if the loop does not run this call
+   * @throws IllegalStateException if not called on the loop's thread
    */
   @Override
   public Timer at(long timeNanos, Runnable task) {
@@ -85,12 +85,12 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Tells whether the calling thread is the loop. */
+  /** Returns whether the calling thread is the loop's thread. */
   public boolean isLoopThread() {
     return Thread.currentThread() == thread;
   }
 
-  /** Begins to look anew at how late the loop is. Safe from any thread. */
+  /** Resets the lateness statistics. Safe from any thread. */
   public void forgetLateness() {
     lateness = nothingLate();
   }
@@ -99,7 +99,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     return new AtomicHistogram(LATEST_NANOS, 2);
   }
 
-  /** Returns how late the loop has been so far, or since that was forgotten. */
+  /** Returns the lateness statistics since the start or the last reset. */
   public LoopLateness lateness() {
     Histogram soFar = lateness.copy();
     return new LoopLateness(
@@ -107,8 +107,8 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
-   * Ends the loop after the task that it is running; tasks that wait are dropped. Waits for the
-   * thread to end unless that is the caller. Idempotent.
+   * Stops the loop after its current task, and discards pending tasks. Waits for the loop's thread
+   * to exit, unless called on that thread. Idempotent.
    */
   @Override
   public void close() {
@@ -123,8 +123,8 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   private void loop() {
     beat();
     while (!closed.get()) {
-      // The order of these three lines is the promise that posts come before timers: what had been
-      // posted by this time is run before any timer that was due by this time.
+      // The order of these three lines guarantees that posts precede timers: every task posted
+      // before "now" runs before any timer that was due by then.
       long now = nowNanos();
       boolean worked = runPosted();
       worked |= runTimersDue(now);
@@ -134,7 +134,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Runs what was posted until now; what that posts waits until the timers were looked at. */
+  /** Runs the tasks posted so far. Tasks that they post wait until the timers have been checked. */
   private boolean runPosted() {
     List<Runnable> tasks = new ArrayList<>();
     for (Runnable task; (task = posted.poll()) != null; ) {
@@ -169,7 +169,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     asleep = false;
   }
 
-  // The run must go on after any error of a task: there are faults to heal.
+  // The run must continue after any error in a task, because active faults still have to be healed.
   @SuppressWarnings("CatchThrowable")
   private void run(Runnable task) {
     try {
@@ -184,12 +184,12 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
-   * The lateness with which a loop ran its timers. A large figure means that the harness was
-   * starved, and that what clients saw at the time may be the harness's doing.
+   * Statistics of how late a loop fired its timers. Large values mean that the harness was starved
+   * of CPU, and may itself have caused what clients observed.
    *
-   * @param timers how many timers ran
-   * @param p99Nanos 99 % of them were this late at most
-   * @param maxNanos the latest was this late
+   * @param timers the number of timers that fired
+   * @param p99Nanos the 99th percentile of their lateness
+   * @param maxNanos their maximum lateness
    */
   public record LoopLateness(long timers, long p99Nanos, long maxNanos) {}
 }

@@ -6,12 +6,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The failures of stages, without what the stages between have wrapped them in. */
+/** Creates and unwraps the failures of completion stages. */
 public final class StageFailure {
 
   /**
-   * A stage wraps each failure before it hands it on, unless that is done already. A simulation has
-   * thousands, and where they were wrapped tells nothing.
+   * A wrapper without a stack trace. A stage wraps each failure that is not already wrapped before
+   * it propagates it. A simulation has thousands of failures, and the wrapper's stack trace is
+   * uninformative.
    */
   private static final class Wrapped extends CompletionException {
 
@@ -29,27 +30,31 @@ public final class StageFailure {
 
   private StageFailure() {}
 
-  /** Completes {@code stage} with {@code cause}, in a way that costs little. */
+  /**
+   * Completes {@code stage} exceptionally with {@code cause}, without the cost of another stack
+   * trace.
+   */
   public static void fail(CompletableFuture<?> stage, Throwable cause) {
     stage.completeExceptionally(cause instanceof CompletionException ? cause : new Wrapped(cause));
   }
 
   /**
-   * Did nothing at all come back? A refusal or a reset is an answer too: it came over the path, or
-   * from its near end, and shows nothing of silence.
+   * Returns whether {@code failure} is a timeout, meaning that nothing came back. A refused or
+   * reset connection is a response, from the peer or the near end of the path, and so does not show
+   * that the path is silent.
    */
   public static boolean isSilence(@Nullable Throwable failure) {
     Throwable cause = failure == null ? null : cause(failure);
     return cause instanceof TimeoutException || cause instanceof SocketTimeoutException;
   }
 
-  /** Returns, for people, what went wrong in the stage that failed first. */
+  /** Returns a human-readable message for the unwrapped cause of {@code failure}. */
   public static String words(Throwable failure) {
     Throwable cause = cause(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  /** Returns what went wrong in the stage that failed first. */
+  /** Returns the original failure, without any {@code CompletionException} wrappers. */
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {

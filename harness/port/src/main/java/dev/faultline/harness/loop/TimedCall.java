@@ -9,17 +9,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call whose answer comes from anywhere, some day or never. It is taken once, as a task of a
- * scheduler, and never later than its deadline. Begun, answered and given up by tasks of that
- * scheduler.
+ * An asynchronous call with a timeout. The call may complete on any thread, or never. Its result or
+ * timeout is delivered once, as a scheduler task, no later than the deadline. Calls must be started
+ * and abandoned from tasks of that scheduler.
  */
 public final class TimedCall<T> {
 
-  /** Takes an answer. */
+  /** The callback for a call's result. */
   @FunctionalInterface
   public interface Answer<T> {
 
-    /** Takes what was answered, or why nothing was: {@code error} is null if the call succeeded. */
+    /** Receives the result or the failure; {@code error} is null if the call succeeded. */
     void take(@Nullable T value, @Nullable Throwable error);
   }
 
@@ -39,11 +39,12 @@ public final class TimedCall<T> {
   }
 
   /**
-   * Makes a call.
+   * Starts a call.
    *
-   * @param overdue what an {@link OverdueException} says after {@code patience}, up to the time
-   * @param call what it throws is an answer, too
-   * @param late is given what comes when the call is over
+   * @param overdue the start of the message of the {@link OverdueException} raised after {@code
+   *     patience}; the duration is appended
+   * @param call starts the call; an exception that it throws is delivered as the failure
+   * @param late receives a result that arrives after the call has timed out or been abandoned
    */
   @SuppressWarnings("CatchThrowable") // A plug-in may throw anything.
   public static <T> TimedCall<T> begin(
@@ -62,7 +63,7 @@ public final class TimedCall<T> {
     return begun;
   }
 
-  /** Makes a call of which nothing has to be closed that comes late. */
+  /** Starts a call whose late result needs no cleanup and is ignored. */
   public static <T> void begin(
       Scheduler scheduler,
       Duration patience,
@@ -73,8 +74,8 @@ public final class TimedCall<T> {
   }
 
   /**
-   * Makes a call, and returns a stage that completes as its answer does; after {@code patience}
-   * with an {@link OverdueException}, that {@code what} took too long.
+   * Starts a call and returns a stage for its result. After {@code patience}, the stage fails with
+   * an {@link OverdueException} saying that {@code what} took too long.
    */
   public static <T> CompletableFuture<T> within(
       Scheduler scheduler, Duration patience, String what, Supplier<CompletionStage<T>> call) {
@@ -94,7 +95,7 @@ public final class TimedCall<T> {
     return inTime;
   }
 
-  /** Waits no longer. What still comes is late. */
+  /** Abandons the call. A result that arrives afterwards is treated as late. */
   public void giveUp() {
     over = true;
     deadline.cancel();
@@ -109,7 +110,7 @@ public final class TimedCall<T> {
     }
   }
 
-  /** Something did not come in time. There are thousands in a run, so they have no stack trace. */
+  /** Signals a timeout. It has no stack trace, because a run creates thousands of them. */
   public static final class OverdueException extends TimeoutException {
 
     private static final long serialVersionUID = 1L;

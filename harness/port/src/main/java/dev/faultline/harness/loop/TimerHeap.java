@@ -3,7 +3,7 @@ package dev.faultline.harness.loop;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Timers by due time, and by the order of their making where that is the same. For one thread. */
+/** A priority queue of timers, ordered by due time and then by creation order. Not thread-safe. */
 final class TimerHeap {
 
   final class Entry implements Scheduler.Timer, Comparable<Entry> {
@@ -19,7 +19,10 @@ final class TimerHeap {
       this.isForAnyThread = isForAnyThread;
     }
 
-    /** Most timers are deadlines, and most deadlines are cancelled: few are ever in the queue. */
+    /**
+     * Removes the timer eagerly. The queue stays small, because most timers are timeouts that get
+     * cancelled.
+     */
     @Override
     public void cancel() {
       entries.remove(this);
@@ -50,7 +53,9 @@ final class TimerHeap {
     return entries.peek();
   }
 
-  /** Takes the first timer out if it is due at {@code nowNanos}; null if none is. */
+  /**
+   * Removes and returns the first timer if it is due at {@code nowNanos}; otherwise returns null.
+   */
   @Nullable Entry pollDue(long nowNanos) {
     Entry first = entries.peek();
     return first == null || first.dueNanos > nowNanos ? null : entries.poll();

@@ -7,30 +7,30 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop in virtual time: it runs on the caller's thread, and time passes only by jumping to the
- * next task. The same tasks run in the same order every time, provided that only tasks post.
+ * An event loop in virtual time. It runs on the caller's thread, and time advances only by jumping
+ * to the next task. The order of tasks is deterministic, provided that only tasks post new tasks.
  *
- * <p>Not safe for use by several threads, but for {@link #post}. What a task throws comes out of
- * the call that ran it.
+ * <p>Not thread-safe, except for {@link #post}. An exception thrown by a task propagates from the
+ * call that ran it.
  */
 public final class VirtualScheduler implements Scheduler {
 
   private final TimerHeap tasks = new TimerHeap();
   private final Scheduler anyThread = new AnyThread();
 
-  /** What other threads have posted. */
+  /** Tasks posted by other threads. */
   private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
 
-  /** The thread that lets time pass. */
+  /** The thread that is running the loop. */
   private volatile @Nullable Thread runner;
 
-  /** Threads that never came back from a task. What they want from now on is refused. */
+  /** Threads that were abandoned while stuck in a task. Their further calls are rejected. */
   private volatile List<Thread> lost = List.of();
 
   private long nowNanos;
   private long events;
 
-  /** Makes a loop at time 0 with nothing to do. */
+  /** Creates an empty scheduler at time 0. */
   public VirtualScheduler() {}
 
   @Override
@@ -42,7 +42,7 @@ public final class VirtualScheduler implements Scheduler {
   @Override
   public Timer at(long timeNanos, Runnable task) {
     refuseLost();
-    takePosted(); // Those were scheduled before.
+    takePosted(); // Posted tasks were scheduled earlier.
     return tasks.add(Math.max(timeNanos, nowNanos), task);
   }
 
@@ -57,8 +57,8 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   /**
-   * Leaves the loop to another thread, because {@code thread} never comes back from a task. If it
-   * does after all, it is thrown out at the next thing that it asks for here.
+   * Abandons {@code thread}, which is stuck in a task, so that another thread can run the loop. If
+   * the stuck thread does continue, its next call to this scheduler throws.
    */
   void goOnWithout(Thread thread) {
     List<Thread> all = new ArrayList<>(lost);
@@ -73,8 +73,8 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   /**
-   * Returns this loop for tasks that any thread can run, not only the one that lets time pass: they
-   * need nothing of their thread. See {@link #runNextForAnyThread}.
+   * Returns a view of this scheduler for tasks that do not depend on their thread, so that a thread
+   * other than the loop's may run them. See {@link #runNextForAnyThread}.
    */
   public Scheduler forAnyThread() {
     return anyThread;
@@ -101,8 +101,9 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   /**
-   * Runs the next task if any thread can: for a task that does so on a thread of its own, while the
-   * one that lets time pass waits for it. So it need not wait for that one between two tasks.
+   * Runs the next task if it may run on any thread, and returns whether it did. This is for a task
+   * that executes on its own thread while the loop's thread waits for it, and avoids a thread
+   * handoff between two tasks.
    */
   public boolean runNextForAnyThread() {
     takePosted();
@@ -111,8 +112,8 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   /**
-   * Lets time pass within the running task, for one that takes some. It gets no further than the
-   * next task, which is late already.
+   * Advances time within the current task, to model work that takes time. Time does not advance
+   * beyond the due time of the next task.
    */
   public void pass(long nanos) {
     takePosted();
@@ -122,7 +123,7 @@ public final class VirtualScheduler implements Scheduler {
         next == null ? passedNanos : Math.max(nowNanos, Math.min(passedNanos, next.dueNanos));
   }
 
-  /** Tells whether another task is to run now. */
+  /** Returns whether another task is due now. */
   public boolean isTaskDue() {
     takePosted();
     TimerHeap.Entry next = tasks.first();
@@ -134,15 +135,15 @@ public final class VirtualScheduler implements Scheduler {
     return events;
   }
 
-  /** Runs the next task, wherever in time it is; false if there is none. */
+  /** Advances time to the next task and runs it; returns false if there is none. */
   public boolean runNext() {
     return runNextBefore(Long.MAX_VALUE);
   }
 
-  /** Runs tasks until none is left. A task that goes on for ever makes this do so too. */
+  /** Runs tasks until none is left. Never returns if a task keeps rescheduling itself. */
   public void runUntilIdle() {
     while (runNext()) {
-      // Each call is a task.
+      // Each call runs one task.
     }
   }
 
@@ -150,9 +151,9 @@ public final class VirtualScheduler implements Scheduler {
   public void runFor(Duration duration) {
     long endNanos = nowNanos + duration.toNanos();
     while (runNextBefore(endNanos)) {
-      // Each call is a task.
+      // Each call runs one task.
     }
-    nowNanos = Math.max(nowNanos, endNanos); // The last task may have taken some time.
+    nowNanos = Math.max(nowNanos, endNanos); // The last task may have advanced time.
   }
 
   private boolean runNextBefore(long lastNanos) {

@@ -13,28 +13,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets virtual time pass on a thread of its own, and goes on without that thread if a task keeps it
- * for ever, which no thread can be stopped from.
+ * Runs a virtual-time loop on a separate thread under a watchdog. A thread that is stuck in a task
+ * cannot be killed, so it is abandoned and the loop continues on a new one.
  *
- * <p>A task is given up when it has used many seconds of processor time, or was seen asleep at
- * every look for as long. The clock on the wall alone would blame tasks for a busy machine.
+ * <p>A task counts as stuck when it has used too much CPU time, or was blocked at every poll for
+ * about as long. A wall-clock timeout alone would blame tasks for an overloaded machine.
  *
- * @param patience how much processor time a task may take, and about how long it may sleep
- * @param remedy given the stack trace of a task that takes more: returns what to do instead of the
- *     task's rest, or nothing to wait on
+ * @param patience the CPU time that a task may use, and roughly how long it may block
+ * @param remedy given a stuck task's stack trace, returns the action to run in place of the rest of
+ *     the task, or empty to keep waiting
  */
 public record WatchedLoop(
     VirtualScheduler scheduler,
     Duration patience,
     Function<StackTraceElement[], Optional<Runnable>> remedy) {
 
-  /** How often it looks while a task may take its time. */
+  /** The number of watchdog polls per {@code patience} interval. */
   private static final int LOOKS = 10;
 
   /**
-   * Runs tasks until {@code over}, and waits for that. What a task throws comes out of here.
+   * Runs tasks until {@code over} returns true, and blocks until then. An exception thrown by a
+   * task is rethrown here.
    *
-   * @throws IllegalStateException if no task is left before
+   * @throws IllegalStateException if the loop runs out of tasks first
    */
   public void runUntil(BooleanSupplier over) {
     Runner runner = new Runner(over, () -> {});
@@ -54,7 +55,7 @@ public record WatchedLoop(
     runner.rethrow();
   }
 
-  /** Runs the tasks, until it is done or given up. */
+  /** The thread that runs tasks until it finishes or is abandoned. */
   private final class Runner extends Thread {
 
     private static final ThreadMXBean TIMES = ManagementFactory.getThreadMXBean();
@@ -64,7 +65,7 @@ public record WatchedLoop(
     private final AtomicLong done = new AtomicLong();
     private @Nullable Throwable failure;
 
-    // Of the thread that watches.
+    // Accessed only by the watchdog thread.
     private long seen = -1;
     private long seenAtNanos;
     private int asleep;
@@ -77,7 +78,7 @@ public record WatchedLoop(
     }
 
     @Override
-    @SuppressWarnings("CatchThrowable") // It is thrown again where somebody waits.
+    @SuppressWarnings("CatchThrowable") // Rethrown on the waiting thread.
     public void run() {
       try {
         first.run();
@@ -93,7 +94,7 @@ public record WatchedLoop(
       }
     }
 
-    /** Tells whether it has been at one task for too long. */
+    /** Returns whether this thread has been in the same task for too long. */
     boolean isStuck() {
       long usedNanos = TIMES.getThreadCpuTime(threadId());
       long now = done.get();

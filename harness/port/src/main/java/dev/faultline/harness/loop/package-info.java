@@ -1,15 +1,15 @@
 /**
- * The loop that everything in a run goes through, in real or in virtual time.
+ * The event loop that executes a run, in real or virtual time.
  *
- * <p>Operations, faults, probes, leader look-ups and recovery waits all are tasks of one {@link
- * dev.faultline.harness.loop.Scheduler}. One thread runs them one after the other, so that what
- * they share needs no locks, and what happened first is what ran first. Nothing may block in there:
- * what takes time is begun, and posts a task when it is finished.
+ * <p>Operations, faults, probes, leader lookups and recovery waits are all tasks of one {@link
+ * dev.faultline.harness.loop.Scheduler}. A single thread runs them sequentially, so shared state
+ * needs no locks, and the order of events is the order of execution. Tasks must not block: slow
+ * work is started asynchronously, and posts a task when it finishes.
  *
- * <p>{@link dev.faultline.harness.loop.RealScheduler} is that thread. {@link
- * dev.faultline.harness.loop.VirtualScheduler} runs the same tasks on the caller's thread, in time
- * that jumps from one to the next: a minute's run takes milliseconds, and twice the same run is
- * twice the same.
+ * <p>{@link dev.faultline.harness.loop.RealScheduler} runs tasks in real time on its own thread.
+ * {@link dev.faultline.harness.loop.VirtualScheduler} runs the same tasks on the caller's thread,
+ * in virtual time that jumps from one task to the next. A one-minute run then takes milliseconds
+ * and is deterministic.
  *
  * <pre>{@code
  * VirtualScheduler scheduler = new VirtualScheduler();
@@ -17,7 +17,7 @@
  * scheduler.runUntilIdle(); // returns at once; it is 5 s later, and heal() was called
  * }</pre>
  *
- * <p>{@code RealSchedulerTest} and {@code VirtualSchedulerTest} hold it.
+ * <p>Tested by {@code RealSchedulerTest} and {@code VirtualSchedulerTest}.
  */
 @NullMarked
 package dev.faultline.harness.loop;

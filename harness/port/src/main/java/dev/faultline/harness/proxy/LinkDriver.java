@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one directed link into a state, by toxics on every stream that carries its messages.
- * Thread-safe; blocking.
+ * Applies a state to one directed link by setting toxics on every proxy stream that carries its
+ * messages. Thread-safe; blocking.
  */
 final class LinkDriver {
 
@@ -33,14 +33,14 @@ final class LinkDriver {
   /** Long enough for a peer that sends heartbeats every 100 ms to notice. */
   private static final Duration RESET_WINDOW = Duration.ofMillis(200);
 
-  /** A call that adds a toxic by the name of {@code id}. */
+  /** An API call that adds a toxic named {@code id}. */
   private interface Addition {
     Toxic add(ToxicList toxics, String id, ToxicDirection direction) throws IOException;
   }
 
   /**
-   * One direction of one proxy, and the toxics that it was given. Those of the other direction may
-   * belong to another link: names tell the two apart, for they are unique within a proxy.
+   * One direction of one proxy, and its current toxics. The other direction may belong to another
+   * link, so toxic names, which must be unique within a proxy, include the direction.
    */
   private record Stream(Proxy proxy, ToxicDirection direction, Map<String, Toxic> present) {}
 
@@ -49,10 +49,13 @@ final class LinkDriver {
   private final Executor workers;
   private final List<Stream> streams = new ArrayList<>();
 
-  /** Null if that is not certain, because the server refused something or did not answer. */
+  /** The link's current state; null if it is unknown because a request to the server failed. */
   private @Nullable LinkState applied = LinkState.HEALTHY;
 
-  /** How often each toxic that comes and goes has got another pace, or was ended. */
+  /**
+   * A generation counter per intermittent toxic. Incrementing it cancels the toxic's scheduled
+   * toggles.
+   */
   private final Map<String, Integer> paces = new HashMap<>();
 
   LinkDriver(Link link, SplittableRandom random, Executor workers) {
@@ -69,21 +72,21 @@ final class LinkDriver {
     streams.add(new Stream(proxy, direction, new HashMap<>()));
   }
 
-  /** Would {@link #apply} have anything to do? */
+  /** Returns whether {@link #apply} would have anything to change. */
   synchronized boolean differs(LinkState wanted) {
     return !wanted.equals(applied);
   }
 
-  /** Ends the stalls and resets that come by themselves; what they have left stays. */
+  /** Stops toggling the intermittent stalls and resets. Toxics that are currently set remain. */
   synchronized void stop() {
     List.of("stall", "reset").forEach(what -> paces.merge(what, 1, Integer::sum));
   }
 
   /**
-   * Brings the link into {@code to}.
+   * Changes the link to the state {@code to}.
    *
-   * @throws IOException if the proxy server refuses or does not answer; what the link is like is
-   *     then uncertain, and the next call starts by taking every toxic away
+   * @throws IOException if the proxy server rejects a request or does not respond. The link's state
+   *     is then unknown, and the next call begins by removing all toxics
    */
   synchronized void apply(LinkState to) throws IOException {
     LinkState from = applied == null ? clear() : applied;
@@ -124,8 +127,8 @@ final class LinkDriver {
   }
 
   /**
-   * Stalls the link for a share of the time; the calm between two stalls is exponential with mean
-   * {@code stall * (1 - p) / p}.
+   * Stalls the link for a fraction p of the time. The interval between stalls is exponentially
+   * distributed with mean {@code stall * (1 - p) / p}.
    */
   private void stall(double probability, Duration stall) throws IOException {
     double meanCalmNanos = stall.toNanos() * (1 - probability) / probability;
@@ -137,8 +140,8 @@ final class LinkDriver {
   }
 
   /**
-   * Resets the connections that carry data, in a window that begins {@code every} so often, give or
-   * take a quarter.
+   * Resets connections that carry data during a short window, which recurs with the period {@code
+   * every}, plus or minus 25%.
    */
   private void reset(Duration every) throws IOException {
     long nanos = every.toNanos();
@@ -151,8 +154,9 @@ final class LinkDriver {
   }
 
   /**
-   * Has a toxic come and go from now on, in place of an earlier one; only ends that one if {@code
-   * onNanos} is 0. It is there at once, so that a fault that lasts for a short time only is seen.
+   * Toggles a toxic on and off from now on, replacing any earlier one of the same name. If {@code
+   * onNanos} is 0, only removes the earlier one. The toxic starts switched on, so that even a short
+   * fault is observable.
    */
   private void alternate(String what, long onNanos, LongSupplier calmNanos, Addition toxic)
       throws IOException {
@@ -183,7 +187,7 @@ final class LinkDriver {
         () -> turn(what, pace, !on, onNanos, calmNanos, toxic));
   }
 
-  /** Takes the toxic away that stands for {@code what}, if any, and adds another if wanted. */
+  /** Removes the toxic for {@code what}, if any, and adds a new one if {@code wanted}. */
   private void replace(String what, boolean wanted, Addition addition) throws IOException {
     IOException failure = null;
     for (Stream stream : streams) {
@@ -191,14 +195,14 @@ final class LinkDriver {
         Toxic old = stream.present().get(what);
         if (old != null) {
           old.remove();
-          stream.present().remove(what); // Only now: one that could not be removed is tried again.
+          stream.present().remove(what); // Only on success, so that a failed removal is retried.
         }
         if (wanted) {
           String id = what + "-" + stream.direction().name().toLowerCase(Locale.ROOT);
           stream.present().put(what, addition.add(stream.proxy().toxics(), id, stream.direction()));
         }
       } catch (IOException e) {
-        failure = e; // The other streams may do.
+        failure = e; // Still try the other streams.
       }
     }
     if (failure != null) {
@@ -206,7 +210,10 @@ final class LinkDriver {
     }
   }
 
-  /** Takes every toxic of the link away that the server knows, also unknown ones. */
+  /**
+   * Removes all of this link's toxics from the server, including any that this driver does not know
+   * about.
+   */
   private LinkState clear() throws IOException {
     stop();
     for (Stream stream : streams) {

@@ -20,11 +20,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * One proxy for every directed link, driven through Toxiproxy's API.
+ * One proxy per directed link, controlled through Toxiproxy's API.
  *
- * <p>The links' state is given as a whole, never as a change. Calls to the API are made by as many
- * threads at once as links change; one {@link #shape} runs after the other. Create all proxies
- * before any link is shaped; then it is thread-safe.
+ * <p>Callers always specify the complete state of all links, never a delta. The changed links are
+ * updated concurrently, one thread each, while calls to {@link #shape} are serialized. Create all
+ * proxies before shaping any link; after that, this class is thread-safe.
  */
 public final class LinkProxies implements AutoCloseable {
 
@@ -35,8 +35,9 @@ public final class LinkProxies implements AutoCloseable {
   private final SplittableRandom seeds;
 
   /**
-   * Platform threads: a driver calls the server under its monitor. Before Java 24 virtual threads
-   * that do so keep their carriers, and none might be left for the server's answers.
+   * Uses platform threads, because a driver calls the server while holding its monitor. Before Java
+   * 24, that pins a virtual thread to its carrier, which could leave no carrier for the server to
+   * respond on.
    */
   private final ExecutorService workers =
       Executors.newThreadPerTaskExecutor(
@@ -47,14 +48,15 @@ public final class LinkProxies implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Prepares proxies in {@code server}, which is closed with them.
+   * Prepares to create proxies in {@code server}, which is closed with this object.
    *
-   * @param host the local address on which they listen
-   * @param twoWay whether messages travel on connections of either dialler. Then the link n1->n2 is
-   *     the upstream of the proxy n1-to-n2 <em>and</em> the downstream of the proxy n2-to-n1: so it
-   *     is in etcd, whose nodes send most messages in the body of the response to a request that
-   *     the receiver made. Else it is the upstream alone, and what comes back carries no message
-   * @param seed what the random moments of stalls and resets come from
+   * @param host the local address on which the proxies listen
+   * @param twoWay whether messages travel on connections opened by either side. If so, the link
+   *     from n1 to n2 is the upstream of the proxy n1-to-n2 <em>and</em> the downstream of the
+   *     proxy n2-to-n1. This applies to etcd, which sends most messages in the response body of a
+   *     request from the receiver. Otherwise the link is only the upstream, and the return
+   *     direction carries no messages
+   * @param seed the seed for the timing of stalls and resets
    */
   public LinkProxies(ToxiproxyServer server, String host, boolean twoWay, long seed) {
     this.server = server;
@@ -65,13 +67,12 @@ public final class LinkProxies implements AutoCloseable {
   }
 
   /**
-   * Creates a proxy for each link; once more for each further port at which receivers listen.
+   * Creates a proxy for each link. Call it once for each peer port.
    *
-   * @param name what the port is called; empty if there is one only
-   * @param listening where the proxies are to listen; at a port that the system chooses if a link
-   *     is not there
-   * @return for each link, the address that its sender is to dial
-   * @throws IOException if one cannot be created, such as a second one of the same name
+   * @param name the port's name; empty for the primary port
+   * @param listening each proxy's listen address; links without an entry get an ephemeral port
+   * @return for each link, the address to which its sender must connect
+   * @throws IOException if a proxy cannot be created, for example because its name is taken
    */
   public Map<Link, InetSocketAddress> create(
       String name, Map<Link, InetSocketAddress> upstreams, Map<Link, InetSocketAddress> listening)
@@ -105,11 +106,11 @@ public final class LinkProxies implements AutoCloseable {
   }
 
   /**
-   * Brings all links into the given states; those that are not named become healthy. Idempotent,
-   * and cheap for links that are in their state already.
+   * Sets all links to the given states; links without an entry become healthy. Idempotent, and
+   * cheap for links that are already in their state.
    *
-   * @return the time between the first link's change and the last's, in nanoseconds; fails, after
-   *     every link has been tried, if one could not be changed
+   * @return the time between the first and the last link's change, in nanoseconds. If a link cannot
+   *     be changed, the stage fails after all links have been tried
    */
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
     Map<Link, LinkState> wanted = new LinkedHashMap<>(states);
@@ -155,7 +156,7 @@ public final class LinkProxies implements AutoCloseable {
     }
   }
 
-  /** Ends the proxies and their server. Idempotent. */
+  /** Stops the proxies and their server. Idempotent. */
   @Override
   public void close() {
     closed = true;

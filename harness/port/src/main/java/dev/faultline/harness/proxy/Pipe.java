@@ -29,32 +29,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection: what its source brings goes on to its destination, when the toxics
- * let it. Both sockets share an event loop, on which everything happens.
+ * One direction of a proxied connection, which forwards data from its source to its destination as
+ * the toxics allow. Both sockets share one event loop, on which all methods run.
  *
- * <p>Toxics can change at any moment. Data that waits then waits by the new ones; it is never
- * dropped, except by a cut, which nothing passes, the end of a connection neither. The end of a cut
- * resets the connection, for a stream with a hole in it cannot be used again, and must not be taken
- * for a whole one. What is half closed on one side is half closed on the other, after all that came
- * before; what is reset is reset.
+ * <p>Toxics can change at any time, and queued data is then subject to the new ones. Data is
+ * dropped only by a cut, which also hides the closing of the connection. Healing a cut resets the
+ * connection, because a stream with a gap must not be reused or mistaken for a complete one. A
+ * half-close is forwarded after all preceding data, and a reset is forwarded as a reset.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails closes the connection.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection.
 final class Pipe extends ChannelInboundHandlerAdapter {
 
-  /** Has pipes look again at what waits, because of other toxics. */
+  /** A user event that makes pipes re-evaluate their queued data after the toxics have changed. */
   static final Object LOOK_AGAIN = new Object();
 
-  /** As many chunks as Toxiproxy lets be under way in a latency toxic. */
+  /** The maximum number of queued chunks while there is latency; the same as in Toxiproxy. */
   private static final int LATENCY_CHUNKS = 1024;
 
   private static final int BACKLOG = 511;
   private static final int CONNECT_WITHIN_MILLIS = 10_000;
   private static final double FOREVER_NANOS = 1L << 60;
 
-  /** How late an event loop's timers may be; what they take is made up for. */
+  /** The maximum lateness of an event loop timer that is compensated for when pacing data. */
   private static final long TIMER_NANOS = 1_000_000;
 
-  /** What was read at once; {@code luck}, from -1 to 1, is its share of the jitter. */
+  /** The data from one read. Its jitter is scaled by {@code luck}, a random factor from -1 to 1. */
   private record Chunk(ByteBuf data, long arrivedNanos, double luck) {}
 
   private final SocketChannel source;
@@ -65,17 +64,17 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   private Toxic.Effect effect = Toxic.Effect.NONE;
   private @Nullable Future<?> timer;
 
-  /** How many bytes go next; 0 if that is not drawn yet. */
+  /** The size of the next piece to write; 0 if it has not been chosen yet. */
   private int pieceBytes;
 
-  /** When the last piece was through. */
+  /** The earliest time at which the next piece may start. */
   private long freeNanos = Long.MIN_VALUE;
 
   private boolean sourceEnded;
   private boolean sourceBroke;
   private boolean ended;
 
-  /** The other direction. */
+  /** The pipe for the opposite direction. */
   private @Nullable Pipe back;
 
   private Pipe(
@@ -90,10 +89,11 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Listens, and hands on every connection on its event loop.
+   * Listens on {@code address}, and passes each accepted connection to {@code clients} on its event
+   * loop.
    *
-   * @param open gets what listens and what is accepted, until it is closed
-   * @throws IOException if the address cannot be had
+   * @param open tracks the listening and accepted channels until they are closed
+   * @throws IOException if the address cannot be bound
    */
   static Channel listen(
       EventLoopGroup loops,
@@ -126,7 +126,10 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     return bound.channel();
   }
 
-  /** Connects {@code client}, which does not read meanwhile, with a server. */
+  /**
+   * Opens a connection to {@code server} for {@code client}, whose reading is suspended in the
+   * meantime.
+   */
   static ChannelFuture dial(SocketChannel client, InetSocketAddress server, ChannelGroup open) {
     client.config().setAutoRead(false);
     return new Bootstrap()
@@ -146,7 +149,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         .connect(server);
   }
 
-  /** Lets both bring one another what they get. */
+  /** Starts relaying data between the two sockets in both directions. */
   static void join(
       SocketChannel client,
       SocketChannel server,
@@ -162,7 +165,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     client.config().setAutoRead(true);
     server.config().setAutoRead(true);
     if (!client.isOpen()) {
-      server.close(); // The client has left meanwhile.
+      server.close(); // The client disconnected in the meantime.
     }
   }
 
@@ -172,7 +175,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
       try {
         socket.config().setSoLinger(0);
       } catch (ChannelException e) {
-        // Its peer has reset it, after which macOS lets nothing be set.
+        // The peer has reset the connection, after which macOS rejects socket options.
       }
       socket.close();
     }
@@ -191,11 +194,11 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
     passOn();
     if (back != null && !destination.isOpen()) {
-      back.passOn(); // It hears of no toxics any more.
+      back.passOn(); // Its closed source no longer receives toxic changes.
     }
   }
 
-  /** What comes the other way may have waited for room. */
+  /** Resumes the opposite direction, which may have been waiting for buffer space. */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (back != null && source.isWritable()) {
@@ -209,7 +212,10 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     source.close();
   }
 
-  /** A source that is gone before it has ended was reset, which a write may have found out. */
+  /**
+   * Handles the closing of the source. Without a preceding end of stream, the source was reset,
+   * which a write may have detected.
+   */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     sourceBroke |= !sourceEnded;
@@ -221,15 +227,16 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Tells whether either direction is cut. Then none tells that the connection has ended: where
-   * messages travel one way only, nothing else says whether the other one is cut too.
+   * Returns whether either direction is cut, in which case neither forwards a close. With one-way
+   * routing, only one direction carries a toxic, so the other may be meant to be cut as well.
    */
   private boolean isCut() {
     return toxics.get().cut()
-        || (back != null && (back.toxics.get().cut() || back.effect.cut())); // It may not know yet.
+        // It may not have seen the change yet.
+        || (back != null && (back.toxics.get().cut() || back.effect.cut()));
   }
 
-  /** Writes piece by piece what the toxics of this moment let go, and comes again for the rest. */
+  /** Writes the queued pieces that the current toxics allow, and schedules itself for the rest. */
   private void passOn() {
     Toxic.Effect now = toxics.get();
     if (!now.equals(effect)) {
@@ -271,7 +278,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         waiting.remove();
         data.release();
       }
-      destination.flush(); // Each piece by itself; this may call back, so everything is up to date.
+      destination.flush(); // Flush each piece. This may re-enter, so all state is updated first.
     }
     source.config().setAutoRead(waiting.size() < (effect.latencyNanos() > 0 ? LATENCY_CHUNKS : 1));
     if (sourceEnded && waiting.isEmpty() && !isCut()) {

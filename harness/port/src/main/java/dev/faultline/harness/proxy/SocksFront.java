@@ -35,21 +35,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A SOCKS5 server through which <em>one</em> node reaches its peers, so that every connection it
- * dials is known to be its own.
+ * A SOCKS5 server through which <em>one</em> node reaches its peers, so that the origin of each
+ * connection is known.
  *
- * <p>All nodes on a host share its addresses, and all of them are told the same address for a peer:
- * a connection alone does not tell who dialled it. A front that only one node knows says who, and
- * the request's name says which node it wants; a route leads from there into the link proxy of that
- * pair. The node needs no support beyond an ordinary proxy setting: an etcd started with {@code
- * HTTP_PROXY=socks5://127.0.0.1:PORT} dials {@code http://n2.test:2380} through it, a name that
- * need not exist (Go's clients go around a proxy only for the loopback host).
+ * <p>All nodes on a host share its addresses and use the same address for a peer, so a connection
+ * alone does not identify its sender. With one SOCKS5 server per node, the server identifies the
+ * sender and the request identifies the receiver. The connection is then routed to the link proxy
+ * for that pair.
  *
- * <p>Only CONNECT is offered, without authentication. Thread-safe.
+ * <p>The node needs only an ordinary proxy setting. For example, etcd started with {@code
+ * HTTP_PROXY=socks5://127.0.0.1:PORT} connects to {@code http://n2.test:2380} through it, and that
+ * name need not exist. Go's clients bypass a proxy only for the loopback host.
+ *
+ * <p>Supports only CONNECT, without authentication. Thread-safe.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc1928">RFC 1928</a>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails closes the connection.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection.
 public final class SocksFront implements AutoCloseable {
 
   private final Function<InetSocketAddress, Optional<InetSocketAddress>> routes;
@@ -60,12 +62,12 @@ public final class SocksFront implements AutoCloseable {
   private final Channel listener;
 
   /**
-   * Starts to listen.
+   * Starts listening.
    *
-   * @param listenOn where; port 0 for any free one
-   * @param routes says where a destination, whose name or address is not looked up, really is,
-   *     usually in a link proxy; nothing if the node must not go there. Must not block
-   * @throws IOException if the address cannot be had
+   * @param listenOn the listen address; port 0 selects any free port
+   * @param routes maps an unresolved destination to its real address, usually a link proxy, or to
+   *     empty if the connection is forbidden. Must not block
+   * @throws IOException if the address cannot be bound
    */
   public SocksFront(
       InetSocketAddress listenOn, Function<InetSocketAddress, Optional<InetSocketAddress>> routes)
@@ -87,7 +89,10 @@ public final class SocksFront implements AutoCloseable {
     return open.stream().anyMatch(SocketChannel.class::isInstance);
   }
 
-  /** Stops listening and closes every connection; on return nothing runs any more. Idempotent. */
+  /**
+   * Stops listening, closes every connection, and waits for the event loop to terminate.
+   * Idempotent.
+   */
   @Override
   public void close() {
     loop.shutdownGracefully(0, 10, TimeUnit.SECONDS).awaitUninterruptibly();
@@ -103,7 +108,10 @@ public final class SocksFront implements AutoCloseable {
             new Handshake(client));
   }
 
-  /** Connects the client to where it wants to go, or tells it why not. */
+  /**
+   * Performs the SOCKS5 handshake: connects the client to its destination, or replies with an
+   * error.
+   */
   private final class Handshake extends SimpleChannelInboundHandler<Socks5Message> {
 
     private final SocketChannel client;
@@ -130,7 +138,9 @@ public final class SocksFront implements AutoCloseable {
       }
     }
 
-    /** The client has ended before it has said what it wants. */
+    /**
+     * Closes the connection if the client shuts down its output before completing the handshake.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       client.close();

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A listening port whose connections are passed on to one upstream address through toxics.
- * Thread-safe.
+ * A TCP proxy that forwards connections from one listening port to one upstream address, subject to
+ * toxics. Thread-safe.
  */
 final class TcpProxy implements AutoCloseable {
 
@@ -31,11 +31,11 @@ final class TcpProxy implements AutoCloseable {
   private volatile Toxic.Effect down = Toxic.Effect.NONE;
 
   /**
-   * Starts to listen.
+   * Starts listening.
    *
-   * @param listen {@code host:port} or {@code [v6]:port}; port 0 for any free one
-   * @param seed where the chance of its toxics comes from, together with its name
-   * @throws IOException if the address cannot be had
+   * @param listen {@code host:port} or {@code [v6]:port}; port 0 selects any free port
+   * @param seed the seed for the toxics' randomness, combined with the proxy's name
+   * @throws IOException if the address cannot be bound
    */
   TcpProxy(String name, String listen, String upstream, EventLoopGroup loops, long seed)
       throws IOException {
@@ -54,7 +54,7 @@ final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** A proxy as it stands in Toxiproxy's API. */
+  /** The representation of a proxy in Toxiproxy's API. */
   record Shown(String name, String listen, String upstream, boolean enabled, List<Toxic> toxics) {}
 
   Shown shown() {
@@ -66,7 +66,7 @@ final class TcpProxy implements AutoCloseable {
     return List.copyOf(toxics);
   }
 
-  /** Puts {@code toxic} in the place of the one with its name, or behind the others. */
+  /** Replaces the toxic that has the same name as {@code toxic}, or appends it if there is none. */
   synchronized void put(Toxic toxic) {
     if (toxics.stream().noneMatch(old -> old.name().equals(toxic.name()))) {
       toxics.add(toxic);
@@ -90,15 +90,15 @@ final class TcpProxy implements AutoCloseable {
     return Toxic.Effect.of(toxics.stream().filter(toxic -> toxic.stream().equals(stream)).toList());
   }
 
-  /** Stops to listen, and closes every connection. */
+  /** Stops listening and closes every connection. */
   @Override
   public void close() {
     var unused = open.close();
   }
 
   /**
-   * Where no server listens the client is reset: one that asks for any sign of life must not take
-   * an orderly end of the connection for the work of a server.
+   * Connects the client to the upstream, or resets it if that fails. A probe that accepts any
+   * response must not mistake an orderly close by the proxy for a response from the server.
    */
   private void dial(SocketChannel client) {
     Pipe.dial(client, upstream, open)

@@ -8,17 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A fault of one direction of a proxy's connections, as it stands in Toxiproxy's API.
+ * A Toxiproxy toxic: a network fault applied to one direction of a proxy's connections.
  *
- * @param stream the direction that it concerns, in the API's word
- * @param toxicity the share of connections that it concerns: all
- * @param attributes numbers by name, with the units and meanings of Toxiproxy's documentation
+ * @param stream the direction, {@code upstream} or {@code downstream}
+ * @param toxicity the fraction of connections affected; always 1
+ * @param attributes the parameters by name, with the units and meanings in Toxiproxy's
+ *     documentation
  * @see <a href="https://github.com/Shopify/toxiproxy#toxics">Toxiproxy's list of toxics</a>
  */
 record Toxic(
     String name, String type, String stream, double toxicity, Map<String, Long> attributes) {
 
-  /** What can be said of a toxic of each type. */
+  /** The attribute names of each toxic type. */
   private static final Map<String, List<String>> ATTRIBUTES =
       ImmutableMap.of(
           "latency", List.of("latency", "jitter"),
@@ -28,9 +29,9 @@ record Toxic(
           "reset_peer", List.of("timeout"));
 
   /**
-   * Returns what can be said of a toxic of {@code type}; nothing if there is no such type. Clients
-   * in Java write and read it by the rules of their user's language: in Turkish it is
-   * <i>tımeout</i>, with a dotless i, and has to stay so.
+   * Returns the attribute names of the toxic {@code type}, or empty if the type is unknown. The
+   * match ignores case, because Java clients convert the type's case in the default locale. In
+   * Turkish they send <i>tımeout</i> with a dotless i, and must get the same spelling back.
    */
   static Optional<List<String>> attributes(String type) {
     return ATTRIBUTES.entrySet().stream()
@@ -40,13 +41,13 @@ record Toxic(
   }
 
   /**
-   * What the toxics of one direction do together.
+   * The combined effect of all toxics on one direction.
    *
-   * @param latencyNanos how long after its arrival data goes on
-   * @param jitterNanos how much that varies, to either side
-   * @param nanosPerByte how long a byte takes; infinity holds everything
-   * @param pieceBytes the size of the pieces that data is cut into; 0 for uncut
-   * @param variationBytes how much that varies, to either side
+   * @param latencyNanos the delay before received data is forwarded
+   * @param jitterNanos the maximum deviation from that delay, in either direction
+   * @param nanosPerByte the transmission time per byte; infinity blocks all data
+   * @param pieceBytes the size of the chunks that data is sliced into; 0 for no slicing
+   * @param variationBytes the maximum deviation from that size, in either direction
    */
   record Effect(
       boolean cut,
@@ -60,7 +61,7 @@ record Toxic(
 
     private static final double NANOS_PER_TRICKLE = 1e8;
 
-    /** What no toxic at all does. */
+    /** The effect when there are no toxics. */
     static final Effect NONE = of(List.of());
 
     static Effect of(List<Toxic> toxics) {
@@ -83,7 +84,10 @@ record Toxic(
       return toxics.stream().mapToLong(toxic -> toxic.attributes.getOrDefault(attribute, 0L)).sum();
     }
 
-    /** Returns how many of {@code left} bytes go next; at a low rate they trickle, a few a time. */
+    /**
+     * Returns how many of the {@code left} remaining bytes to send next. At a low bandwidth the
+     * chunks are small, so that data flows steadily.
+     */
     int nextPiece(int left, RandomGenerator random) {
       long shift = variationBytes == 0 ? 0 : random.nextLong(-variationBytes, variationBytes);
       long size = pieceBytes == 0 ? left : pieceBytes + shift;

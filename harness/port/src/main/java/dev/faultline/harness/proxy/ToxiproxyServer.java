@@ -20,14 +20,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An embedded server of TCP proxies that speaks <a
- * href="https://github.com/Shopify/toxiproxy#http-api">Toxiproxy's HTTP API</a>, as far as {@link
- * LinkProxies} uses it: proxies that come and go, and their toxics. What it does not know, it
- * refuses. Thread-safe.
+ * An embedded TCP proxy server that implements the subset of <a
+ * href="https://github.com/Shopify/toxiproxy#http-api">Toxiproxy's HTTP API</a> that {@link
+ * LinkProxies} uses: creating and deleting proxies, and managing their toxics. It rejects all other
+ * requests. Thread-safe.
  */
 public final class ToxiproxyServer implements AutoCloseable {
 
-  /** A request that cannot be fulfilled, with the status and the text that Toxiproxy answers. */
+  /** An error response, with the HTTP status and message that Toxiproxy would return. */
   private static final class Refusal extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -170,7 +170,9 @@ public final class ToxiproxyServer implements AutoCloseable {
         .orElseThrow(() -> new Refusal(404, "toxic not found"));
   }
 
-  /** Gives a toxic the attributes that a request names; the others stay. */
+  /**
+   * Stores a toxic with the attributes that the request specifies; the others keep their values.
+   */
   private Toxic put(String proxy, Toxic toxic, JsonNode asked) throws Refusal {
     List<String> names =
         Toxic.attributes(toxic.type()).orElseThrow(() -> new Refusal(400, "invalid toxic type"));

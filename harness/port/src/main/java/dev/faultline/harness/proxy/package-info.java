@@ -1,34 +1,36 @@
 /**
- * Link proxies: a TCP proxy for every directed link between nodes, with toxics that can be changed
- * while bytes flow.
+ * Link proxies: one TCP proxy per directed link between nodes, with faults (Toxiproxy's
+ * <i>toxics</i>) that can be changed on live connections.
  *
- * <p><b>Problem.</b> Local processes share one loopback interface. Cutting them off from one
- * another with a packet filter takes root, differs between systems and outlives a harness that was
- * killed.
+ * <p><b>Problem.</b> Local processes share one loopback interface. Partitioning them with a packet
+ * filter requires root, differs between operating systems, and leaves rules behind if the harness
+ * is killed.
  *
- * <p><b>Design.</b> Every node reaches every other one through a proxy of its own, which ends with
- * the harness. The proxies speak Toxiproxy's HTTP API and are driven only through it, by the client
- * library toxiproxy-java: {@link dev.faultline.harness.proxy.LinkProxies} is the driver, {@link
- * dev.faultline.harness.proxy.ToxiproxyServer} the embedded server. A fault is a {@code LinkState}
- * on the one side of that API and a {@code Toxic} on the other. A connection is two {@code Pipe}s
- * on one event loop of Netty's: each hands on what the toxics let pass, when they do.
+ * <p><b>Design.</b> Each node reaches each other node through a dedicated proxy, which disappears
+ * with the harness. The proxies implement Toxiproxy's HTTP API and are controlled only through it,
+ * with the client library toxiproxy-java. {@link dev.faultline.harness.proxy.LinkProxies} is the
+ * client side, and {@link dev.faultline.harness.proxy.ToxiproxyServer} is the embedded server. A
+ * fault is a {@code LinkState} on the client side and a {@code Toxic} on the server side. A
+ * connection consists of two {@code Pipe}s on one Netty event loop, each of which forwards data as
+ * the toxics allow.
  *
- * <p><b>Example.</b> n1 is configured to dial n2 at 127.0.0.1:29312, where the proxy of the link
- * n1->n2 listens. Cutting that link is one call:
+ * <p><b>Example.</b> n1 is configured to connect to n2 at 127.0.0.1:29312, where the proxy for the
+ * link from n1 to n2 listens. One request cuts that link:
  *
  * <pre>{@code
  * POST /proxies/n1-to-n2/toxics
  * {"name": "cut-upstream", "type": "timeout", "stream": "upstream", "attributes": {"timeout": 0}}
  * }</pre>
  *
- * From then on what n1 sends on the connections that it dialled is dropped, and what n2 sends on
- * its own connections still arrives: a cut is a matter of messages, not of connections. That a
- * connection has ended is not told either. Healing resets the connections, for a stream with a hole
- * in it cannot be used again. Where messages travel on connections of either dialler, the same link
- * is also the downstream of the proxy n2-to-n1.
+ * <p>From then on, data that n1 sends on connections that it opened is dropped, while data that n2
+ * sends on its own connections still arrives. A cut thus applies to a direction of messages, not to
+ * a connection. The closing of a connection is not propagated either. Healing resets the
+ * connections, because a stream with a gap cannot be reused. If messages travel on connections
+ * opened by either side, the same link also includes the downstream direction of the proxy
+ * n2-to-n1.
  *
- * <p>Held by {@code ToxicsTest} (what a toxic does to bytes), {@code LinkDirectionsTest} (which
- * bytes are a link's), {@code LinkProxiesTest} and {@code EtcdPartitionIT}.
+ * <p>Tested by {@code ToxicsTest} (a toxic's effect on bytes), {@code LinkDirectionsTest} (which
+ * bytes belong to a link), {@code LinkProxiesTest} and {@code EtcdPartitionIT}.
  */
 @NullMarked
 package dev.faultline.harness.proxy;

@@ -5,12 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** A question to a node that blocks until its answer is there, on a virtual thread of its own. */
+/** Runs a blocking query to a node on a new virtual thread. */
 public final class BlockingProbe {
 
   private BlockingProbe() {}
 
-  /** Asks; completes with the answer, or exceptionally with what {@code question} throws. */
+  /**
+   * Runs {@code question} asynchronously. The stage completes with its result, or exceptionally
+   * with the exception that it throws.
+   */
   public static <T> CompletionStage<T> ask(Callable<T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     Thread.ofVirtual()

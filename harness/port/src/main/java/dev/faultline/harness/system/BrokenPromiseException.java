@@ -4,8 +4,9 @@ import dev.faultline.checkers.About;
 import java.util.List;
 
 /**
- * Thrown where the nodes of a simulated cluster have broken a promise that no client can see. It
- * ends the node that found out, and its message is what the finding says.
+ * Thrown when the nodes of a simulated cluster violate an internal safety invariant, which clients
+ * cannot observe. It stops the node that detected the violation, and its message becomes the text
+ * of the finding.
  */
 public final class BrokenPromiseException extends RuntimeException {
 
@@ -14,22 +15,25 @@ public final class BrokenPromiseException extends RuntimeException {
   private final transient About about;
   private final transient List<NodeEvent> events;
 
-  /** Makes one that says nothing for programs but the promise. */
+  /**
+   * Creates an exception from descriptions of the invariant and the violation, without structured
+   * details.
+   */
   public BrokenPromiseException(String promise, String breach) {
     this(Promise.of(promise), breach, About.NOTHING);
   }
 
-  /** Makes one that no single event proves. */
+  /** Creates an exception with structured details but no supporting events. */
   public BrokenPromiseException(Promise promise, String breach, About seen) {
     this(promise, breach, seen, List.of());
   }
 
   /**
-   * Makes one.
+   * Creates an exception with structured details and supporting events.
    *
-   * @param breach what was seen instead
-   * @param seen the nodes, terms and entries that the judge saw, and what keys held
-   * @param events what nodes did that proves it, as it was told to {@link NodeWatch}
+   * @param breach a description of what was observed instead
+   * @param seen the nodes, terms, entries and key values that the check observed
+   * @param events the node events that prove the violation, as reported to {@link NodeWatch}
    */
   public BrokenPromiseException(
       Promise promise, String breach, About seen, List<? extends NodeEvent> events) {
@@ -38,12 +42,14 @@ public final class BrokenPromiseException extends RuntimeException {
     this.events = List.copyOf(events);
   }
 
-  /** Returns what it is about; {@link About#which} is the promise. */
+  /**
+   * Returns the structured subject of the violation; {@link About#which} identifies the invariant.
+   */
   public About about() {
     return about;
   }
 
-  /** Returns the events that prove it, if there are any. */
+  /** Returns the events that prove the violation; may be empty. */
   public List<NodeEvent> events() {
     return events;
   }

@@ -3,8 +3,9 @@ package dev.faultline.harness.system;
 import java.net.InetSocketAddress;
 
 /**
- * A node as a cluster offers it to clients. Processes and containers offer an {@link Address}; a
- * node that lives in this JVM has none, and offers what its system can call.
+ * The endpoint through which clients reach a node. Processes and containers have an {@link
+ * Address}. A node inside this JVM has no address, and provides an endpoint that its system calls
+ * directly.
  */
 public interface ClientEndpoint {
 

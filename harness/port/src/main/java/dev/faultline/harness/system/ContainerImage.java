@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The image that a node's container is made of, and where things are inside it.
+ * The container image of a node, with the ports and data directory inside the container.
  *
- * @param reference the image's name with its tag
- * @param recipe what {@code docker/build-images} calls it, if that can build it
- * @param entryPoint replaces the image's own entry point; empty to keep that
- * @param clientPort where a node serves clients
- * @param peerPort where it listens for its peers
- * @param metricsPort where it serves {@code /metrics}; that of clients if it does not
- * @param dataDirectory where it keeps its data
+ * @param reference the image name, including its tag
+ * @param recipe the image's name in {@code docker/build-images}, if that script can build it
+ * @param entryPoint overrides the image's entry point; empty to keep it
+ * @param clientPort the port for clients
+ * @param peerPort the port for peers
+ * @param metricsPort the port that serves {@code /metrics}; the client port if there are no metrics
+ * @param dataDirectory the node's data directory
  */
 public record ContainerImage(
     String reference,

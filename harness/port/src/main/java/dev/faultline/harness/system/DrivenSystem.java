@@ -1,11 +1,11 @@
 package dev.faultline.harness.system;
 
-/** A system that leaves to a driver how it is spoken to. */
+/** A system that delegates its client protocol to a replaceable driver. */
 public interface DrivenSystem extends SystemUnderTest {
 
-  /** Returns what speaks to it. */
+  /** Returns the driver. */
   SystemDriver driver();
 
-  /** Returns this system with another driver for the same protocol. */
+  /** Returns a copy of this system that uses another driver for the same protocol. */
   DrivenSystem with(SystemDriver other);
 }

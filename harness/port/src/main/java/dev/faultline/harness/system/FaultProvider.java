@@ -5,74 +5,81 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A fault of your own: what begins it, what ends it, and what shows that it had an effect. Found by
- * {@link java.util.ServiceLoader} in a plugin, {@linkplain SystemDriver#faults() offered} by a
- * system's driver, or read from a system's file. Users choose it by {@code --faults NAME}, beside
- * those that Faultline brings.
+ * A custom fault: how to inject it, remove it and verify its effect. A provider is discovered in a
+ * plugin by {@link java.util.ServiceLoader}, {@linkplain SystemDriver#faults() supplied} by a
+ * system's driver, or defined in a system file. Users select it with {@code --faults NAME}, like a
+ * built-in fault.
  *
- * <p>Every method may block, for ten seconds at most, and is called by several threads. One that
- * throws has failed; what it throws is shown to the user. A fault that hits the whole cluster is
- * begun and ended once, through any node that runs.
+ * <p>Every method may block for up to ten seconds, and may be called from several threads. A method
+ * signals failure by throwing, and the exception is shown to the user. A cluster-wide fault is
+ * injected and removed once, through any running node.
  */
 public interface FaultProvider {
 
   /**
-   * Returns its name: small letters, digits and dashes, such as {@code full-backup}. Unless said it
-   * is that of the class, such as {@code com.example.FullBackup}; by that a plugin's fault is found
-   * without an entry in {@code META-INF/services}.
+   * Returns the fault's name, in lowercase letters, digits and dashes, such as {@code full-backup}.
+   * The default is the class name, such as {@code com.example.FullBackup}. A plugin's fault can be
+   * selected by its class name without an entry in {@code META-INF/services}.
    */
   default String name() {
     return getClass().getName();
   }
 
-  /** Returns one line that says what it does. */
+  /** Returns a one-line description of the fault. */
   String description();
 
-  /** Returns how many nodes it hits at a time; one unless said. */
+  /** Returns the fault's scope: how many nodes it affects at a time. The default is one node. */
   default Reach reach() {
     return Reach.NODE;
   }
 
-  /** Begins it. When this returns it is in force, or soon will be. */
+  /** Injects the fault. When this method returns, the fault is active or soon will be. */
   void begin(FaultedNode node) throws Exception;
 
-  /** Ends it. Is also called where {@link #begin} has failed, and again if it fails itself. */
+  /**
+   * Removes the fault. Also called after {@link #begin} has failed, and called again if it fails.
+   */
   void end(FaultedNode node) throws Exception;
 
   /**
-   * Tells whether its effect shows. Is asked again and again while the fault lasts, until it does;
-   * and after its end, until it does no longer. Empty if that cannot be told: then it counts as
-   * effective once it has begun, and as over once it has ended.
+   * Returns whether the fault's effect is observable. It is polled during the fault until it
+   * returns true, and after removal until it returns false. Returns empty if the effect cannot be
+   * observed; the fault then counts as effective once injected, and as healed once removed.
    */
   default Optional<Boolean> hasEffect(FaultedNode node) throws Exception {
     return Optional.empty();
   }
 
-  /** Mends for certain what {@link #end} could not, or left; tries to end it again unless said. */
+  /**
+   * Forcibly cleans up whatever {@link #end} failed to remove or left behind. The default calls
+   * that method again.
+   */
   default void mend(FaultedNode node) throws Exception {
     end(node);
   }
 
   /**
-   * Tells whether the node may end by it. Such a node is killed when the fault is over, whether it
-   * still runs or not, and started again; and that it ended is no finding.
+   * Returns whether the fault may make the node exit. If so, the exit is not reported as a finding.
+   * When the fault ends, the node is killed, whether or not it is still running, and restarted.
    */
   default boolean endsNodes() {
     return false;
   }
 
   /**
-   * Returns why it cannot be used, in a clause; empty if it can.
+   * Returns a clause that explains why this fault is unsupported on a kind of cluster, or empty if
+   * it is supported.
    *
-   * @param cluster where the nodes are: {@code process}, {@code docker} or {@code simulated}
+   * @param cluster the kind of cluster: {@code process}, {@code docker} or {@code simulated}
    */
   default Optional<String> refusal(String cluster) {
     return Optional.empty();
   }
 
   /**
-   * Returns a command that ends it from outside, for what outlives the nodes; none if nothing does.
-   * The next run carries it out if this one is killed while the fault lasts.
+   * Returns an external command that removes any effects that outlive the nodes, or an empty list
+   * if there are none. If Faultline is killed while the fault is active, the next run executes the
+   * command.
    */
   default List<String> endAfterCrash(FaultedNode node) throws Exception {
     return List.of();

@@ -7,14 +7,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * A node that a fault of a user's own is to hit.
+ * The target node of a custom fault.
  *
- * @param addresses its addresses; those for clients and metrics are where this machine reaches it
- * @param handles what it is known by on this machine while it runs: the id of its process as {@code
- *     pid}, the name of its container as {@code container}, or what ssh calls its machine as {@code
- *     host}
- * @param runs whether it runs, as far as is known
- * @param tls what its clients speak TLS with, if they do
+ * @param addresses its addresses; the client and metrics addresses are reachable from this machine
+ * @param handles its identifiers on this machine while it is running: the process id under {@code
+ *     pid}, the container name under {@code container}, or the SSH host under {@code host}
+ * @param runs whether it is running, as far as is known
+ * @param tls the TLS context for its clients, if they use TLS
  */
 public record FaultedNode(
     NodeAddresses addresses, Map<String, String> handles, boolean runs, Optional<SSLContext> tls) {

@@ -16,40 +16,40 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a node for a sign of life, over a fresh connection: a pool would answer from connections
- * that the fault may have left alone.
+ * Checks that a node responds. Each check opens a new connection, because pooled connections may be
+ * unaffected by a fault.
  *
- * <p>That a connection is accepted says little of a peer: a link proxy accepts while the link
- * behind it is cut, and a kernel accepts for a process that is stopped. So a peer is sent
- * something, and says that it is there by an answer over HTTP; where its protocol is not known, by
- * any answer, or by hanging up on what it does not understand.
+ * <p>An accepted connection does not show that a peer is reachable: a proxy accepts connections
+ * while its link is cut, and the kernel accepts them for a stopped process. A peer probe therefore
+ * sends a request and waits for an HTTP response. If the protocol is unknown, any response counts,
+ * including the peer closing the connection.
  *
- * @param path what is asked for over HTTP; null where the protocol is not known
- * @param tls what connections are secured with, but for those to metrics ports; null for plain TCP
+ * @param path the HTTP path to request; null if the protocol is unknown
+ * @param tls the TLS context for all connections except those to metrics ports; null for plain TCP
  */
 public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
 
-  /** For nodes whose protocol is not known. */
+  /** The check for nodes whose protocol is unknown. */
   public static final HealthCheck TCP = new HealthCheck(null, null);
 
   private static final String SUCCESS = "HTTP/\\S+ 2\\d\\d(\\s.*)?";
 
-  /** The first line of an answer, and how long it took to come. */
+  /** The status line of a response, and the round-trip time. */
   private record Answer(String status, long nanos) {}
 
-  /** Returns a check that asks for {@code path} over HTTP. */
+  /** Returns a check that requests {@code path} over HTTP. */
   public static HealthCheck http(String path) {
     return new HealthCheck(path, null);
   }
 
-  /** Returns the same for nodes that speak TLS; for plain TCP if {@code context} is null. */
+  /** Returns a copy of this check that uses TLS, or plain TCP if {@code context} is null. */
   public HealthCheck withTls(@Nullable SSLContext context) {
     return new HealthCheck(path, context);
   }
 
   /**
-   * Asks whether a node is fit to serve: over HTTP with a success (2xx), on the metrics port where
-   * there is one; else by accepting a client's connection.
+   * Checks that a node is ready to serve. An HTTP check requires a 2xx response, from the metrics
+   * port if there is one. A TCP check requires only that the client port accepts a connection.
    */
   public CompletionStage<Void> check(
       InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {
@@ -71,10 +71,11 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
   }
 
   /**
-   * Asks a peer port, perhaps through a link proxy; see {@link SystemUnderTest#probePeer}. Over TLS
-   * the round trip is the longer one of handshake and answer: a stall may hit either.
+   * Probes a peer port, possibly through a link proxy; see {@link SystemUnderTest#probePeer}. With
+   * TLS, the result is the longer of the handshake time and the response time, since a stall may
+   * affect either.
    *
-   * @param payloadBytes at most half a million
+   * @param payloadBytes the amount of padding to send; at most 500,000
    */
   public CompletionStage<Long> probe(InetSocketAddress peer, int payloadBytes, Duration timeout) {
     return BlockingProbe.ask(() -> ask(peer, payloadBytes, timeout, tls).nanos());
@@ -105,8 +106,8 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
       var unused = connection.getInputStream().read();
       return new Answer("", System.nanoTime() - sentNanos);
     }
-    // A status line is short and comes in one piece; what trickles in byte by byte is as good as
-    // nothing, and ends with the socket's timeout or the caller's deadline.
+    // A status line is short and normally arrives at once. One that arrives byte by byte is treated
+    // as no response: the socket timeout or the caller's deadline ends the wait.
     String status =
         new BufferedReader(
                 new InputStreamReader(connection.getInputStream(), StandardCharsets.ISO_8859_1))
@@ -117,7 +118,10 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
     return new Answer(status, System.nanoTime() - sentNanos);
   }
 
-  /** The payload is a header, for a server need not read a body to answer. */
+  /**
+   * Builds the request. The payload is sent as a header, because a server may respond without
+   * reading a body.
+   */
   private byte[] request(InetSocketAddress address, int payloadBytes) {
     String padding = payloadBytes == 0 ? "" : "X-Padding: " + "0".repeat(payloadBytes) + "\r\n";
     return "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n%s\r\n"

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A system whose nodes are Java programs on this JVM's class path, each in a process of its own:
- * the shortest way to test a server that lies beside its tests.
+ * A base class for systems whose nodes are Java programs on this JVM's class path, each run in a
+ * separate process. It is the simplest way to test a server that is in the same project as its
+ * tests.
  *
  * <pre>{@code
  * public final class StoreSystem extends JavaSystem {
@@ -28,9 +29,9 @@ import java.util.concurrent.CompletionStage;
  * }
  * }</pre>
  *
- * <p>A subclass is public, has a public constructor without parameters, and is chosen by its full
- * name. It overrides {@link #clients} if the harness is to drive the load, and {@link #peerRouting}
- * if the links between the nodes are to be broken too.
+ * <p>A subclass must be public and have a public no-argument constructor. It is selected by its
+ * fully qualified name. Override {@link #clients} to let Faultline generate the load, and {@link
+ * #peerRouting} to enable network faults between nodes.
  */
 public abstract class JavaSystem implements SystemUnderTest {
 
@@ -40,18 +41,21 @@ public abstract class JavaSystem implements SystemUnderTest {
   private final Class<?> program;
 
   /**
-   * Makes one.
+   * Creates a system.
    *
-   * @param program the class whose {@code main} method is a node
+   * @param program the class whose {@code main} method runs a node
    */
   protected JavaSystem(Class<?> program) {
     this.program = program;
   }
 
-  /** Returns what {@code node} is told on its command line: at least where to listen. */
+  /**
+   * Returns the command-line arguments for {@code node}, which must at least specify where to
+   * listen.
+   */
   protected abstract List<String> arguments(NodeAddresses node);
 
-  /** Returns what its JVM is told; a small heap that is soon ready unless overridden. */
+  /** Returns the JVM options for a node. The default selects a small heap and a fast startup. */
   protected List<String> jvmArguments() {
     return SMALL_AND_SOON_READY;
   }
@@ -67,7 +71,7 @@ public abstract class JavaSystem implements SystemUnderTest {
     return program.getName() + ", one JVM per node";
   }
 
-  /** Nodes dial one another directly unless a subclass says that they need not. */
+  /** Returns direct routing, without proxies between the nodes, unless overridden. */
   @Override
   public PeerRouting peerRouting() {
     return PeerRouting.DIRECT;
@@ -86,7 +90,10 @@ public abstract class JavaSystem implements SystemUnderTest {
     return Launch.of(command);
   }
 
-  /** A program that came with a plugin is not on the class path of this JVM. */
+  /**
+   * Returns this JVM's class path, preceded by the program's location if it was loaded from a
+   * plugin.
+   */
   private String classPath() {
     String ours = System.getProperty("java.class.path");
     return JavaSystem.class.getClassLoader().equals(program.getClassLoader())
@@ -94,7 +101,7 @@ public abstract class JavaSystem implements SystemUnderTest {
         : Plugins.placeOf(program) + File.pathSeparator + ours;
   }
 
-  /** There is no image of what lies beside tests. */
+  /** Returns empty: a program on the class path has no container image. */
   @Override
   public Optional<ContainerImage> image(SystemOptions options) {
     return Optional.empty();
@@ -121,7 +128,7 @@ public abstract class JavaSystem implements SystemUnderTest {
         "the nodes of " + name() + " do not tell how they stand");
   }
 
-  /** A node is fit to serve when it accepts connections of clients. */
+  /** Considers a node healthy when it accepts client connections. */
   @Override
   public CompletionStage<Void> checkHealth(
       InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {
@@ -135,10 +142,10 @@ public abstract class JavaSystem implements SystemUnderTest {
   }
 
   /**
-   * Returns clients through which the harness drives the load.
+   * Returns the clients with which Faultline generates the load.
    *
-   * @throws UnsupportedOperationException unless overridden: then only a test's own clients can
-   *     speak to the nodes
+   * @throws UnsupportedOperationException unless overridden; the nodes can then be used only with a
+   *     test's own clients
    */
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The command and environment that a node is started with.
+ * The command and environment with which a node is started.
  *
- * @param words the command, or for a container what follows its image's entry point
- * @param environment what is added to the environment
+ * @param words the command line or, for a container, the arguments of the image's entry point
+ * @param environment additional environment variables
  */
 public record Launch(List<String> words, Map<String, String> environment) {
 
@@ -18,12 +18,14 @@ public record Launch(List<String> words, Map<String, String> environment) {
     environment = Collections.unmodifiableMap(new LinkedHashMap<>(environment));
   }
 
-  /** Returns a launch with nothing added to the environment. */
+  /** Returns a launch without additional environment variables. */
   public static Launch of(List<String> words) {
     return new Launch(words, Map.of());
   }
 
-  /** Returns the same launch with {@code more} variables, in place of others of their names. */
+  /**
+   * Returns a copy with the environment variables {@code more}, which replace any of the same name.
+   */
   public Launch with(Map<String, String> more) {
     Map<String, String> all = new LinkedHashMap<>(environment);
     all.putAll(more);

@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks nodes whether they lead, each one question at a time: a node that is silent is not asked
- * again until it has answered, or hung up.
+ * A status probe that asks each node whether it is the leader. At most one query per node is in
+ * flight: an unresponsive node is not queried again until it responds or closes the connection.
  */
 public final class Leaders implements SystemUnderTest.StatusProbe {
 
-  /** A question whether a node leads, which may block. */
+  /** Queries whether a node is the leader. May block. */
   @FunctionalInterface
   public interface Leadership {
     boolean leads(InetSocketAddress node) throws Exception;
@@ -28,19 +28,28 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
   private final Leadership leadership;
   private final Map<String, CompletableFuture<NodeStatus>> asked = new ConcurrentHashMap<>();
 
-  /** Makes a probe of {@code nodes} that asks them as {@code driver} does. */
+  /**
+   * Creates a probe that queries {@code nodes} with {@code leadership}, using the class loader of
+   * {@code driver} as the context class loader.
+   */
   public Leaders(SystemDriver driver, Map<String, InetSocketAddress> nodes, Leadership leadership) {
     this.driver = driver;
     this.nodes = nodes;
     this.leadership = leadership;
   }
 
-  /** Tells whether {@code driver} has another method {@code leads} than {@code port} gives it. */
+  /**
+   * Returns whether {@code driver} overrides the default {@code leads} method of the interface
+   * {@code port}.
+   */
   static boolean areToldBy(SystemDriver driver, Class<? extends SystemDriver> port) {
     return hasOwn(driver, port, "leads", InetSocketAddress.class);
   }
 
-  /** Tells whether {@code driver} has another method {@code name} than {@code port} gives it. */
+  /**
+   * Returns whether {@code driver} overrides the default method {@code name} of the interface
+   * {@code port}.
+   */
   static boolean hasOwn(
       SystemDriver driver, Class<? extends SystemDriver> port, String name, Class<?>... takes) {
     try {

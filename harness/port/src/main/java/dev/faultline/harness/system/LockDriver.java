@@ -5,46 +5,52 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * A driver for a store with locks. It says how a client gets one and keeps it; the workload {@code
- * lock} is made of that, and where {@linkplain #tokensGrow tokens grow}, also {@code fenced-lock}
- * and {@code election}.
+ * A driver for a store with distributed locks. It defines how a client acquires and keeps a lock,
+ * which enables the {@code lock} workload. If {@linkplain #tokensGrow tokens increase}, it also
+ * enables {@code fenced-lock} and {@code election}.
  */
 public interface LockDriver extends StoreDriver {
 
   /**
-   * What holds a client's lock: a session, or the time that a lock is kept. It ends unless the
-   * client renews it, and no thread of a library may do so: a client that sleeps does not speak.
-   * Used by one thread at a time, though a renewal may still wait for its answer; never closed.
+   * The session or time-to-live that keeps a client's locks alive. It expires unless the client
+   * renews it. The client library must not renew it in the background, because a stalled client has
+   * to stay silent.
+   *
+   * <p>A lease is used by one thread at a time, although an earlier renewal may still be waiting
+   * for its response. It is never closed.
    */
   interface Lease {
 
     /**
-     * Has this last for its whole time again, from now at the earliest.
+     * Extends the lease by its full duration, counted from now or later.
      *
-     * @return false if it has ended, and with it what it held
+     * @return false if the lease has expired, and its locks with it
      */
     boolean renew() throws Exception;
 
     /**
-     * Gets {@code lock}, or nothing if another client has it. The client asks again then, so that
-     * this may keep a place in line.
+     * Tries to acquire {@code lock}. If another client holds it, the caller tries again later, so
+     * an implementation may keep its place in a wait queue.
      *
-     * @return a number that no other holder gets
+     * @return a token that no other holder receives, or empty if another client holds the lock
      */
     OptionalLong acquire(String lock) throws Exception;
 
-    /** Gives {@code lock} back, or the place in line, if this still has it. */
+    /** Releases {@code lock}, or leaves its wait queue, if this lease still holds or awaits it. */
     void release(String lock) throws Exception;
   }
 
   /**
-   * Begins a lease through a node.
+   * Creates a lease through a node.
    *
-   * @param lasting how long it lasts without a renewal
-   * @param timeout after which a call is given up
+   * @param lasting how long the lease lasts without renewal
+   * @param timeout the timeout for each call
    */
   Lease lease(InetSocketAddress node, Duration lasting, Duration timeout) throws Exception;
 
-  /** Tells whether each holder of a lock gets a greater number than all holders before it. */
+  /**
+   * Returns whether each holder of a lock receives a greater token than all earlier holders, so
+   * that tokens can be used for fencing.
+   */
   boolean tokensGrow();
 }

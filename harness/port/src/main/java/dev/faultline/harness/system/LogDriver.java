@@ -12,36 +12,36 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A driver for a system that keeps logs with offsets, and whose client library blocks. It says how
- * messages are sent and polled; the workload {@code log} is made of that, and where there are
- * {@linkplain #hasTransactions transactions} also {@code log-transactions}.
+ * A driver for a system of message logs with offsets, whose client library blocks. It defines how
+ * messages are sent and polled, which enables the {@code log} workload. If the system supports
+ * {@linkplain #hasTransactions transactions}, it also enables {@code log-transactions}.
  */
 public interface LogDriver extends SystemDriver {
 
-  /** A number that is in a log. */
+  /** A message at an offset of a log. Its payload is a number. */
   record Message(String log, long offset, long number) {}
 
   /**
-   * A client's producer and consumer, used by one thread at a time. They may be closed while they
-   * are in use, and more than once. After an error they are, and the client begins with new ones.
+   * A client's producer and consumer, used by one thread at a time. They may be closed while in
+   * use, and more than once. After an error they are closed, and the client creates new ones.
    */
   interface Logs extends AutoCloseable {
 
     /**
-     * Has the consumer take these logs from now on, and no others. A log is made when it is first
-     * named.
+     * Assigns exactly these logs to the consumer, replacing any earlier assignment. A log is
+     * created when it is first named.
      *
-     * @param from the offset to begin with, by the log's name
+     * @param from the starting offset, by log name
      */
     void assign(Map<String, Long> from) throws Exception;
 
-    /** Returns the next messages; none if there are none for a while. */
+    /** Returns the next messages, or an empty list if none arrive within a short time. */
     List<Message> poll() throws Exception;
 
     /** Appends a number to a log, and returns its offset once it is acknowledged. */
     long send(String log, long number) throws Exception;
 
-    /** Begins a transaction, to which all belongs that is done from now on. */
+    /** Begins a transaction that includes all subsequent operations. */
     default void begin() throws Exception {
       throw new UnsupportedOperationException("there are no transactions");
     }
@@ -53,18 +53,21 @@ public interface LogDriver extends SystemDriver {
   }
 
   /**
-   * Makes a client of a node, without any effect.
+   * Creates a client of a node. Must not change the system's data.
    *
-   * @param timeout after which an operation is given up
+   * @param timeout the timeout for each operation
    */
   Logs connect(InetSocketAddress node, Duration timeout) throws Exception;
 
-  /** Tells whether {@link Logs#begin} and {@link Logs#commit} are there. */
+  /** Returns whether {@link Logs#begin} and {@link Logs#commit} are supported. */
   default boolean hasTransactions() {
     return false;
   }
 
-  /** Tells whether {@code node} leads. A driver that does not override this cannot tell. */
+  /**
+   * Returns whether {@code node} is the leader. Unless this method is overridden, the leader is
+   * unknown.
+   */
   default boolean leads(InetSocketAddress node) throws Exception {
     throw new UnsupportedOperationException("this driver does not say who leads");
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Carries out operations on logs through a {@link LogDriver}'s producers and consumers. */
+/** Executes log operations through a {@link LogDriver}'s producers and consumers. */
 record LogLibrary(LogDriver driver, Duration timeout)
     implements BlockingClients.Library<LogDriver.Logs> {
 
@@ -21,13 +21,16 @@ record LogLibrary(LogDriver driver, Duration timeout)
     return driver.connect(node, timeout);
   }
 
-  /** A transaction can have no effect before it is committed. */
+  /**
+   * Executes an operation. A transaction passes the gate only just before its commit, since it has
+   * no effect until then.
+   */
   @Override
   public Outcome perform(LogDriver.Logs logs, Operation operation, BlockingClients.Gate gate)
       throws Exception {
     return switch ((LogOperation) operation) {
       case LogOperation.Assign(SortedMap<String, Long> from) -> {
-        // The driver may change its map; the workload goes on with its own.
+        // Pass a copy: the driver may modify the map, and the workload still uses it.
         logs.assign(new TreeMap<>(from));
         yield new Outcome.Ok(operation.value(), null);
       }

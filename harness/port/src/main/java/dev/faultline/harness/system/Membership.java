@@ -4,33 +4,33 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells and changes the members of a cluster that runs. Every question goes through a member, which
- * may be down or cut off: a stage that completes exceptionally leaves open whether anything was
- * changed, and the same is then asked again. Safe for use by several threads; nothing blocks.
+ * Lists and changes the members of a running cluster. Every request goes through a member, which
+ * may be down or partitioned. If a stage completes exceptionally, the outcome is unknown and the
+ * caller repeats the request. Implementations must be thread-safe and must not block.
  */
 public interface Membership extends AutoCloseable {
 
   /**
-   * Returns the names of the members that {@code through} knows, each with whether it has a vote.
+   * Returns the members known to the node {@code through}, each mapped to whether it is a voter.
    */
   CompletionStage<Map<String, Boolean>> members(String through);
 
   /**
-   * Has the members agree to do without {@code node}. Completes once they have, also if they had
-   * before; what one of them merely does not know is not enough.
+   * Removes {@code node} from the cluster. Completes once the members have agreed on the removal,
+   * even if they had done so earlier. That one member does not know the node is not sufficient.
    */
   CompletionStage<Void> remove(String through, String node);
 
   /**
-   * Has the members agree to let {@code node} join, which has not been started yet and knows
-   * nothing: without a vote, if the system has such members. Completes once they have, also if they
-   * had before.
+   * Adds {@code node}, which has not been started yet and has no data. It joins as a learner if the
+   * system has non-voting members. Completes once the members have agreed on the addition, even if
+   * they had done so earlier.
    */
   CompletionStage<Void> add(String through, String node);
 
   /**
-   * Has the members give {@code node}, which runs, its vote. Completes once it has one, and fails
-   * as long as it knows too little.
+   * Promotes the running {@code node} to a voter. Completes once it is a voter, and fails while it
+   * has not caught up.
    */
   CompletionStage<Void> promote(String through, String node);
 

@@ -7,28 +7,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The addresses of a node, as the node itself sees them.
+ * The addresses and paths of a node, from the node's own point of view.
  *
- * <p>Where it listens need not be where it is reached: a container listens on every address that it
- * has, for it may be started while its network is taken away, and then cannot bind the address at
- * which others will reach it.
+ * <p>A listen address may differ from the advertised address. A container listens on all
+ * interfaces, because it may be started while disconnected from its network, when it cannot bind
+ * its advertised address.
  *
- * @param node its name
- * @param client where it listens for clients
- * @param peer where it listens for its peers
- * @param metrics where it listens for those who want {@code /health} and {@code /metrics}
- * @param advertisedClient where its clients are to dial it
- * @param peers where each node of the cluster, itself included, is to be dialled: itself, a link
- *     proxy, or an address that only its SOCKS5 proxy knows
- * @param socks the SOCKS5 proxy through which peers are to be dialled, if there is one
- * @param dataDirectory the directory that is its own, kept from start to start
- * @param clients where clients of each node of the cluster, itself included, are to dial it; no
- *     proxy stands there
- * @param tls the files that it is to speak TLS with, if it is to
- * @param morePorts the ports that nodes listen at for peers beside the first: the number of each,
- *     by its name and the node's
- * @param joins the members of the running cluster that it is to join, itself included; empty if all
- *     nodes start together
+ * @param node the node's name
+ * @param client the listen address for clients
+ * @param peer the listen address for peers
+ * @param metrics the listen address for {@code /health} and {@code /metrics}
+ * @param advertisedClient the address that its clients connect to
+ * @param peers the address at which this node reaches each node, including itself: the node's own
+ *     address, a link proxy, or an address that only this node's SOCKS5 proxy can resolve
+ * @param socks the SOCKS5 proxy through which to connect to peers, if any
+ * @param dataDirectory the node's private directory, preserved across restarts
+ * @param clients the client address of each node, including itself; these are never proxied
+ * @param tls the node's TLS files, if it must use TLS
+ * @param morePorts the additional peer ports, by port name and then by node name
+ * @param joins the members of the running cluster that this node joins, including itself; empty if
+ *     all nodes start together
  */
 public record NodeAddresses(
     String node,
@@ -48,7 +46,7 @@ public record NodeAddresses(
     joins = List.copyOf(joins);
   }
 
-  /** Makes the addresses of a node that starts together with all others. */
+  /** Creates the addresses of a node that starts together with all others. */
   public NodeAddresses(
       String node,
       InetSocketAddress client,
@@ -76,7 +74,7 @@ public record NodeAddresses(
         List.of());
   }
 
-  /** Makes the addresses of a node that has one port for its peers. */
+  /** Creates the addresses of a node that has a single peer port. */
   public NodeAddresses(
       String node,
       InetSocketAddress client,
@@ -102,7 +100,7 @@ public record NodeAddresses(
         Map.of());
   }
 
-  /** Makes the addresses of a node that speaks no TLS. */
+  /** Creates the addresses of a node that does not use TLS. */
   public NodeAddresses(
       String node,
       InetSocketAddress client,
@@ -126,7 +124,7 @@ public record NodeAddresses(
         Optional.empty());
   }
 
-  /** Makes the addresses of a node that is told nothing of where its peers serve clients. */
+  /** Creates the addresses of a node that is not given its peers' client addresses. */
   public NodeAddresses(
       String node,
       InetSocketAddress client,
@@ -148,17 +146,20 @@ public record NodeAddresses(
         Map.of(node, advertisedClient));
   }
 
-  /** Returns the same addresses for a node that speaks TLS with {@code files}. */
+  /** Returns a copy for a node that uses TLS with {@code files}. */
   public NodeAddresses withTls(TlsFiles files) {
     return with(Optional.of(files), morePorts, joins);
   }
 
-  /** Returns the same addresses with ports beside the first for peers. */
+  /** Returns a copy with additional peer ports. */
   public NodeAddresses withMorePorts(Map<String, Map<String, Integer>> ports) {
     return with(tls, ports, joins);
   }
 
-  /** Returns the same addresses for a node that joins {@code members}, of which it is one. */
+  /**
+   * Returns a copy for a node that joins a running cluster; {@code members} includes the node
+   * itself.
+   */
   public NodeAddresses joining(List<String> members) {
     return with(tls, morePorts, members);
   }
@@ -181,10 +182,10 @@ public record NodeAddresses(
   }
 
   /**
-   * Returns the same addresses as somebody else sees them.
+   * Returns a copy with the client and metrics addresses as seen from outside the node.
    *
-   * @param clientsOf where each node serves clients
-   * @param metricsOf where this node serves metrics, if it does
+   * @param clientsOf the client address of each node
+   * @param metricsOf this node's metrics address, if it serves metrics
    */
   public NodeAddresses seenAt(
       Map<String, InetSocketAddress> clientsOf, Optional<InetSocketAddress> metricsOf) {
@@ -204,7 +205,7 @@ public record NodeAddresses(
         joins);
   }
 
-  /** Returns those of {@code peers} that are members of its cluster when it starts. */
+  /** Returns the entries of {@code peers} that are cluster members when this node starts. */
   public Map<String, InetSocketAddress> members() {
     Map<String, InetSocketAddress> members = new LinkedHashMap<>(peers);
     if (!joins.isEmpty()) {
@@ -213,7 +214,7 @@ public record NodeAddresses(
     return members;
   }
 
-  /** Returns {@code address} as a host and a port with a colon between. */
+  /** Formats {@code address} as {@code host:port}. */
   public static String text(InetSocketAddress address) {
     return (address.isUnresolved()
             ? address.getHostString()
@@ -222,7 +223,7 @@ public record NodeAddresses(
         + address.getPort();
   }
 
-  /** Returns where this node itself is to be dialled by its peers. */
+  /** Returns the peer address that this node advertises to its peers. */
   public InetSocketAddress advertised() {
     InetSocketAddress own = peers.get(node);
     if (own == null) {

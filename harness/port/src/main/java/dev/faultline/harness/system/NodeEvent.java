@@ -1,50 +1,52 @@
 package dev.faultline.harness.system;
 
 /**
- * Something in the life of a simulated node, told when it happens: before a judge looks at it, and
- * before another node or a client can know of it. Times are the world's.
+ * An event on a simulated node. It is reported immediately: before any invariant check sees it, and
+ * before another node or a client can learn of it. Times are the simulation's true time, not the
+ * node's clock.
  */
 public interface NodeEvent {
 
   /** Returns when it happened. */
   long nanos();
 
-  /** Returns which node did it. */
+  /** Returns the name of the node. */
   String node();
 
   /**
-   * The node began a life.
+   * The node started or restarted.
    *
-   * @param life which one, from 1
-   * @param repaired whether the one before ended because of the disk, which was mended since
+   * @param life the incarnation number, starting at 1
+   * @param repaired whether the previous incarnation ended because of a disk fault that has since
+   *     been repaired
    */
   record Began(long nanos, String node, int life, boolean repaired) implements NodeEvent {}
 
-  /** The node ended by itself: it threw {@code cause}. */
+  /** The node crashed by throwing {@code cause}. */
   record Failed(long nanos, String node, Throwable cause) implements NodeEvent {}
 
   /**
-   * The node sent a message, which may get lost.
+   * The node sent a message, which may be lost.
    *
-   * @param sizeBytes how long it would be on a wire
+   * @param sizeBytes the message's size if it were serialized
    */
   record Sent(long nanos, String node, String peer, Object message, int sizeBytes)
       implements NodeEvent {}
 
-  /** A thread of an unmodified server ran until it waited for something. */
+  /** A thread of an unmodified server ran until it blocked. */
   record Ran(long nanos, String node, String thread) implements NodeEvent {}
 
   /**
-   * A thread of an unmodified server had run for so long that others were let run.
+   * A thread of an unmodified server was preempted after running for too long.
    *
-   * @param place the method and line of the program that it was in
+   * @param place the method and line at which it was preempted
    */
   record LostTurn(long nanos, String node, String thread, String place) implements NodeEvent {}
 
   /**
-   * A thread of an unmodified program got the answer to a system call.
+   * A system call by a thread of an unmodified program returned.
    *
-   * @param call what it called, and the answer, for people
+   * @param call a human-readable description of the call and its result
    */
   record Called(long nanos, String node, String thread, String call) implements NodeEvent {}
 }

@@ -1,15 +1,16 @@
 package dev.faultline.harness.system;
 
 /**
- * Hears what happens in the lives of a simulated cluster's nodes, in order. There is always one,
- * and the nodes' machines tell it: a node cannot know whether anybody listens.
+ * A listener that receives the events of a simulated cluster's nodes, in order. There is always
+ * one, and it is the simulated machines that notify it, so a node cannot detect whether it is
+ * observed.
  */
 @FunctionalInterface
 public interface NodeWatch {
 
-  /** Keeps nothing. Events are not even made for it. */
+  /** A listener that ignores all events. Events are not even created for it. */
   NodeWatch NONE = unused -> {};
 
-  /** Takes the next event. */
+  /** Receives the next event. */
   void happened(NodeEvent event);
 }

@@ -4,21 +4,25 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
-/** Asks nodes one after the other for something that any of them can do for all. */
+/**
+ * Tries an action on each node in turn until it succeeds, for requests that any node can serve for
+ * the whole cluster.
+ */
 public final class NodesInTurn {
 
   private NodesInTurn() {}
 
-  /** What a node is asked for; fails if it does not do it. */
+  /** The action to try on one node. It throws if it fails. */
   public interface Attempt {
     void at(String node, InetSocketAddress address) throws Exception;
   }
 
   /**
-   * Returns as soon as a node has done it; blocks.
+   * Blocks until {@code attempt} has succeeded on one of the nodes.
    *
-   * @param undone what holds if none does
-   * @throws IOException that says so, with the reason of each node
+   * @param undone the error message to use if it fails on all nodes
+   * @throws IOException if it fails on all nodes, with each node's failure as a suppressed
+   *     exception
    */
   public static void ask(Map<String, InetSocketAddress> nodes, String undone, Attempt attempt)
       throws IOException {

@@ -2,46 +2,48 @@ package dev.faultline.harness.system;
 
 import java.util.Locale;
 
-/** How a node finds its peers, which decides how link proxies can be put between them. */
+/** How a node addresses its peers, which determines how link proxies can be placed between them. */
 public enum PeerRouting {
   /**
-   * Each node can be given an address of its own for every peer, and sends messages only over
-   * connections that it dialled. The addresses are those of link proxies.
+   * Each node can be configured with its own address for every peer, and sends messages only on
+   * connections that it opened. It is given the addresses of link proxies.
    */
   ADDRESSES,
   /**
-   * All nodes know a peer by the same name, and dial through the SOCKS5 proxy that they are told;
-   * messages travel on connections of either dialler. Each node is told a SOCKS5 front of its own,
-   * which leads into the link proxies.
+   * All nodes use the same address for a peer, and connect through a configurable SOCKS5 proxy.
+   * Messages travel on connections opened by either side. Each node gets its own SOCKS5 proxy,
+   * which forwards to the link proxies.
    */
   SOCKS,
   /**
-   * Nodes are Java programs that dial one another's own addresses with {@link java.net.Socket}.
-   * Java itself is told of a SOCKS5 front, so that they need not know of it.
+   * Nodes are Java programs that connect to each other's real addresses with {@link
+   * java.net.Socket}. The JVM is configured to use a SOCKS5 proxy, so the program needs no support
+   * for it.
    */
   JAVA,
   /**
-   * Nodes are Java programs that dial one another by name, however they do it. Each has a file of
-   * its own in which Java looks names up, so that its name for a peer leads into a link proxy;
-   * messages travel on connections of either dialler.
+   * Nodes are Java programs that connect to each other by host name, with any networking library.
+   * Each JVM gets a private hosts file that resolves peer names to link proxies. Messages travel on
+   * connections opened by either side.
    */
   NAMES,
   /**
-   * Nodes dial one another's addresses and nothing can be put between: only packets can be dropped.
+   * Nodes connect to each other directly and cannot be proxied. Network faults require packet
+   * filtering.
    */
   DIRECT;
 
-  /** Tells whether nodes dial through a SOCKS5 front. */
+  /** Returns whether nodes connect through a SOCKS5 proxy. */
   public boolean hasFront() {
     return this == SOCKS || this == JAVA;
   }
 
-  /** Tells whether a node also sends messages over connections that its peers have dialled. */
+  /** Returns whether a node also sends messages on connections that its peers opened. */
   public boolean isTwoWay() {
     return hasFront() || this == NAMES;
   }
 
-  /** Returns the word that users write for this. */
+  /** Returns the lowercase name that users write for this value. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -2,14 +2,16 @@ package dev.faultline.harness.system;
 
 import java.util.Locale;
 
-/** What the program of a node is taken for in a simulated cluster, if it is run as released. */
+/** Selects the simulator that runs an unmodified program. */
 public enum ProgramKind {
-  /** A Java program: its classes are loaded into the simulation's JVM, which is fastest. */
+  /**
+   * A Java program, whose classes are loaded into the simulator's JVM. This is the fastest kind.
+   */
   JAVA,
-  /** Any program for Linux, a JVM included: it is stopped at its system calls. */
+  /** Any Linux program, including a JVM. Its system calls are intercepted. */
   LINUX;
 
-  /** Returns the word that users write for this. */
+  /** Returns the lowercase name that users write for this value. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

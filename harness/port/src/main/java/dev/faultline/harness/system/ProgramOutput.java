@@ -10,20 +10,29 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The files in which a node, or whatever else uses the system, tells Faultline of what it saw. They
- * lie in its directory of logs, and its environment names them.
+ * The files through which a node or a test command reports assertions and histories to Faultline.
+ * They are in the program's log directory, and environment variables tell the program their paths.
  *
- * @param directory on this machine
+ * @param directory the directory on this machine
  */
 public record ProgramOutput(Path directory) {
 
-  /** Names the file to which the open SDKs of Antithesis append assertions, a line of JSON each. */
+  /**
+   * The environment variable that names the file to which the open-source Antithesis SDKs append
+   * assertions, one JSON line each.
+   */
   public static final String ASSERTIONS_VARIABLE = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 
-  /** Names the directory for histories, in any format that {@code faultline check} reads. */
+  /**
+   * The environment variable that names the directory for histories, in any format that {@code
+   * faultline check} reads.
+   */
   public static final String HISTORIES_VARIABLE = "FAULTLINE_HISTORIES";
 
-  /** Returns those of {@code program}, a node or a place of test commands, among {@code logs}. */
+  /**
+   * Returns the output files under {@code logs} for {@code program}, which is a node or a location
+   * where test commands run.
+   */
   public static ProgramOutput of(Path logs, String program) {
     return new ProgramOutput(logs.resolve(program));
   }
@@ -37,10 +46,10 @@ public record ProgramOutput(Path directory) {
   }
 
   /**
-   * Makes the directory for programs that run as other users, as in containers: everybody may write
-   * there.
+   * Creates the directory and makes it world-writable, for programs that run as another user, as in
+   * containers.
    *
-   * @param withHistories whether test commands will write there
+   * @param withHistories whether to also create the directory for the histories of test commands
    */
   public void create(boolean withHistories) throws IOException {
     makeOpen(directory);
@@ -57,18 +66,19 @@ public record ProgramOutput(Path directory) {
   }
 
   /**
-   * Returns the variables of a node.
+   * Returns the environment variables for a node.
    *
-   * @param seenAt where the node finds the directory, such as {@code /faultline} in a container
+   * @param seenAt the directory's path as the node sees it, such as {@code /faultline} in a
+   *     container
    */
   public static Map<String, String> ofNode(String seenAt) {
     return Map.of(ASSERTIONS_VARIABLE, seenAt + "/" + AssertionReader.FILE);
   }
 
   /**
-   * Returns the variables of a test command.
+   * Returns the environment variables for a test command.
    *
-   * @param seenAt where the command finds the directory
+   * @param seenAt the directory's path as the command sees it
    */
   public static Map<String, String> ofCommand(String seenAt) {
     Map<String, String> variables = new LinkedHashMap<>(ofNode(seenAt));

@@ -3,25 +3,27 @@ package dev.faultline.harness.system;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 
-/** A promise that the nodes of a simulated cluster make together, and that no client can see. */
+/**
+ * A safety invariant among the nodes of a simulated cluster, which clients cannot observe directly.
+ */
 public interface Promise extends Finding.Kind {
 
-  /** Returns it in a few words, with the name that the protocol's paper has for it. */
+  /** Returns a short statement of the invariant, including its name in the protocol's paper. */
   String text();
 
-  /** What nodes tell facts about, such as a term. */
+  /** The subject of a fact that nodes must agree on, such as a term. */
   interface Matter {
 
-    /** Returns the same for programs. */
+    /** Returns this subject in structured form. */
     About about();
   }
 
-  /** Returns the promise that is known by its {@code text} alone. */
+  /** Returns an invariant that is identified only by its {@code text}. */
   static Promise of(String text) {
     return new Spoken(text);
   }
 
-  /** A promise without a name of its own. */
+  /** An invariant whose text also serves as its name. */
   record Spoken(String text) implements Promise {
     @Override
     public String name() {

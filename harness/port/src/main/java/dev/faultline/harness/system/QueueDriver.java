@@ -10,41 +10,44 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A driver for a system that keeps queues, and whose client library blocks. It says how a message
- * is put in, taken out and confirmed; the workload {@code queue} is made of that.
+ * A driver for a message queue system whose client library blocks. It defines how messages are
+ * enqueued, dequeued and acknowledged, which enables the {@code queue} workload.
  */
 public interface QueueDriver extends SystemDriver {
 
-  /** A message that was taken out, and the library's own name for it. */
+  /** A received message: its payload, and the delivery tag by which the library identifies it. */
   record Message(long number, long tag) {}
 
   /**
-   * A client's connection, used by one thread at a time. It may be closed while it is in use, and
-   * more than once. After an error it is, and the client begins with a new one.
+   * A client's connection, used by one thread at a time. It may be closed while in use, and more
+   * than once. After an error it is closed, and the client opens a new one.
    */
   interface Queues extends AutoCloseable {
 
-    /** Makes {@code queue} if there is none; called before it is first used. */
+    /** Creates {@code queue} if it does not exist. Called before the queue is first used. */
     void declare(String queue) throws Exception;
 
     /**
-     * Puts {@code number} into {@code queue}, and returns once the system has taken it over.
+     * Enqueues {@code number} in {@code queue}, and returns once the system has acknowledged it.
      *
-     * @return false if the system refused it, and it will never come out
+     * @return false if the system rejected the message and will never deliver it
      */
     boolean put(String queue, long number) throws Exception;
 
-    /** Takes the next message, which comes again unless it is confirmed; empty if there is none. */
+    /**
+     * Receives the next message, or returns empty if there is none. The message is redelivered
+     * unless it is acknowledged.
+     */
     Optional<Message> take(String queue) throws Exception;
 
-    /** Confirms {@code message}, so that no client gets it any more. */
+    /** Acknowledges {@code message}, so that it is not delivered again. */
     void confirm(Message message) throws Exception;
   }
 
   /**
-   * Connects to a node, or throws without any effect.
+   * Connects to a node. A failure must leave the system's data unchanged.
    *
-   * @param timeout after which an operation is given up, its connection included
+   * @param timeout the timeout for each operation, including the time to connect
    */
   Queues connect(InetSocketAddress node, Duration timeout) throws Exception;
 

@@ -17,18 +17,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Carries out operations on queues through a {@link QueueDriver}'s connections.
+ * Executes queue operations through a {@link QueueDriver}'s connections.
  *
- * <p>A client has a message once it was given it, whether or not the system learns of that: if not,
- * the message comes again. One that is never confirmed was never taken out.
+ * <p>A dequeue succeeds once the client has received the message, whether or not the
+ * acknowledgement reaches the system. If it does not, the message is redelivered. A message that
+ * the client never tries to acknowledge does not count as dequeued.
  */
 record QueueLibrary(QueueDriver driver, Duration timeout)
     implements BlockingClients.Library<QueueLibrary.Connection> {
 
-  /** A connection, and the queues that are known to be there. */
+  /** A connection, and the queues already declared on it. */
   record Connection(Queues queues, Set<String> declared) {}
 
-  /** A message that another client did not confirm is there again after a moment. */
+  /**
+   * How many empty polls end a drain. A message that another client did not acknowledge reappears
+   * after a short delay.
+   */
   private static final int LOOKS_WHEN_EMPTY = 3;
 
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -69,8 +73,9 @@ record QueueLibrary(QueueDriver driver, Duration timeout)
   }
 
   /**
-   * Takes what there is. If this fails with messages in hand, other drains can have ended without
-   * them: so it passes the gate first, and the failure leaves open what became of them.
+   * Receives all available messages. While this client holds unacknowledged messages, other drains
+   * can finish without seeing them. It therefore passes the gate on the first message, so that a
+   * later failure is recorded as an unknown outcome.
    */
   private static List<Message> drain(String queue, Queues queues, BlockingClients.Gate gate)
       throws Exception {
@@ -97,7 +102,7 @@ record QueueLibrary(QueueDriver driver, Duration timeout)
         queues.confirm(message);
       }
     } catch (Exception unused) {
-      // It comes again.
+      // The message will be redelivered.
     }
   }
 

@@ -5,23 +5,23 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The way from clients to a node that runs on a {@link SimulatedMachine}. */
+/** A simulated network connection from clients to a node on a {@link SimulatedMachine}. */
 public interface SimulatedConnection extends ClientEndpoint {
 
   /**
-   * Carries a request to the node and its answer back, once each at most. The stage fails with an
-   * {@link UnreachableException}, with a {@link java.util.concurrent.TimeoutException} after {@code
-   * timeout}, or as the answer does.
+   * Delivers a request to the node and returns its response, each at most once. The stage fails
+   * with an {@link UnreachableException}, with a {@link java.util.concurrent.TimeoutException}
+   * after {@code timeout}, or with the failure of the node's response.
    *
-   * @param request what the node is asked, when the request has arrived
+   * @param request the function to apply to the node when the request arrives
    */
   <A> CompletionStage<A> call(
       Function<SimulatedNode, CompletionStage<A>> request, Duration timeout);
 
-  /** Has {@code task} run on the client's side of the way, once {@code delay} is over. */
+  /** Schedules {@code task} to run on the client side after {@code delay}. */
   void later(Duration delay, Runnable task);
 
-  /** The node is not there, or has gone while it worked on a request. */
+  /** Signals that the node is down, or went down while it was processing a request. */
   final class UnreachableException extends IOException {
 
     private static final long serialVersionUID = 1L;
@@ -29,22 +29,24 @@ public interface SimulatedConnection extends ClientEndpoint {
     private final boolean sent;
 
     /**
-     * Makes one.
+     * Creates an exception.
      *
-     * @param sent whether the node may have seen the request
+     * @param sent whether the node may have received the request
      */
     public UnreachableException(String message, boolean sent) {
       super(message);
       this.sent = sent;
     }
 
-    /** There are thousands in a run, and where they were made tells nothing. */
+    /**
+     * Omits the stack trace, which is uninformative. A run creates thousands of these exceptions.
+     */
     @Override
     public synchronized Throwable fillInStackTrace() {
       return this;
     }
 
-    /** Tells whether the node may have seen the request. */
+    /** Returns whether the node may have received the request. */
     public boolean sent() {
       return sent;
     }

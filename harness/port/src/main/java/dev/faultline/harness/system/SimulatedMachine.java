@@ -6,12 +6,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The machine that a {@link SimulatedNode} runs on: all that the node knows of the world. Owned by
- * the simulation's only thread. What a node leaves to chance, to a clock or to a thread without
- * asking its machine cannot be repeated.
+ * The simulated environment of a {@link SimulatedNode}: its clocks, randomness, timers, network and
+ * disk. It is confined to the simulation's single thread. A node must obtain all randomness, time
+ * and scheduling from its machine, or runs will not be reproducible.
  *
- * <p>A crash of the machine ends everything that the node had asked it for, and takes back what had
- * not reached the disk.
+ * <p>A machine crash cancels all of the node's pending tasks, and discards writes that had not
+ * reached the disk.
  */
 public interface SimulatedMachine {
 
@@ -22,106 +22,111 @@ public interface SimulatedMachine {
   List<String> nodes();
 
   /**
-   * Tells whether the node is to join a cluster that runs already, if its disk is empty; else all
+   * Returns whether the node should join a running cluster if its disk is empty. Otherwise all
    * nodes start together.
    */
   default boolean joins() {
     return false;
   }
 
-  /** Returns the time of the machine's monotonic clock, which goes a little wrong. */
+  /** Returns the time of the machine's monotonic clock, which drifts slightly. */
   long nowNanos();
 
   /**
-   * Returns the time of the machine's wall clock, in nanoseconds since the world began. It can be
-   * set, forth and back.
+   * Returns the time of the machine's wall clock, in nanoseconds since the simulation began. It can
+   * jump forward and backward.
    */
   long wallNanos();
 
-  /** Returns the time of the world, which no node can know: for those who watch nodes. */
+  /**
+   * Returns the simulation's true time. It is meant for observers only, since a real node could not
+   * know it.
+   */
   long worldNanos();
 
-  /** Returns the source of all that the node leaves to chance. */
+  /** Returns the generator that the node must use for all random choices. */
   RandomGenerator random();
 
   /**
-   * Returns 64 random bits by which nodes get out of each other's way, such as for how long they
-   * wait before an election. Others may draw the same, more often than chance would have it.
+   * Returns 64 random bits for symmetry breaking, such as a randomized election timeout. The
+   * simulator may give several nodes the same value more often than chance would.
    */
   long draw();
 
-  /** Runs {@code task} once the clock shows {@code timeNanos}; as soon as possible if it does. */
+  /**
+   * Runs {@code task} when the machine's clock reaches {@code timeNanos}, or as soon as possible if
+   * it already has.
+   */
   void at(long timeNanos, Runnable task);
 
   /**
-   * Sends {@code message} to a peer. It may arrive late, twice, after younger ones, or never; it
-   * must not be changed afterwards.
+   * Sends {@code message} to a peer. It may be delayed, duplicated, reordered or lost. The caller
+   * must not modify it afterwards.
    *
-   * @param sizeBytes how long it would be on a wire
+   * @param sizeBytes the message's size if it were serialized
    */
   void send(String peer, Object message, int sizeBytes);
 
-  /** Returns the directory that outlives the node, as far as it was synced. */
+  /** Returns the node's data directory. Synced data survives a crash. */
   LogDirectory disk();
 
-  /** Returns another store that outlives the node, of objects instead of bytes. */
+  /** Returns a second durable store, which holds objects instead of bytes. */
   SimulatedJournal journal();
 
   /**
-   * Runs {@code task} once everything that was synced until now has reached the disk. For a node
-   * that goes on with other work meanwhile.
+   * Runs {@code task} once everything synced so far has reached the disk. The node continues with
+   * other work in the meantime.
    */
   void onceDurable(Runnable task);
 
   /**
-   * Waits until everything that was synced until now has reached the disk, as a thread waits in
-   * {@code fsync}. The node does nothing else meanwhile; what it sends and answers afterwards
-   * leaves when the disk is done.
+   * Simulates blocking in {@code fsync} until everything synced so far has reached the disk. The
+   * node does nothing else in the meantime, and its subsequent messages and responses are delayed
+   * until the disk has finished.
    */
   void awaitDurable();
 
   /**
-   * Tells something that the node does to those who watch the cluster, if there are any. It changes
-   * nothing.
+   * Reports an event to the cluster's observers, if there are any. This does not affect the
+   * simulation.
    *
-   * @param event makes the event, where it is wanted
+   * @param event creates the event; called only if there is an observer
    */
   void tell(Supplier<? extends NodeEvent> event);
 
   /**
-   * Holds a promise that the nodes of a cluster make together, over all their lives: nodes that
-   * tell a fact about the same thing tell the same. A node that tells another one ends there and
-   * then.
+   * Asserts an agreement invariant across all nodes and all their restarts: every fact reported for
+   * the same subject must be equal. A node that reports a conflicting fact is stopped immediately.
    *
-   * @param about what the fact is about, such as a term; a {@link Promise.Matter} also says so to
-   *     programs
-   * @param fact such as who leads in it
+   * @param about the subject, such as a term; a {@link Promise.Matter} also provides it in
+   *     structured form
+   * @param fact the fact, such as the leader of that term
    */
   void hold(Promise promise, Object about, Object fact);
 
   /**
-   * Holds a promise that has no name of its own.
+   * Asserts an agreement invariant that is identified only by its text.
    *
-   * @param promise the promise in a few words, with the name that the protocol's paper has for it
+   * @param promise a short statement of the invariant, including its name in the protocol's paper
    */
   default void hold(String promise, Object about, Object fact) {
     hold(Promise.of(promise), about, fact);
   }
 
   /**
-   * Returns the one {@code type} that all nodes of the cluster share through all their lives, for
-   * promises that take more than a fact to judge. Who finds one broken throws a {@link
-   * BrokenPromiseException}. Nodes must not speak to each other through it.
+   * Returns the single instance of {@code type} that all nodes share across restarts, for checking
+   * invariants that need more than equality of facts. Code that detects a violation throws a {@link
+   * BrokenPromiseException}. Nodes must not communicate through this object.
    *
-   * @param first makes it for the node that asks first
+   * @param first creates the instance on first use
    */
   <T> T shared(Class<T> type, Supplier<T> first);
 
   /**
-   * Counts a moment that bugs need and that chance does not bring about in every run, such as a
-   * leader that steps down while reads wait.
+   * Records that a coverage point was reached: a situation that bugs depend on and that does not
+   * occur in every run, such as a leader stepping down while reads are pending.
    *
-   * @param moment one of the system's {@linkplain SimulatedSystem#moments moments}
+   * @param moment one of the system's {@linkplain SimulatedSystem#moments coverage points}
    */
   void reached(String moment);
 }

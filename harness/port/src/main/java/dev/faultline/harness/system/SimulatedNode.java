@@ -3,18 +3,21 @@ package dev.faultline.harness.system;
 import dev.faultline.nemeses.NodeStatus;
 
 /**
- * A life of a node that runs on a {@link SimulatedMachine}. What it throws ends it, as a defect
- * would end its process.
+ * One incarnation of a node on a {@link SimulatedMachine}, from a start until it stops. An
+ * exception thrown by the node crashes it, as it would crash a real process.
  */
 public interface SimulatedNode {
 
-  /** Takes a message that {@code peer} sent. */
+  /** Handles a message from {@code peer}. */
   void receive(String peer, Object message);
 
-  /** Tells how the node stands. */
+  /** Returns the node's current status. */
   NodeStatus status();
 
-  /** Tells in a few words how the node stands, for people who ask why nothing happens. */
+  /**
+   * Returns a short, human-readable description of the node's state, for diagnosing a lack of
+   * progress.
+   */
   default String standing() {
     NodeStatus status = status();
     return "follows %s in term %d".formatted(status.leader(), status.term());

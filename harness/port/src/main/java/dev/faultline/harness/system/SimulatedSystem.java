@@ -12,62 +12,68 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A system whose nodes and clients can be made inside this JVM, in one thread and in a time that is
- * made up, so that a run takes little time and is repeated to the byte.
+ * A system whose nodes and clients can run inside this JVM, on a single thread and in virtual time,
+ * so that runs are fast and deterministic.
  *
- * <p>A system that is {@linkplain #isOnlySimulated only simulated} implements the first two methods
- * beside its name and description; those that start and ask real nodes are never called.
+ * <p>A system that is {@linkplain #isOnlySimulated only simulated} implements just {@code simulate}
+ * and {@code simulatedClients}, besides its name and description. The methods that start and probe
+ * real nodes are never called.
  */
 public interface SimulatedSystem extends SystemUnderTest {
 
-  /** Names of nodes that may be added to a cluster, and never start. */
+  /** The names of phantom members, which may be added to a cluster but never start. */
   List<String> STRANGERS = List.of("stranger1", "stranger2");
 
   /**
-   * Begins a life of the node on {@code machine}, with what earlier lives left on its disk.
+   * Starts or restarts the node on {@code machine}, with the data that earlier incarnations left on
+   * its disk.
    *
-   * @throws IOException if the node refuses to start with that
+   * @throws IOException if the node refuses to start with that data
    */
   SimulatedNode simulate(SimulatedMachine machine, SystemOptions options) throws IOException;
 
-  /** Returns clients of the nodes that {@code connections} lead to; they give up after a time. */
+  /**
+   * Returns clients that reach the nodes through {@code connections}. Their calls time out after
+   * {@code timeout}.
+   */
   ClientFactory simulatedClients(Map<String, SimulatedConnection> connections, Duration timeout);
 
-  /**
-   * Does what {@link #membership} does, for a cluster of nodes that {@code connections} lead to.
-   */
+  /** Like {@link #membership}, for simulated nodes reached through {@code connections}. */
   default Optional<Membership> simulatedMembership(
       Map<String, SimulatedConnection> connections, Duration timeout) {
     return Optional.empty();
   }
 
   /**
-   * Does what {@link #simulatedMembership} does, for one of several people who change members at
-   * once. What it lists is what the cluster had agreed on when it was asked, and {@link #STRANGERS}
-   * can be added, too.
+   * Like {@link #simulatedMembership}, for one of several operators who reconfigure the cluster
+   * concurrently. Listing the members returns the configuration that the cluster had agreed on at
+   * the time of the request, and {@link #STRANGERS} can be added too.
    *
-   * @param learners whether those whom this one adds have no vote until they are promoted; else
-   *     they get it as soon as they have caught up
+   * @param learners whether members that this operator adds stay learners until they are promoted;
+   *     otherwise they become voters as soon as they have caught up
    */
   default Optional<Membership> simulatedOperator(
       Map<String, SimulatedConnection> connections, boolean learners, Duration timeout) {
     return Optional.empty();
   }
 
-  /** Returns the moments worth reaching that a node tells of, in a few words each. */
+  /** Returns the coverage points that nodes can report, each as a short description. */
   default List<String> moments() {
     return List.of();
   }
 
   /**
-   * Returns arguments for the program of every node, as a scenario has them, that make the system
-   * behave in different ways: a hunt draws one of them for each run. Empty text stands for none.
+   * Returns alternative node arguments, in the syntax of a scenario, that make the system behave
+   * differently. A hunt (a series of randomized simulated runs) picks one for each run. An empty
+   * string means no arguments.
    */
   default List<String> variants() {
     return List.of("");
   }
 
-  /** Tells whether this system has no nodes that run as processes or in containers. */
+  /**
+   * Returns whether this system can only be simulated, and cannot run as processes or containers.
+   */
   default boolean isOnlySimulated() {
     return true;
   }

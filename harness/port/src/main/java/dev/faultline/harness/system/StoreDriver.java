@@ -11,54 +11,57 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A driver for a store that keeps a text under each key, and whose client library blocks. It says
- * how a node is connected to, and how texts are read and written there; threads, deadlines,
- * outcomes, and all operations from registers to transactions are made of that.
+ * A driver for a key-value store with string values, whose client library blocks. It defines only
+ * how to connect to a node and how to read and write values. On top of that, Faultline provides
+ * threads, timeouts, the classification of outcomes, and all operations from registers to
+ * transactions.
  */
 public interface StoreDriver extends SystemDriver {
 
   /** A connection to a store, used by one thread at a time. It may be closed while it is in use. */
   interface Store extends AutoCloseable {
 
-    /** Makes {@code key} hold {@code text}, in place of what it held. */
+    /** Sets {@code key} to {@code text}, replacing any previous value. */
     void write(String key, String text) throws Exception;
 
     /**
-     * Reads {@code keys}, and writes what {@code change} makes of them, all at one moment.
+     * Atomically reads {@code keys} and writes the values that {@code change} computes from them.
      *
-     * @param change takes the texts of {@code keys}, null or no entry for one that does not exist,
-     *     and returns the texts that change; nothing if this is only a read
-     * @return false if another client was faster, and nothing was written
+     * @param change receives the current values of {@code keys}, with null or no entry for a
+     *     missing key, and returns the values to write; an empty map for a read-only operation
+     * @return false if nothing was written because of a conflict with another client
      */
     boolean update(List<String> keys, UnaryOperator<Map<String, String>> change) throws Exception;
   }
 
-  /** A store that numbers the changes of each key, and can be told to write only if none came. */
+  /**
+   * A store that keeps a version for each key and supports writes conditional on those versions.
+   */
   interface VersionedStore extends Store {
 
     /**
-     * What a key holds.
+     * The value of a key and its version.
      *
-     * @param text empty if it holds nothing
-     * @param version another one after each change
+     * @param text the value; empty if the key has none
+     * @param version a number that changes with every write
      */
     record Version(String text, long version) {}
 
-    /** Reads {@code key}; one that does not exist may be made, if only then it has a version. */
+    /** Reads {@code key}. May create a missing key if the store needs that to give it a version. */
     Version read(String key) throws Exception;
 
     /**
-     * Writes {@code texts} at one moment, if until then no key has changed.
+     * Atomically writes {@code texts}, provided that no key has changed since it was read.
      *
-     * @param versions the version that each key had when it was read, also of keys that stay
-     * @return false if one has changed, and nothing was written
+     * @param versions the version at which each key was read, including keys that are not written
+     * @return false if a key has changed, in which case nothing was written
      */
     boolean write(Map<String, String> texts, Map<String, Long> versions) throws Exception;
 
     @Override
     default void write(String key, String text) throws Exception {
       while (!update(List.of(key), unused -> Map.of(key, text))) {
-        // Another client was faster.
+        // Retry after a conflict with another client.
       }
     }
 
@@ -80,28 +83,31 @@ public interface StoreDriver extends SystemDriver {
   }
 
   /**
-   * Connects to a node, or throws without any effect.
+   * Connects to a node. A failure must leave the system's data unchanged.
    *
-   * @param timeout after which an operation is given up, its connection included
+   * @param timeout the timeout for each operation, including the time to connect
    */
   Store connect(InetSocketAddress node, Duration timeout) throws Exception;
 
   /**
-   * Tells whether {@code error}, which ended a write, says that nothing was changed and never will
-   * be. In doubt it does not.
+   * Returns whether {@code error}, thrown by a write, proves that the write did not take effect and
+   * never will. Must return false when in doubt.
    */
   default boolean changedNothing(Exception error) {
     return false;
   }
 
-  /** Tells whether {@code node} leads. A driver that does not override this cannot tell. */
+  /**
+   * Returns whether {@code node} is the leader. Unless this method is overridden, the leader is
+   * unknown.
+   */
   default boolean leads(InetSocketAddress node) throws Exception {
     throw new UnsupportedOperationException("this driver does not say who leads");
   }
 
   /**
-   * Removes all keys that begin with {@code prefix}. With a driver that overrides this a run can
-   * use a store that has keys of other people too.
+   * Removes all keys that begin with {@code prefix}. Overriding this method lets a run use a store
+   * that also holds other people's keys.
    */
   default void remove(String prefix, InetSocketAddress node) throws Exception {
     throw new UnsupportedOperationException("this driver does not remove keys");

@@ -33,7 +33,9 @@ record StoreKeyspace(StoreDriver driver, String prefix) implements Keyspace {
         (unused, node) -> driver.remove(prefix, node));
   }
 
-  /** A store of which only the keys that begin with a prefix are seen, and not that they do. */
+  /**
+   * A view of a store that adds a prefix to every key, and strips it from the keys that it returns.
+   */
   record Part(StoreDriver.Store whole, String prefix) implements StoreDriver.Store {
 
     @Override

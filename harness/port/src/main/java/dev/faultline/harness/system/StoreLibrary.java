@@ -17,11 +17,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an operation one write of a {@link StoreDriver}'s store, or one update; or one on a lock.
+ * Executes each operation through a {@link StoreDriver}, as a single write, a single atomic update,
+ * or a lock operation.
  */
 final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connection> {
 
-  /** A way to a node, with a connection to its store as soon as an operation needs one. */
+  /** A node's address and a store connection, which is opened when an operation first needs it. */
   static final class Connection {
     private final InetSocketAddress node;
     private volatile StoreDriver.@Nullable Store store;
@@ -37,9 +38,9 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
   private final @Nullable StoreLocks locks;
 
   /**
-   * Makes one.
+   * Creates a library.
    *
-   * @param prefix how all keys begin, though operations do not say it; may be empty
+   * @param prefix the prefix added to the keys of all operations; may be empty
    */
   StoreLibrary(StoreDriver driver, Duration timeout, String prefix) {
     this.driver = driver;
@@ -48,7 +49,7 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
     this.locks = driver instanceof LockDriver known ? new StoreLocks(known, timeout, prefix) : null;
   }
 
-  /** Returns the operations that clients of {@code driver} can carry out. */
+  /** Returns the operation types that clients of {@code driver} support. */
   static Set<Class<? extends Operation>> operations(StoreDriver driver) {
     Set<Class<? extends Operation>> all = new LinkedHashSet<>(Texts.OPERATIONS);
     if (driver instanceof LockDriver locks) {
@@ -98,7 +99,7 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
         : new Outcome.Fail(new OperationError("conflict", "another client was faster", true));
   }
 
-  /** The texts of some keys at one moment, and what an operation changes of them. */
+  /** A snapshot of some keys' values, plus a buffer of an operation's writes. */
   private static final class Snapshot extends Texts<RuntimeException> {
     private final Map<String, String> texts;
     private final Map<String, String> changed = new LinkedHashMap<>();

@@ -20,15 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Carries out operations on locks through a {@link LockDriver}'s leases. An office is a lock and a
- * key beside it, which holds the leader's token and its last word; a leader that has been followed
- * says nothing there any more.
+ * Executes lock and election operations through a {@link LockDriver}'s leases. An election consists
+ * of a lock and a key that holds the leader's token and its latest proclaimed value. A leader
+ * cannot write that key once a later leader has done so.
  */
 final class StoreLocks {
 
   private record Granted(LockDriver.Lease lease, long ttlSeconds) {}
 
-  /** Carries out an operation on the store's keys. */
+  /** Executes an operation on the store's keys. */
   interface Keys {
     Outcome perform(Operation operation) throws Exception;
   }
@@ -48,9 +48,10 @@ final class StoreLocks {
   }
 
   /**
-   * Carries out {@code operation}.
+   * Executes {@code operation}.
    *
-   * @param gate passed before anything that others can notice; a lease alone is not
+   * @param gate passed before anything that other clients can observe, which excludes granting a
+   *     lease
    */
   Outcome perform(
       InetSocketAddress node, LockOperation operation, Keys keys, BlockingClients.Gate gate)
@@ -121,14 +122,14 @@ final class StoreLocks {
     return DONE;
   }
 
-  /** Gets an office, and says 0 there, so that no earlier leader is heard from now on. */
+  /** Acquires leadership and proclaims the value 0, which fences off all earlier leaders. */
   private Outcome campaign(Granted granted, String key, Keys keys) throws Exception {
     Outcome got = acquire(granted, key);
     if (!(got instanceof Outcome.Ok(Json.Int(long token), var unused))) {
       return got;
     }
     Outcome said = keys.perform(new Say(key, token, 0));
-    return said instanceof Outcome.Ok ? got : said; // Who fails here gets another lease.
+    return said instanceof Outcome.Ok ? got : said; // After a failure the client gets a new lease.
   }
 
   private static Outcome heard(Outcome read) {
@@ -138,7 +139,7 @@ final class StoreLocks {
         : read;
   }
 
-  /** Makes a word the last one, unless a later leader has spoken. */
+  /** Writes a leader's proclaimed value, unless a leader with a greater token has written one. */
   private record Say(String key, long token, long word) implements StoredOperation {
 
     @Override

@@ -10,34 +10,36 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * How a system is spoken to, and nothing of how it is started: the smallest class that a user needs
- * for a system whose protocol is not known here. It is named in a system file as {@code client}, is
- * public, and has a public constructor without parameters, or one that takes the options of that
- * file as a map. Implementations are immutable and safe for several threads.
+ * The client side of a system: how to communicate with its nodes, but not how to start them. This
+ * is the minimum that a user implements for a protocol that Faultline does not support.
+ *
+ * <p>A system file names the class under {@code client}. The class must be public and have a public
+ * constructor that takes either no arguments or the system file's options as a map. Implementations
+ * must be immutable and thread-safe.
  */
 public interface SystemDriver {
 
   /**
-   * Returns this driver as it is with the {@code options} that its system's file has, and whose
-   * values the user may have chosen; one that knows none returns itself. Only a driver without a
-   * constructor that takes them is asked.
+   * Returns a driver configured with the {@code options} of its system file, whose values the user
+   * may have overridden. A driver without options returns itself. Called only if the driver has no
+   * constructor that takes the options.
    */
   default SystemDriver with(Map<String, String> options) {
     return this;
   }
 
   /**
-   * Returns clients of the nodes at {@code endpoints}, each of whose calls is over after {@code
-   * timeout}.
+   * Returns clients for the nodes at {@code endpoints}. Each of their calls must complete within
+   * {@code timeout}.
    */
   ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout);
 
   /**
-   * Returns clients of the nodes that {@code endpoints} lead to, which need not be sockets; this is
-   * what a run asks for. Unless a system knows other endpoints, each has to be an {@linkplain
+   * Returns clients for {@code endpoints}, which need not be sockets. This is the method that a run
+   * calls. The default implementation requires each endpoint to be an {@linkplain
    * ClientEndpoint.Address address}.
    *
-   * @throws IllegalArgumentException if a node has no endpoint that this system knows
+   * @throws IllegalArgumentException if this system does not support a node's kind of endpoint
    */
   default ClientFactory clientsOf(Map<String, ClientEndpoint> endpoints, Duration timeout) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
@@ -62,61 +64,69 @@ public interface SystemDriver {
   }
 
   /**
-   * Returns this driver with clients and questions that go over TLS, and show the certificate of
-   * {@code context}; empty if it does not know how.
+   * Returns a driver whose clients and probes use TLS and present the certificate of {@code
+   * context}; empty if TLS is not supported.
    */
   default Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.empty();
   }
 
   /**
-   * Tells whether nodes say at least whether they lead. Where they do not, faults cannot be aimed
-   * at a leader, a cluster is taken to be up when every node is healthy, and to have recovered when
-   * every node answers a write; or one, and the others a read, if not all took writes before.
+   * Returns whether nodes report their status, or at least whether they are the leader.
+   *
+   * <p>If they do not, faults cannot target the leader, and the cluster counts as ready when every
+   * node is healthy. It counts as recovered when every node accepts a write or, if not all nodes
+   * accepted writes before, when one accepts a write and the others serve a read.
    */
   default boolean tellsStatus() {
     return false;
   }
 
   /**
-   * Asks one of the nodes for its version, which may block; empty if nodes do not tell it.
+   * Queries one of the nodes for its version; empty if nodes do not report it. May block.
    *
-   * @param endpoints where each node serves clients
+   * @param endpoints the client address of each node
    */
   default Optional<String> version(Map<String, InetSocketAddress> endpoints) throws Exception {
     return Optional.empty();
   }
 
   /**
-   * Returns what asks nodes how they stand. Called only where {@link #tellsStatus} is true.
+   * Returns a probe that queries the status of nodes. Called only if {@link #tellsStatus} is true.
    *
-   * @param endpoints where each node serves clients
+   * @param endpoints the client address of each node
    */
   default SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
     throw new UnsupportedOperationException("this system's nodes do not tell how they stand");
   }
 
-  /** Returns what to look at first if nodes do not get ready, in a sentence; usually nothing. */
+  /**
+   * Returns a one-sentence troubleshooting hint for when nodes do not become ready; empty by
+   * default.
+   */
   default String adviceOnStart() {
     return "";
   }
 
-  /** Returns faults that only this system has; usually none. */
+  /** Returns the custom faults of this system; none by default. */
   default List<? extends FaultProvider> faults() {
     return List.of();
   }
 
-  /** Tells whether nodes can be replaced while the others serve. */
+  /**
+   * Returns whether the system supports membership changes: replacing nodes while the others keep
+   * serving.
+   */
   default boolean changesMembers() {
     return false;
   }
 
   /**
-   * Returns what changes the members of a cluster that runs. Called only where {@link
+   * Returns a client that changes the membership of a running cluster. Called only if {@link
    * #changesMembers} is true.
    *
-   * @param endpoints where each node serves clients
-   * @param nodes what each node is told of itself and the others
+   * @param endpoints the client address of each node
+   * @param nodes the addresses with which each node is configured
    */
   default Membership membership(
       Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {

@@ -7,14 +7,14 @@ import java.util.Optional;
 /**
  * The options of a scenario that concern the system under test.
  *
- * @param deviation the known bug to switch on, if any
- * @param heartbeat how often a leader speaks up
- * @param electionTimeout how long a follower waits for a leader, at least
- * @param program the program to start as a process, instead of the system's own choice
- * @param image the image to make containers of, instead of the system's own choice
- * @param arguments what the program is told beside all that the system tells it itself; comes last
- * @param simulatedAs what the program is taken for in a simulation, instead of what seems best
- * @param elsewhere whether processes run on other machines, where the program is looked for later
+ * @param deviation the injected bug to enable, if any
+ * @param heartbeat the leader's heartbeat interval
+ * @param electionTimeout the minimum time that a follower waits for a leader
+ * @param program the executable to run as a process, overriding the system's default
+ * @param image the container image, overriding the system's default
+ * @param arguments additional program arguments, appended after the system's own
+ * @param simulatedAs the simulator to use for the program, overriding automatic detection
+ * @param elsewhere whether the processes run on remote hosts, where the executable is located later
  */
 public record SystemOptions(
     Optional<String> deviation,
@@ -26,7 +26,7 @@ public record SystemOptions(
     Optional<ProgramKind> simulatedAs,
     boolean elsewhere) {
 
-  /** What a system is told unless a scenario says otherwise. */
+  /** The default options. */
   public static final SystemOptions STANDARD =
       new SystemOptions(
           Optional.empty(),
@@ -39,7 +39,7 @@ public record SystemOptions(
     arguments = List.copyOf(arguments);
   }
 
-  /** Creates options for this machine. */
+  /** Creates options for nodes that run on this machine. */
   public SystemOptions(
       Optional<String> deviation,
       Duration heartbeat,
@@ -51,7 +51,7 @@ public record SystemOptions(
     this(deviation, heartbeat, electionTimeout, program, image, arguments, simulatedAs, false);
   }
 
-  /** Creates options that leave it open how the program is simulated. */
+  /** Creates options that leave the choice of simulator to automatic detection. */
   public SystemOptions(
       Optional<String> deviation,
       Duration heartbeat,
@@ -62,7 +62,7 @@ public record SystemOptions(
     this(deviation, heartbeat, electionTimeout, program, image, arguments, Optional.empty());
   }
 
-  /** Creates options without more arguments. */
+  /** Creates options without additional program arguments. */
   public SystemOptions(
       Optional<String> deviation,
       Duration heartbeat,

@@ -13,106 +13,110 @@ import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
 
 /**
- * A replicated system that can be tested: how a node is started, how it is asked how it stands, and
- * how clients speak to it. Implementations are found by {@link java.util.ServiceLoader}, or read
- * from a file; they are immutable and safe for several threads.
+ * A distributed system that Faultline can test: how to start a node, query its status, and create
+ * clients. Implementations are discovered by {@link java.util.ServiceLoader} or read from a system
+ * file. They must be immutable and thread-safe.
  */
 public interface SystemUnderTest extends SystemDriver {
 
   /** Returns the name by which users choose this system, such as {@code raft}. */
   String name();
 
-  /** Returns one line that says what this is. */
+  /** Returns a one-line description of this system. */
   String description();
 
-  /** Returns the known bugs that can be switched on in it; usually none. */
+  /** Returns the deviations (deliberately injected bugs) that can be enabled; none by default. */
   default List<KnownBug> deviations() {
     return List.of();
   }
 
   /**
-   * A known bug that a system can be started with, to see whether the harness catches it.
+   * A bug that can be enabled in a system, to test whether Faultline detects it.
    *
-   * @param name what it is switched on by
-   * @param summary what it does, in a sentence
+   * @param name the name that enables it
+   * @param summary a one-sentence description
    */
   record KnownBug(String name, String summary) {}
 
-  /** Returns operations and rules that only this system has, if it has any. */
+  /**
+   * Returns a workload with operations and correctness rules specific to this system, if it has
+   * one.
+   */
   default Optional<Workload> rules() {
     return Optional.empty();
   }
 
   /**
-   * Returns what else distinguishes this system from others it may be compared with, by name, such
-   * as a memory limit.
+   * Returns further named properties, such as a memory limit, that distinguish this system in a
+   * comparison with others.
    */
   default Map<String, String> facts() {
     return Map.of();
   }
 
   /**
-   * Tells whether a node that ends with {@code exitCode} says that this machine could not give it
-   * what it needs, such as a port; it is then not the system that is to blame.
+   * Returns whether {@code exitCode} indicates a failure of the environment, such as an unavailable
+   * port, rather than a bug in the system.
    */
   default boolean blamesTheMachine(int exitCode) {
     return false;
   }
 
   /**
-   * Returns why no node would start with {@code options}, and what to use instead; empty if one
-   * would, as far as can be told beforehand.
+   * Validates {@code options} before any node starts. Returns why nodes could not start with them
+   * and what to use instead, or empty if no problem is known.
    */
   default Optional<String> refusal(SystemOptions options) {
     return Optional.empty();
   }
 
   /**
-   * Returns this system with TLS; empty if it cannot have it. Its nodes are then told {@linkplain
-   * NodeAddresses#tls files}, and are to speak TLS with clients and peers, but not with those who
-   * want metrics. Its clients, its status probe, and its probes of health and of peers speak TLS
-   * too, and show the certificate of {@code context}.
+   * Returns a copy of this system that uses TLS, or empty if TLS is not supported. Its nodes are
+   * given {@linkplain NodeAddresses#tls TLS files}, and must use TLS with clients and peers, but
+   * not on the metrics port. Its clients and its status, health and peer probes also use TLS, and
+   * present the certificate of {@code context}.
    */
   @Override
   default Optional<? extends SystemUnderTest> withTls(SSLContext context) {
     return Optional.empty();
   }
 
-  /** Returns how a node finds its peers. */
+  /** Returns how a node addresses its peers. */
   PeerRouting peerRouting();
 
-  /** Returns how nodes tell the time. */
+  /** Returns how nodes read the time. */
   default Timekeeping timekeeping() {
     return Timekeeping.UNKNOWN;
   }
 
   /**
-   * Returns the ports at which nodes listen for their peers beside the first: names, with the
-   * numbers that they have in containers. Processes are given free ones.
+   * Returns the additional ports on which nodes listen for peers, by name. The numbers apply to
+   * containers; processes are assigned free ports.
    */
   default Map<String, Integer> morePorts() {
     return Map.of();
   }
 
   /**
-   * Returns the files that a node finds in its data directory when it starts for the first time:
-   * names, with what is in them.
+   * Returns the files to create in a node's data directory before its first start, as a map from
+   * file name to content.
    */
   default Map<String, String> files(NodeAddresses node, SystemOptions options) {
     return Map.of();
   }
 
   /**
-   * Returns how a node is started as a process in the foreground. Where the operating system can
-   * end a process with its parent the process need not see to that itself.
+   * Returns the command that starts a node as a foreground process. The process need not watch for
+   * its parent's exit if the operating system can terminate it with its parent.
    *
-   * @throws EnvironmentException if the program is not on this machine; says how to get it
+   * @throws EnvironmentException if the executable is not on this machine; the message explains how
+   *     to install it
    */
   Launch process(NodeAddresses node, SystemOptions options) throws EnvironmentException;
 
   /**
-   * Returns what the program of a node is taken for in a simulated cluster; empty for what seems
-   * best: Java programs run in the simulation's JVM, and all others as Linux programs.
+   * Returns the simulator to use for a node's program, or empty for automatic detection: Java
+   * programs run in the simulator's JVM, and all others as Linux programs.
    */
   default Optional<ProgramKind> simulatedAs() {
     return Optional.empty();
@@ -124,7 +128,7 @@ public interface SystemUnderTest extends SystemDriver {
   /** Returns how a node's container is started: the arguments of its image's entry point. */
   Launch container(NodeAddresses node, SystemOptions options);
 
-  /** Tells whether a node serves {@code /metrics}. */
+  /** Returns whether a node serves {@code /metrics}. */
   default boolean servesMetrics() {
     return true;
   }
@@ -138,12 +142,13 @@ public interface SystemUnderTest extends SystemDriver {
   StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints);
 
   /**
-   * Looks whether a node is fit to serve, which is asked before a run begins, beside its status
-   * where it tells that; completes exceptionally with what is wrong, or without an answer within
-   * {@code timeout}. Unless a system knows better, its status says enough.
+   * Checks that a node is ready to serve. Called before a run begins, in addition to the status
+   * probe if the system has one. Completes exceptionally if the node is unhealthy or does not
+   * respond within {@code timeout}. The default always succeeds, which leaves readiness to the
+   * status probe.
    *
-   * @param client where the node serves clients
-   * @param metrics where it serves metrics, if it does
+   * @param client the node's client address
+   * @param metrics the node's metrics address, if it serves metrics
    */
   default CompletionStage<Void> checkHealth(
       InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {
@@ -151,26 +156,27 @@ public interface SystemUnderTest extends SystemDriver {
   }
 
   /**
-   * Sends a probe to the peer port behind {@code address}, which may be a link proxy's; completes
-   * with the round trip in nanoseconds, or exceptionally without an answer within {@code timeout}.
+   * Sends a probe to the peer port at {@code address}, which may be a link proxy. Completes with
+   * the round-trip time in nanoseconds, or exceptionally if there is no response within {@code
+   * timeout}.
    *
-   * @param payloadBytes how much the probe carries, all of which the peer reads before it answers;
-   *     0 for as little as can be
+   * @param payloadBytes the size of the payload, all of which the peer must read before it
+   *     responds; 0 for the smallest possible probe
    */
   CompletionStage<Long> probePeer(InetSocketAddress address, int payloadBytes, Duration timeout);
 
-  /** Asks nodes how they stand. Safe for use by several threads; nothing blocks. */
+  /** Queries the status of nodes. Implementations must be thread-safe and must not block. */
   interface StatusProbe extends AutoCloseable {
 
     /**
-     * Asks {@code node} over a fresh connection; exceptionally without an answer within {@code
-     * timeout}.
+     * Queries the status of {@code node} over a new connection. Completes exceptionally if there is
+     * no response within {@code timeout}.
      */
     CompletionStage<NodeStatus> status(String node, Duration timeout);
 
     /**
-     * Asks {@code node} which version of its system it runs; empty if it does not tell,
-     * exceptionally without an answer within {@code timeout}.
+     * Queries the software version of {@code node}; empty if it does not report one. Completes
+     * exceptionally if there is no response within {@code timeout}.
      */
     default CompletionStage<Optional<String>> version(String node, Duration timeout) {
       return CompletableFuture.completedFuture(Optional.empty());

@@ -2,26 +2,29 @@ package dev.faultline.harness.system;
 
 import java.util.Locale;
 
-/** The way in which the nodes of a system tell the time: it decides which clocks can be wrong. */
+/** How a system's nodes read the time, which determines the clock faults that can be injected. */
 public enum Timekeeping {
-  /** The system does not say. In a simulated cluster all clocks can be wrong, elsewhere none. */
+  /** Not declared. All clock faults are available in a simulated cluster, and none elsewhere. */
   UNKNOWN("it does not declare how its nodes read the time"),
-  /** They ask the kernel itself, past libc, as Go programs do: nothing can come between. */
+  /**
+   * Nodes read the time from the kernel without libc, as Go programs do, so the calls cannot be
+   * intercepted.
+   */
   KERNEL(
       "its nodes read the time from the kernel without libc, so the calls cannot be intercepted"),
   /**
-   * They ask libc. Where libfaketime is installed (Debian's package faketime), it answers them, and
-   * the wall clocks of processes can be set; monotonic ones stay right.
+   * Nodes read the time through libc. If libfaketime is installed (Debian package faketime), the
+   * wall clock of a process can be changed. Monotonic clocks are unaffected.
    */
   LIBC(
       "its nodes read the time through libc, so only the wall clock of a process can be set,"
           + " and only if libfaketime is installed (Debian: apt install faketime)"),
-  /** They look at a monotonic clock only: the time of day does not matter to them. */
+  /** Nodes use only a monotonic clock, and ignore the wall clock. */
   MONOTONIC("its nodes never read the wall clock, so setting it has no effect"),
   /**
-   * They look at a monotonic clock only, and serve it beside their metrics: {@code GET /clock}
-   * answers with what it shows, in nanoseconds, and {@code POST /clock?rate=1.5} makes it go half
-   * as fast again.
+   * Nodes use only a monotonic clock, and expose it on their metrics port. {@code GET /clock}
+   * returns its value in nanoseconds, and {@code POST /clock?rate=1.5} makes it run at 1.5 times
+   * the normal speed.
    */
   SERVED("its nodes never read the wall clock, so setting it has no effect");
 
@@ -31,7 +34,7 @@ public enum Timekeeping {
     this.reason = reason;
   }
 
-  /** Tells whether the nodes go by the clock of their machine, as far as is known. */
+  /** Returns whether nodes depend on their machine's wall clock, or might do so. */
   public boolean asksTheMachine() {
     return switch (this) {
       case UNKNOWN, KERNEL, LIBC -> true;
@@ -39,12 +42,12 @@ public enum Timekeeping {
     };
   }
 
-  /** Returns what a system's file calls this. */
+  /** Returns the name of this value in a system file. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns why clocks that cannot be put wrong cannot, in a clause about the system. */
+  /** Returns a clause about the system that explains why a clock fault is unsupported. */
   public String reason() {
     return reason;
   }

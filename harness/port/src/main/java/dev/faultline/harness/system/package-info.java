@@ -1,22 +1,25 @@
 /**
- * What a system under test, its driver, a node and a fault are. {@code docs/how-to/java-driver.md}
- * has a complete example. Programs are written against these types, so they keep their names and
- * places.
+ * The public interfaces for systems under test, their drivers, their nodes and custom faults.
+ * {@code docs/how-to/java-driver.md} has a complete example. User code depends on these types, so
+ * their names and packages are stable.
  *
- * <p>Who adds a system reads {@link dev.faultline.harness.system.SystemUnderTest}, and what its
- * methods take and return: {@link dev.faultline.harness.system.NodeAddresses}, {@link
- * dev.faultline.harness.system.SystemOptions}, {@link dev.faultline.harness.system.Launch}, {@link
- * dev.faultline.harness.system.PeerRouting}. One that is to be simulated is a {@link
- * dev.faultline.harness.system.SimulatedSystem}, whose nodes know of the world what {@link
- * dev.faultline.harness.system.SimulatedMachine} tells them.
+ * <p>To add a system, start with {@link dev.faultline.harness.system.SystemUnderTest} and the types
+ * that its methods use: {@link dev.faultline.harness.system.NodeAddresses}, {@link
+ * dev.faultline.harness.system.SystemOptions}, {@link dev.faultline.harness.system.Launch} and
+ * {@link dev.faultline.harness.system.PeerRouting}. A system for the in-process simulator
+ * implements {@link dev.faultline.harness.system.SimulatedSystem}, and its nodes access their
+ * environment only through {@link dev.faultline.harness.system.SimulatedMachine}.
  *
- * <p>A user brings a system of their own as a file ({@code system.file}), as a file and a driver
- * for its protocol ({@link dev.faultline.harness.system.SystemDriver}), or as a class alone, named
- * in {@code META-INF/services} of a plugin. The bundled server and etcd come in this last way.
+ * <p>A custom system can be supplied as a system file (package {@code system.file}), as a system
+ * file plus a driver for its protocol ({@link dev.faultline.harness.system.SystemDriver}), or as a
+ * class registered in a plugin's {@code META-INF/services}. The bundled server and etcd are
+ * registered in that last way.
  *
- * <p>What a peer's sign of life is decides whether faults can be seen to work. A probe goes the way
- * of the peers' messages, through the same proxies, so it has to be an answer of the node itself:
- * that a connection is accepted shows nothing, for the proxy accepts it.
+ * <p>Verifying a network fault depends on the peer probe. A probe takes the same path as peer
+ * traffic, through the same proxies, so it must wait for a response from the node itself. An
+ * accepted connection proves nothing, because the proxy accepts it.
+ *
+ * <p>The packages depend on each other as follows:
  *
  * <pre>
  * file -> driver, etcd, machine -> system -> blocking

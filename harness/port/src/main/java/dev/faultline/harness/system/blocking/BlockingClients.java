@@ -24,29 +24,37 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens clients on top of a library whose calls block.
+ * Creates asynchronous clients on top of a blocking client library.
  *
- * <p>What becomes of an operation follows from how far it came. Before it passed its {@link Gate}
- * it had no effect. Afterwards that is open, unless the library knows more of the error. One that
- * takes too long is kept from passing before the client is told that it failed.
+ * <p>An error before an operation has passed its {@link Gate} is a definite failure. After that,
+ * the outcome is unknown, unless the library can classify the error as definite. When an operation
+ * times out, its gate is closed before the failure is reported, so that it cannot take effect
+ * later.
  *
- * <p>The threads show a library its own classes, which some look for there.
+ * <p>The worker threads use the driver's class loader as their context class loader, which some
+ * libraries require.
  *
  * @param <C> the library's connection to a node
  */
 public final class BlockingClients<C> implements ClientFactory {
 
-  /** What is done with connections; all methods may block. */
+  /**
+   * The adapter for a client library, which opens, uses and closes connections. All methods may
+   * block.
+   */
   public interface Library<C> {
 
-    /** Connects to {@code node}; nothing may have any effect yet. */
+    /** Connects to {@code node}. Must not change the system's data. */
     C connect(InetSocketAddress node) throws Exception;
 
-    /** Carries out {@code operation}, and passes {@code gate} before it can have an effect. */
+    /**
+     * Executes {@code operation}. Must pass {@code gate} before doing anything that can have an
+     * effect.
+     */
     Outcome perform(C connection, Operation operation, Gate gate) throws Exception;
 
     /**
-     * Returns what went wrong.
+     * Classifies an exception as an operation error.
      *
      * @param passed whether the gate was passed; if not, the error is definite
      */
@@ -60,34 +68,39 @@ public final class BlockingClients<C> implements ClientFactory {
     }
 
     /**
-     * Makes a connection ready for the next operation after an error; false if it cannot be, and
-     * that operation gets a new one.
+     * Resets a connection for reuse after an error. Returns false if it cannot be reused, in which
+     * case the next operation opens a new one.
      */
     default boolean clear(C connection) {
       return false;
     }
 
-    /** Drops {@code connection}, and wakes a thread that waits for an answer. */
+    /** Closes {@code connection}, and unblocks any thread that is waiting for a response on it. */
     void drop(C connection);
 
-    /** Drops what all connections share. */
+    /** Releases the resources that all connections share. */
     default void close() {}
 
-    /** Closes a connection, which may be broken. */
+    /** Closes a connection that may be broken, ignoring errors. */
     static void close(AutoCloseable connection) {
-      Thread.interrupted(); // Some libraries close nothing then.
+      Thread.interrupted(); // Some libraries skip closing if interrupted.
       try {
         connection.close();
       } catch (Exception unused) {
-        // It was broken.
+        // The connection was already broken.
       }
     }
   }
 
-  /** Stands between what can be given up without effect and what cannot. */
+  /**
+   * The point of no return in an operation. Before it, the operation can be abandoned without
+   * effect.
+   */
   public interface Gate {
 
-    /** Lets the operation have an effect, or throws if its client waits for it no more. */
+    /**
+     * Marks that the operation may take effect from now on, or throws if it has already timed out.
+     */
     void pass();
   }
 
@@ -143,14 +156,19 @@ public final class BlockingClients<C> implements ClientFactory {
     library.close();
   }
 
-  /** Returns what is known of an operation that ended with {@code error}. */
+  /**
+   * Returns the outcome of an operation that ended with {@code error}: failed if the error is
+   * definite or the operation is read-only, and otherwise unknown.
+   */
   public static Outcome ended(Operation operation, OperationError error) {
     return error.definite() || operation.isReadOnly()
         ? new Outcome.Fail(error)
         : new Outcome.Info(error);
   }
 
-  /** No client waits for the end of a connection, unless all of them end. */
+  /**
+   * Closes a connection in the background, or on the calling thread once the pool has shut down.
+   */
   private void drop(C connection) {
     try {
       threads.execute(() -> library.drop(connection));
@@ -186,7 +204,7 @@ public final class BlockingClients<C> implements ClientFactory {
     }
   }
 
-  /** One operation. */
+  /** The execution of one operation. */
   private final class Attempt {
     private final NodeClient client;
     private final Operation operation;
@@ -198,7 +216,7 @@ public final class BlockingClients<C> implements ClientFactory {
       this.operation = operation;
     }
 
-    /** Ends the wait for an answer: what has not passed the gate never will. */
+    /** Handles a timeout. If the operation has not passed the gate yet, it never will. */
     Outcome giveUp() {
       Phase reached = phase.getAndSet(Phase.ABANDONED);
       C used = connection;
@@ -243,7 +261,9 @@ public final class BlockingClients<C> implements ClientFactory {
       return ended(operation, error);
     }
 
-    /** Keeps the connection for the next operation, unless the client waits no more for this. */
+    /**
+     * Keeps the connection for the next operation, or closes it if this operation has timed out.
+     */
     private void keep(C used) {
       if (phase.getAndUpdate(now -> now == Phase.ABANDONED ? now : Phase.OVER) == Phase.ABANDONED) {
         library.drop(used);

@@ -18,14 +18,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out operations on a store that keeps a text under each key: a number, a list with blanks
- * between its elements, or an object.
+ * Executes operations on a key-value store with string values. A value encodes a number, a
+ * space-separated list, or an object.
  *
- * @param <X> what goes wrong with the store
+ * @param <X> the exception that the store throws
  */
 public abstract class Texts<X extends Exception> {
 
-  /** The operations that every such store can carry out. */
+  /** The operation types that every such store supports. */
   public static final Set<Class<? extends Operation>> OPERATIONS =
       Collections.unmodifiableSet(
           new LinkedHashSet<>(
@@ -36,24 +36,24 @@ public abstract class Texts<X extends Exception> {
                   Operation.Transaction.class,
                   StoredOperation.class)));
 
-  /** Returns every key whose text {@code operation} may ask for. */
+  /** Returns every key that {@code operation} may read. */
   public static List<String> keysOf(Operation operation) {
     return operation instanceof StoredOperation stored ? stored.storedIn() : operation.keys();
   }
 
-  /** Returns what {@code key} holds, or null. */
+  /** Returns the value of {@code key}, or null if it has none. */
   protected abstract @Nullable String read(String key) throws X;
 
-  /** Makes {@code key} hold {@code text}. */
+  /** Sets {@code key} to {@code text}. */
   protected abstract void write(String key, String text) throws X;
 
-  /** Adds {@code element} to the list of {@code key}. */
+  /** Appends {@code element} to the list stored under {@code key}. */
   protected void append(String key, long element) throws X {
     String before = read(key);
     write(key, before == null ? "" + element : before + " " + element);
   }
 
-  /** Changes {@code key} from {@code expected} to {@code value}; false if it held another text. */
+  /** Sets {@code key} to {@code value} if it equals {@code expected}; otherwise returns false. */
   protected boolean swap(String key, String expected, String value) throws X {
     if (!expected.equals(read(key))) {
       return false;
@@ -62,7 +62,9 @@ public abstract class Texts<X extends Exception> {
     return true;
   }
 
-  /** Carries out {@code operation}; anything but {@code Ok} means that it changed nothing. */
+  /**
+   * Executes {@code operation}. Any outcome other than {@code Ok} means that nothing was changed.
+   */
   public final Outcome perform(Operation operation) throws X {
     return switch (operation) {
       case Operation.Read(String key) -> new Outcome.Ok(number(read(key)), null);
@@ -133,8 +135,8 @@ public abstract class Texts<X extends Exception> {
   }
 
   /**
-   * Returns the number that {@code text} is, or the text: a checker must see what is no number. One
-   * that comes back as 5.00 or 5e0 is still 5.
+   * Parses {@code text} as an integer, also in forms such as 5.00 or 5e0. Any other text is
+   * returned as a string, so that a checker sees the malformed value.
    */
   public static Json number(@Nullable String text) {
     if (text == null) {

@@ -1,9 +1,9 @@
 /**
- * Client libraries whose calls block, as clients that never do. A thread works for each operation,
- * and what became of one that took too long follows from how far it had come.
+ * Adapts blocking client libraries to the asynchronous client interface. Each operation runs on a
+ * worker thread. If it times out, its outcome depends on how far it had progressed.
  *
- * <p>What a system's driver says of its library is in {@link dev.faultline.harness.system}, which
- * makes its clients here.
+ * <p>The driver interfaces in {@link dev.faultline.harness.system} use this package to create their
+ * clients.
  */
 @NullMarked
 package dev.faultline.harness.system.blocking;

@@ -21,8 +21,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The operations and rules that a {@linkplain dev.faultline.harness.system.file.SystemFile system
- * file} names, and how each is done: by statements or requests, which its driver understands.
+ * The custom operations and rules (invariants) that a {@linkplain
+ * dev.faultline.harness.system.file.SystemFile system file} defines, with the SQL statements or
+ * HTTP requests that implement them.
  *
  * <pre>
  * operations:
@@ -31,38 +32,44 @@ import java.util.regex.Pattern;
  *   no-debts: {ask: select min(balance) from account, always: "&gt;= 0"}
  * </pre>
  *
- * @param commands what is done for each operation and asked for each rule, by its name
+ * @param commands the implementation of each operation and the query of each rule, by name
  */
 public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
 
   public static final String OPERATIONS_KEY = "operations";
   public static final String RULES_KEY = "rules";
 
-  /** What clients of a system with rules can carry out beside all else. */
+  /** The additional operation types that clients of a system with rules support. */
   static final List<Class<? extends Operation>> OPERATIONS =
       List.of(NamedOperation.Change.class, NamedOperation.Question.class);
 
-  /** The operations that any system may have; their commands stand elsewhere in the file. */
+  /** The standard operations, whose names are reserved. They are defined elsewhere in the file. */
   private static final List<String> COMMON = List.of("read", "write", "cas", "append");
 
   private static final Pattern RANGE = Pattern.compile("(-?\\d{1,18})\\.\\.(-?\\d{1,18})");
 
-  /** Such as {@code =>}, which would be an answer that begins with a sign. */
+  /**
+   * Matches a mistyped operator such as {@code =>}, which would otherwise be read as equality with
+   * a value that starts with an operator.
+   */
   private static final Pattern TWO_RELATIONS = Pattern.compile("\\s*=[=<>]");
 
   private static final String ALWAYS = "always";
   private static final String RECOVERED = "recovered";
 
   /**
-   * What a file says of one operation or rule.
+   * The definition of one operation or rule.
    *
-   * @param texts its statements, or its request
-   * @param arguments the variables in them
-   * @param value where an answer in JSON has the value, if the rule says so
+   * @param texts its SQL statements, or its HTTP request
+   * @param arguments the variables that they use
+   * @param value the location of the value in a JSON response, if the rule specifies one
    */
   record Command(List<YamlNode.Text> texts, List<String> arguments, Optional<String> value) {
 
-    /** Returns the only text of a command that has to be a single {@code thing}. */
+    /**
+     * Returns the command's only text, or throws an error that says it must be a single {@code
+     * thing}.
+     */
     YamlNode.Text only(String thing) {
       if (texts.size() > 1) {
         throw texts.get(1).wrong("an operation or rule must be a single " + thing);
@@ -72,10 +79,11 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
   }
 
   /**
-   * Refuses {@code text} if it has a variable that there is not, and which looks like one of {@code
-   * known} that is missing in it. Anything else may be meant as it stands.
+   * Rejects {@code text} if it contains an unknown variable that resembles one of the {@code known}
+   * variables that it does not use. Other unknown variables are accepted, since they may be literal
+   * text.
    *
-   * @param variable finds the variables; its first group is the name
+   * @param variable matches a variable; its first group is the name
    */
   static void refuseMistyped(YamlNode.Text text, Pattern variable, List<String> known) {
     List<String> named =
@@ -93,12 +101,12 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     return commands.isEmpty();
   }
 
-  /** Returns the name under which a file says how {@code operation} is done. */
+  /** Returns the name under which the system file defines {@code operation}. */
   static String commandOf(Operation operation) {
     return operation instanceof NamedOperation named ? named.name() : operation.f();
   }
 
-  /** Returns what the variables of a command stand for. */
+  /** Returns the values of the command's variables for {@code operation}. */
   static Map<String, String> argumentsOf(Operation operation) {
     if (operation instanceof NamedOperation named) {
       return named.arguments();
@@ -189,7 +197,10 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     }
   }
 
-  /** Reads {@code 1..5}, a list of which one is drawn, or a text that is always the same. */
+  /**
+   * Parses an argument: a range such as {@code 1..5}, a list to choose from at random, or a
+   * constant.
+   */
   private static Argument argument(YamlNode said) {
     if (said instanceof YamlNode.Items(String where, List<YamlNode> items)) {
       List<String> among = new ArrayList<>();
@@ -219,7 +230,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     return random -> Long.toString(random.nextLong(least, most + 1));
   }
 
-  /** Returns the workload, if the file names any rule. */
+  /** Returns the workload, or empty if the file defines no rules. */
   public Optional<Workload> ifAny() {
     return workload.rules().isEmpty() ? Optional.empty() : Optional.of(workload);
   }

@@ -17,14 +17,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a service's answers over HTTP say of an operation. A status that is not explained here
- * leaves open whether a write took effect.
+ * Maps a service's HTTP responses to operation outcomes. After an error status that is not listed
+ * here, the outcome of a write is unknown.
  *
- * @param missing the statuses that say that there is nothing under the key; {@link #ABSENT} among
- *     them stands for a success whose JSON has no value
- * @param refused the statuses by which a compare-and-set says that the value was another one
- * @param failed the statuses that say that the request had no effect and never will
- * @param value where a JSON answer has the value, as a JSON pointer; empty where the answer is it
+ * @param missing the statuses that mean the key does not exist; {@link #ABSENT} stands for a
+ *     successful response whose JSON lacks the value
+ * @param refused the statuses that mean a compare-and-set found a different value
+ * @param failed the statuses that mean the request had no effect and never will
+ * @param value a JSON pointer to the value in a response; empty if the whole body is the value
  */
 record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> failed, String value) {
 
@@ -35,10 +35,10 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
 
   private static final int NO_CONTENT = 204;
 
-  /** Successes that leave open what was done: 202 for later, and 207 for each part by itself. */
+  /** Success statuses with an unknown outcome: 202 (Accepted) and 207 (Multi-Status). */
   private static final Set<Integer> OPEN = new LinkedHashSet<>(List.of(202, 207));
 
-  /** Reads the keys that a system file has for answers. */
+  /** Reads the system file's keys that describe responses. */
   static HttpAnswers read(YamlNode.Mapping keys) {
     return new HttpAnswers(
         statuses(keys, "missing", Set.of(404)),
@@ -65,7 +65,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
     return statuses;
   }
 
-  /** Returns the same for answers that have their value elsewhere. */
+  /** Returns a copy that finds the value at another JSON pointer. */
   HttpAnswers at(String pointer) {
     return new HttpAnswers(missing, refused, failed, pointer);
   }
@@ -74,7 +74,10 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
     return status == 307 || status == 308;
   }
 
-  /** Returns what became of {@code operation}; a read of what is no number has it as a text. */
+  /**
+   * Returns the outcome of {@code operation} for a response. A non-numeric value is read as a
+   * string.
+   */
   Outcome outcome(Operation operation, HttpResponse<String> answer) {
     int status = answer.statusCode();
     if (status / 100 == 2 && !OPEN.contains(status)) {
@@ -99,7 +102,10 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
     return body.strip().lines().findFirst().orElse("");
   }
 
-  /** An answer that says nothing of the value, or not all of it, is none. */
+  /**
+   * Extracts the value from a successful read. The read fails if the response lacks the value or
+   * may be truncated.
+   */
   private Outcome valueRead(HttpResponse<String> answer) {
     String text = answer.body().strip();
     if (answer.statusCode() == NO_CONTENT) {
@@ -109,7 +115,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
       return unreadable("(empty body without Content-Length, possibly truncated)");
     }
     if (text.startsWith("<") || (value.isEmpty() && text.startsWith("{"))) {
-      return unreadable(text); // A page or an object in place of the value.
+      return unreadable(text); // An HTML page or an object instead of the value.
     }
     if (!value.isEmpty()) {
       JsonNode found;
@@ -127,13 +133,16 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
         text.isEmpty() || text.equals("null") ? Json.NULL : Texts.number(text), null);
   }
 
-  /** Without a length a body ends where its connection does, also if the server was killed. */
+  /**
+   * Returns whether the body may be truncated. Without a declared length it ends when the
+   * connection closes, which also happens if the server is killed.
+   */
   private static boolean mayBeCut(HttpHeaders headers) {
     return headers.firstValue("Content-Length").isEmpty()
         && headers.firstValue("Transfer-Encoding").isEmpty();
   }
 
-  /** Returns what a read is that brought {@code body} and not a value. */
+  /** Returns the failed outcome of a read whose {@code body} does not contain a value. */
   static Outcome unreadable(String body) {
     return new Outcome.Fail(
         new OperationError(

@@ -40,19 +40,19 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks to a system whose HTTP API a {@linkplain dev.faultline.harness.system.file.SystemFile
- * system file} describes: one request for each operation, and what the answers mean.
+ * A driver for an HTTP API that a {@linkplain dev.faultline.harness.system.file.SystemFile system
+ * file} describes, with one request per operation and the meaning of the responses.
  *
- * <p>A redirect by 307 or 308 is followed, since it says that the request is to be sent elsewhere
- * and had no effect here; this is how many replicated services point at their leader.
+ * <p>307 and 308 redirects are followed, because they mean that the request had no effect and
+ * should be sent elsewhere. Many replicated services use them to point to their leader.
  *
- * @param requests the request of each function, {@code read}, {@code write}, {@code cas}, and of
- *     the operations and rules that only this system has
- * @param headers what every request is sent with
- * @param tls what connections are secured with; null for plain HTTP
- * @param remove the request that removes all keys which begin with {@code {prefix}}; null if there
+ * @param requests the requests for {@code read}, {@code write}, {@code cas}, and the system's
+ *     custom operations and rules, by name
+ * @param headers the headers sent with every request
+ * @param tls the TLS context; null for plain HTTP
+ * @param remove the request that deletes all keys that begin with {@code {prefix}}; null if there
  *     is none
- * @param prefix how all keys begin, though operations do not say it; may be empty
+ * @param prefix the prefix added to the keys of all operations; may be empty
  */
 public record HttpDriver(
     Map<String, Request> requests,
@@ -74,22 +74,23 @@ public record HttpDriver(
   private static final int MOST_REDIRECTS = 5;
 
   /**
-   * A request as the file has it; {@code {key}} and the like stand for what an operation says.
+   * A request template from the system file. Variables such as {@code {key}} are replaced with the
+   * operation's arguments.
    *
-   * @param value where the answer has the value, if not where all others have it
+   * @param value the location of the value in the response, if it differs from the default
    */
   record Request(String method, String path, String body, Optional<String> value) {
 
-    /** Says of which type the body is, as services want to be told that read JSON. */
+    /** Returns whether the body looks like JSON, for which many services require a content type. */
     private boolean isJson() {
       return (body.startsWith("{") && !body.startsWith("{prefix}")) || body.startsWith("[");
     }
   }
 
   /**
-   * Reads the part of a system file that stands under {@code http}.
+   * Reads the {@code http} section of a system file.
    *
-   * @param rules the file's own operations and rules
+   * @param rules the file's custom operations and rules
    */
   public static HttpDriver read(YamlNode http, FileRules rules) {
     YamlNode.Mapping keys =
@@ -124,7 +125,7 @@ public record HttpDriver(
     return new HttpDriver(requests, HttpAnswers.read(keys), headers, null, remove, "");
   }
 
-  /** Returns what the request of {@code f} has to say. */
+  /** Returns the variables available in the request for the function {@code f}. */
   private static List<String> variables(String f) {
     List<String> all = List.of("key", "value", "expected");
     return all.subList(0, FUNCTIONS.indexOf(f) + 1);
@@ -141,7 +142,7 @@ public record HttpDriver(
     }
     FileRules.refuseMistyped(text, VARIABLE, variables);
     for (MatchResult found : VARIABLE.matcher(parts.group(2)).results().toList()) {
-      if (!variables.contains(found.group(1))) { // No path has braces.
+      if (!variables.contains(found.group(1))) { // Braces in a path are never literal.
         throw text.wrong(
             "unknown variable '%s' in '%s'%s"
                 .formatted(
@@ -171,7 +172,7 @@ public record HttpDriver(
             HttpKeyspace.of(new HttpDriver(requests, answers, headers, tls, remove, own), remove));
   }
 
-  /** Sends a request that is about no single key, and returns the answer; blocks. */
+  /** Sends a request that is not for a single key, and blocks until it has the response. */
   HttpResponse<String> ask(InetSocketAddress node, Request request, Duration timeout)
       throws IOException {
     Requests sender = new Requests(timeout);
@@ -204,19 +205,25 @@ public record HttpDriver(
     return new BlockingClients<>(this, new Requests(timeout), known, endpoints, timeout);
   }
 
-  /** Sends a request for each operation, over connections that the JDK's client keeps. */
+  /** Sends one request per operation, over the pooled connections of the JDK's HTTP client. */
   private final class Requests implements BlockingClients.Library<String> {
     private final HttpClient.Builder builder;
     private final Duration timeout;
 
-    /** Made for the first request: who only asks what clients can do may have no sockets. */
+    /**
+     * Created on first use: a caller that only asks for the supported operations may be unable to
+     * open sockets.
+     */
     private @Nullable HttpClient http;
 
-    /** Whether a value was found where the file says; else it may be the file that is wrong. */
+    /**
+     * Whether any read has returned a number. Until then, a non-numeric value may be due to a
+     * mistake in the system file, and is not treated as data.
+     */
     private volatile boolean findsValues;
 
     Requests(Duration timeout) {
-      // Sooner than an operation is given up: what was never sent is known to have no effect.
+      // Shorter than the operation timeout, so that a request that was never sent fails definitely.
       Duration connecting = timeout.multipliedBy(9).dividedBy(10);
       HttpClient.Builder plain =
           HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connecting);
@@ -231,7 +238,7 @@ public record HttpDriver(
       return http;
     }
 
-    /** Returns how a node's addresses begin. */
+    /** Returns the node's origin: the scheme, host and port of its URLs. */
     @Override
     public String connect(InetSocketAddress node) {
       return (tls == null ? "http://" : "https://") + NodeAddresses.text(node);
@@ -308,7 +315,7 @@ public record HttpDriver(
           : outcome;
     }
 
-    /** A connection that was never made has carried no request. */
+    /** Classifies a failure to connect as definite, since no request was sent. */
     @Override
     public OperationError error(Exception error, boolean passed) {
       boolean unsent =
@@ -330,8 +337,8 @@ public record HttpDriver(
   }
 
   /**
-   * A body that lets its request be sent once. The JDK's client sends a GET again when its
-   * connection has ended without an answer, and a write would happen twice.
+   * A request body that allows only one transmission. The JDK's client retries a GET when the
+   * connection closes without a response, which would apply a write twice.
    */
   private static final class SingleUseBody implements HttpRequest.BodyPublisher {
     private final HttpRequest.BodyPublisher body;
@@ -345,7 +352,10 @@ public record HttpDriver(
       return sent.get();
     }
 
-    /** Called each time when there is a connection, just before the request is written to it. */
+    /**
+     * Throws on a second call. The client calls this on each attempt, after connecting and just
+     * before writing the request.
+     */
     @Override
     public long contentLength() {
       if (sent.getAndSet(true)) {

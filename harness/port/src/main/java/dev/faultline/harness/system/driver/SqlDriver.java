@@ -38,26 +38,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks SQL to a database that has a JDBC driver, with the statements that a {@linkplain
- * dev.faultline.harness.system.file.SystemFile system file} gives for each operation. Every
- * operation is a transaction of its own.
+ * A JDBC driver adapter that runs the SQL statements that a {@linkplain
+ * dev.faultline.harness.system.file.SystemFile system file} defines for each operation. Every
+ * operation is a separate transaction.
  *
- * <p>What becomes of one follows from how far it came: before its COMMIT was sent it had no effect,
- * and after an answer to the COMMIT that says "rolled back" neither. Any other end of a COMMIT
- * leaves it open. A transaction that took too long is barred from committing before the client is
- * told that it failed.
+ * <p>An operation fails definitely if an error occurs before its COMMIT is sent, or if the COMMIT
+ * reports a rollback. After any other error in a COMMIT, the outcome is unknown. A transaction that
+ * times out is prevented from committing before its failure is reported.
  *
- * @param driver the JDBC driver that knows {@code url}
- * @param url where a node is; <code>{client}</code> stands for its host and port, and <code>
+ * @param driver the JDBC driver that accepts {@code url}
+ * @param url a node's JDBC URL; <code>{client}</code> stands for its host and port, and <code>
  *     {clients}</code> for those of all nodes
- * @param isolation the level of {@link Connection}; null for the database's own
- * @param prepare statements that make the tables; they may be run several times
- * @param statements the statement of each function: {@code read}, {@code write}, {@code cas},
- *     {@code append}
- * @param own the statements of operations and rules that only this system has
- * @param rolledBack beginnings of SQLSTATEs by which a COMMIT says that it had no effect
- * @param leads asks a node whether it takes writes; null if it cannot be asked
- * @param tables those that the statements make and use, if all are named
+ * @param isolation the isolation level, as a constant of {@link Connection}; null for the
+ *     database's default
+ * @param prepare the statements that create the tables; they may run more than once
+ * @param statements the statements for {@code read}, {@code write}, {@code cas} and {@code append},
+ *     by name
+ * @param own the statements of the system's custom operations and rules
+ * @param rolledBack the SQLSTATE prefixes that mean a COMMIT had no effect
+ * @param leads a query for whether a node accepts writes; null if there is none
+ * @param tables all tables that the statements create and use; empty if they are not declared
  */
 public record SqlDriver(
     Driver driver,
@@ -73,14 +73,20 @@ public record SqlDriver(
 
   private static final List<String> FUNCTIONS = List.of("read", "write", "cas", "append");
 
-  /** What a file calls the levels of {@link Connection}; each is twice the one before. */
+  /**
+   * The system file's names for the isolation levels of {@link Connection}. The constant for index
+   * i is 2 to the power of i.
+   */
   private static final List<String> LEVELS =
       List.of("read uncommitted", "read committed", "repeatable read", "serializable");
 
-  /** Class 40 is a transaction that was rolled back, class 23 a constraint that refused it. */
+  /** SQLSTATE class 40 is a transaction rollback, and class 23 a constraint violation. */
   private static final List<String> STANDARD_ROLLED_BACK = List.of("40", "23");
 
-  /** Of class 40 too, and the opposite: the database itself does not know. */
+  /**
+   * The SQLSTATE for "statement completion unknown". Despite its class 40, it does not imply a
+   * rollback.
+   */
   private static final String COMPLETION_UNKNOWN = "40003";
 
   private static final List<String> PARAMETERS = List.of("key", "value", "expected");
@@ -90,7 +96,10 @@ public record SqlDriver(
   private static final Pattern CHANGES_ROWS =
       Pattern.compile("\\s*(insert|update|merge|replace|upsert)\\b", Pattern.CASE_INSENSITIVE);
 
-  /** A statement with question marks, and what each stands for: key, value or expected. */
+  /**
+   * An SQL statement with {@code ?} placeholders and the variable that each stands for, such as
+   * key, value or expected.
+   */
   record Statement(String sql, List<String> parameters) {
 
     static Statement of(YamlNode.Text said, List<String> names) {
@@ -102,7 +111,7 @@ public record SqlDriver(
       if (names.isEmpty()) {
         return new Statement(text, List.of());
       }
-      Matcher found = // A colon after another one is a cast of PostgreSQL's.
+      Matcher found = // A double colon is a PostgreSQL cast.
           Pattern.compile("(?<![:\\w]):(" + String.join("|", names) + ")\\b").matcher(text);
       List<String> parameters = found.results().map(one -> one.group(1)).toList();
       return new Statement(found.replaceAll("?"), parameters);
@@ -127,7 +136,10 @@ public record SqlDriver(
       return statement;
     }
 
-    /** Returns this with numbers as such, which databases do not take for texts. */
+    /**
+     * Prepares this statement, binding numeric arguments as numbers because databases do not accept
+     * strings in their place.
+     */
     private PreparedStatement with(Connection database, Map<String, String> arguments)
         throws SQLException {
       PreparedStatement statement = database.prepareStatement(sql);
@@ -144,10 +156,10 @@ public record SqlDriver(
   }
 
   /**
-   * Reads the part of a system file that stands under {@code jdbc}.
+   * Reads the {@code jdbc} section of a system file.
    *
-   * @param rules the file's own operations and rules
-   * @param loader where JDBC drivers are looked for
+   * @param rules the file's custom operations and rules
+   * @param loader the class loader in which to look for JDBC drivers
    */
   public static SqlDriver read(YamlNode jdbc, FileRules rules, ClassLoader loader) {
     List<String> known =
@@ -203,7 +215,7 @@ public record SqlDriver(
           return driver;
         }
       } catch (SQLException unused) {
-        // It does not know such addresses.
+        // This driver does not support the URL.
       }
     }
     throw url.wrong(
@@ -285,7 +297,7 @@ public record SqlDriver(
     }
   }
 
-  /** Returns the number, such as 15.18; what follows is who packed it. */
+  /** Returns the version number, such as 15.18, without the packager's suffix. */
   @Override
   public Optional<String> version(Map<String, InetSocketAddress> endpoints) throws SQLException {
     try (Connection database = connect(endpoints.values().iterator().next(), endpoints)) {
@@ -308,7 +320,7 @@ public record SqlDriver(
     return database;
   }
 
-  /** Carries out each operation as a transaction. */
+  /** Executes each operation as a transaction. */
   private final class Transactions implements BlockingClients.Library<Connection> {
     private final Map<String, InetSocketAddress> nodes;
     private final ConnectionSetup setup;
@@ -355,9 +367,9 @@ public record SqlDriver(
     }
 
     /**
-     * Executes the statements of an operation that only this system has. If a statement changes no
-     * row, the whole operation is refused: money that was taken from no account must not be given
-     * to another.
+     * Executes the statements of a custom operation. If a statement that should modify rows changes
+     * none, the whole operation fails: for example, a transfer that debited no account must not
+     * credit another.
      */
     private Outcome perform(Connection database, NamedOperation operation) throws SQLException {
       Json answer = Json.NULL;
@@ -408,12 +420,12 @@ public record SqlDriver(
       try {
         database.abort(Runnable::run);
       } catch (SQLException unused) {
-        // It was closed.
+        // Already closed.
       }
     }
   }
 
-  /** The rows of a database, within one transaction. */
+  /** Key-value access to the database's rows, within one transaction. */
   private final class Rows extends Texts<SQLException> {
     private final Connection database;
 
@@ -443,7 +455,10 @@ public record SqlDriver(
       }
     }
 
-    /** What changes no row where it should has written nothing; a procedure need not say. */
+    /**
+     * Executes a write statement, and throws if it changed no rows. Procedure calls are exempt,
+     * since they need not report a row count.
+     */
     private void change(String f, String key, String value) throws SQLException {
       try (PreparedStatement statement = statement(f).on(database, key, value, "")) {
         boolean answered = statement.execute();
@@ -466,8 +481,9 @@ public record SqlDriver(
     }
 
     /**
-     * Tells whether something was changed from the row that came back: it has a text that was sent,
-     * as after RETURNING, or a function's answer, which is a truth value or a number of rows.
+     * Returns whether the row that a compare-and-set returned indicates success. It contains either
+     * one of the parameters, as with RETURNING, or a function's result, which is a boolean or a row
+     * count.
      */
     private static boolean tellsOfChange(ResultSet row, List<String> sent) throws SQLException {
       Object answer = row.getObject(1);

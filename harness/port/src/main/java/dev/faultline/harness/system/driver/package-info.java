@@ -1,6 +1,6 @@
 /**
- * Drivers that a system's file describes instead of naming a class: requests over HTTP, statements
- * of SQL, and operations with rules of the system's own.
+ * Drivers that are defined in a system file rather than in a Java class: HTTP requests, SQL
+ * statements, and custom operations with system-specific rules.
  */
 @NullMarked
 package dev.faultline.harness.system.driver;

@@ -5,10 +5,10 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The way to nodes that speak etcd's API, for questions about them. */
+/** A transport for administrative RPCs to nodes that serve the etcd API. */
 public interface EtcdCalls extends AutoCloseable {
 
-  /** Makes a call to {@code node}, which is over after {@code timeout}. */
+  /** Calls {@code method} on {@code node}. The call completes within {@code timeout}. */
   <Q extends Message, A> CompletionStage<A> call(
       String node, MethodDescriptor<Q, A> method, Q request, Duration timeout);
 

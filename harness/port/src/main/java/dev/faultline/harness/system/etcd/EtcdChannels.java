@@ -23,10 +23,10 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a connection to each node that speaks the etcd v3 API, for as long as every question over
- * it is answered. One that was open when a fault began may be stuck in TCP's back-off long after
- * the fault has gone, and would tell of that rather than of the node. ({@link ClientFactory}
- * clients are renewed for the same reason.) Safe for use by several threads; nothing blocks.
+ * Caches one gRPC channel per etcd v3 node, and discards it as soon as a call on it fails. A
+ * connection that was open when a fault began may stay in TCP retransmission backoff long after the
+ * fault is healed, and would make a healthy node look unreachable. ({@link ClientFactory} clients
+ * are replaced for the same reason.) Thread-safe and non-blocking.
  */
 final class EtcdChannels implements EtcdCalls {
 
@@ -53,7 +53,7 @@ final class EtcdChannels implements EtcdCalls {
     return BlockingProbe.ask(() -> ClientCalls.blockingUnaryCall(channel, method, options, request))
         .whenComplete((unused, failure) -> {
           if (failure != null && connections.remove(node, channel)) {
-            channel.shutdown(); // Others who ask over it may still be answered.
+            channel.shutdown(); // Other calls in flight on it may still complete.
           }
         });
   }
@@ -62,7 +62,7 @@ final class EtcdChannels implements EtcdCalls {
     NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint).directExecutor();
     return tls == null
         ? builder.usePlaintext().build()
-        // Certificates name addresses; gRPC would look for the endpoint's host name.
+        // Certificates contain IP addresses, but gRPC would verify the endpoint's host name.
         : builder.sslContext(tls).overrideAuthority(NodeAddresses.text(endpoint)).build();
   }
 

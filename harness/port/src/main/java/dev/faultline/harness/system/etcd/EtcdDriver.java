@@ -15,22 +15,22 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks to any system that serves the etcd v3 API. */
+/** A driver for any system that serves the etcd v3 API. */
 public class EtcdDriver implements SystemDriver {
 
   private final @Nullable SSLContext tls;
 
-  /** Makes one that speaks over plain TCP. */
+  /** Creates a driver that uses plain TCP. */
   public EtcdDriver() {
     this(null);
   }
 
-  /** Makes one that speaks with {@code tls}, or over plain TCP if that is null. */
+  /** Creates a driver that uses {@code tls}, or plain TCP if that is null. */
   public EtcdDriver(@Nullable SSLContext tls) {
     this.tls = tls;
   }
 
-  /** Returns what is spoken with; null for plain TCP. */
+  /** Returns the TLS context; null for plain TCP. */
   protected final @Nullable SSLContext tls() {
     return tls;
   }
@@ -60,7 +60,9 @@ public class EtcdDriver implements SystemDriver {
     return statusProbe(new EtcdChannels(endpoints, tls));
   }
 
-  /** Returns what asks nodes how they stand by {@code calls}, and closes them at its end. */
+  /**
+   * Returns a status probe that uses {@code calls}, and closes that transport when it is closed.
+   */
   public SystemUnderTest.StatusProbe statusProbe(EtcdCalls calls) {
     return new EtcdStatusProbe(calls, version -> version);
   }

@@ -29,15 +29,16 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes members by etcd's Cluster API. A new one is a learner until it is promoted.
+ * Changes a cluster's membership through etcd's Cluster API. A new member is a learner until it is
+ * promoted.
  *
- * <p>A node that comes back is another member of the same name, with another id. A member that lags
- * behind may still list the old one, or not list the new one yet. So ids are remembered, and what
- * the cluster says of an id counts.
+ * <p>A node that rejoins is a new member with the same name and a different ID. A lagging member
+ * may still list the old ID, or not yet list the new one. This class therefore remembers IDs, and
+ * relies on the cluster's responses about a specific ID.
  */
 public final class EtcdMembership implements Membership {
 
-  /** Makes a call of the Cluster API through a node. */
+  /** Calls the Cluster API through a given node. */
   public interface Caller extends AutoCloseable {
 
     <Q extends Message, A> CompletionStage<A> call(
@@ -51,10 +52,15 @@ public final class EtcdMembership implements Membership {
 
   private static final String GONE = "member not found";
 
-  /** What follows these words if it has none: "which is in sync with leader". */
+  /**
+   * The end of etcd's error for promoting a voter. For a lagging learner, the message continues
+   * with "which is in sync with leader".
+   */
   private static final String HAS_A_VOTE = "can only promote a learner member";
 
-  /** The number of the field {@code linearizable} of such a request, which jetcd's stubs lack. */
+  /**
+   * The field number of {@code linearizable} in a member list request, which jetcd's stubs lack.
+   */
   private static final int LINEARIZABLE = 1;
 
   private static final MemberListRequest LATEST =
@@ -73,9 +79,9 @@ public final class EtcdMembership implements Membership {
   private final Set<Long> removed = new HashSet<>();
 
   /**
-   * Makes one.
+   * Creates an instance for a caller that is the only one to change the membership.
    *
-   * @param urls the URLs at which each node may be dialled by its peers
+   * @param urls each node's peer URLs
    */
   public EtcdMembership(Caller caller, Map<String, List<String>> urls) {
     this(caller, urls, true, true);
@@ -90,18 +96,21 @@ public final class EtcdMembership implements Membership {
   }
 
   /**
-   * Makes one for somebody who is not the only one to change members: what it lists is what the
-   * cluster had agreed on when it was asked.
+   * Creates an instance for one of several callers that change the membership concurrently. It
+   * lists members with linearizable reads.
    *
-   * @param addsLearners whether new members wait until they are promoted; else they get a vote as
-   *     soon as they have caught up
+   * @param addsLearners whether new members stay learners until they are promoted; otherwise they
+   *     become voters as soon as they have caught up
    */
   public static EtcdMembership amongOthers(
       Caller caller, Map<String, List<String>> urls, boolean addsLearners) {
     return new EtcdMembership(caller, urls, false, addsLearners);
   }
 
-  /** Makes one that calls nodes at {@code endpoints}, with {@code tls} unless that is null. */
+  /**
+   * Creates an instance that calls the nodes at {@code endpoints}, using {@code tls} unless it is
+   * null.
+   */
   public static EtcdMembership over(
       Map<String, InetSocketAddress> endpoints,
       Map<String, NodeAddresses> nodes,
@@ -123,7 +132,10 @@ public final class EtcdMembership implements Membership {
     return new EtcdMembership(caller, urls(nodes, tls == null ? "http://" : "https://"));
   }
 
-  /** Where proxies stand between nodes, each may know another one by an address of its own. */
+  /**
+   * Collects all peer URLs of each node. With link proxies, each node may reach a peer at a
+   * different address.
+   */
   private static Map<String, List<String>> urls(Map<String, NodeAddresses> nodes, String scheme) {
     Map<String, List<String>> urls = new LinkedHashMap<>();
     for (String node : nodes.keySet()) {
@@ -150,7 +162,9 @@ public final class EtcdMembership implements Membership {
         });
   }
 
-  /** A member has no name before it has started. */
+  /**
+   * Identifies a member's node by its peer URLs, because a member has no name until it has started.
+   */
   private Optional<String> nodeOf(Member member) {
     return urls.entrySet().stream()
         .filter(node -> node.getValue().stream().anyMatch(member.getPeerURLsList()::contains))
@@ -171,7 +185,7 @@ public final class EtcdMembership implements Membership {
     List<Member> left = new ArrayList<>(members);
     left.removeIf(member -> removed.contains(member.getID()));
     if (!isAlone) {
-      ids.clear(); // Others have removed what is not listed any more.
+      ids.clear(); // Another caller has removed any member that is no longer listed.
     }
     left.forEach(member -> nodeOf(member).ifPresent(node -> ids.put(node, member.getID())));
     return left;
@@ -184,7 +198,10 @@ public final class EtcdMembership implements Membership {
         : list(through).thenApply(unused -> known(node));
   }
 
-  /** Others may have removed what was there, and added it again. */
+  /**
+   * Returns the node's member ID. With concurrent callers it is looked up every time, since the
+   * node may have been removed and added again.
+   */
   private CompletionStage<Long> idOf(String through, String node) {
     CompletionStage<Optional<Long>> id =
         isAlone ? lookUp(through, node) : list(through).thenApply(unused -> known(node));
@@ -207,7 +224,7 @@ public final class EtcdMembership implements Membership {
     return lookUp(through, node)
         .thenCompose(id ->
             id.isEmpty() && !isAlone
-                ? CompletableFuture.completedFuture(null) // Others have removed it.
+                ? CompletableFuture.completedFuture(null) // Another caller has removed it.
                 : orFail(id, through, node).thenCompose(known -> remove(through, node, known)));
   }
 
@@ -226,7 +243,10 @@ public final class EtcdMembership implements Membership {
     ids.remove(node, id);
   }
 
-  /** One that was added by a request whose answer was lost is listed; the same URL is refused. */
+  /**
+   * Adds the node unless it is already listed. An earlier request may have succeeded without a
+   * response, and etcd rejects a duplicate URL.
+   */
   @Override
   public CompletionStage<Void> add(String through, String node) {
     return idOf(through, node)
@@ -261,7 +281,10 @@ public final class EtcdMembership implements Membership {
                     MemberPromoteRequest.newBuilder().setID(id).build())));
   }
 
-  /** An error that says {@code done} tells that there was nothing left to do. */
+  /**
+   * Treats an error whose message ends with {@code done} as success: the change had already been
+   * made.
+   */
   private static CompletionStage<Void> unless(String done, CompletionStage<?> call) {
     return call.<Void>thenApply(unused -> null)
         .exceptionallyCompose(failure ->

@@ -12,14 +12,20 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A server of the etcd v3 API that is started as etcd is: etcd itself, or the bundled one. */
+/**
+ * A base class for etcd v3 API servers that are started like etcd: etcd itself and the bundled
+ * server.
+ */
 public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
 
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
   private static final int METRICS_PORT = 2381;
 
-  /** A lost heartbeat or two must not be an election. */
+  /**
+   * The minimum election timeout in heartbeat intervals, so that one or two lost heartbeats do not
+   * trigger an election.
+   */
   private static final int LEAST_HEARTBEATS = 5;
 
   private static final Duration LONGEST_ELECTION = Duration.ofSeconds(50);
@@ -29,12 +35,12 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
   private final String memoryLimit;
 
   /**
-   * Makes one.
+   * Creates a server description.
    *
-   * @param image the image that is built from {@link #recipe}
-   * @param entryPoint what has to stand before a container's arguments
-   * @param memoryLimit how much memory a node may take, for people
-   * @param tls what is spoken with; null for plain TCP
+   * @param image the name of the image that is built from {@link #recipe}
+   * @param entryPoint the command that precedes a container's arguments
+   * @param memoryLimit a node's memory limit, for display
+   * @param tls the TLS context; null for plain TCP
    */
   protected EtcdServer(
       String image, List<String> entryPoint, String memoryLimit, @Nullable SSLContext tls) {
@@ -44,7 +50,7 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
     this.memoryLimit = memoryLimit;
   }
 
-  /** Each server says how it is made with TLS. */
+  /** Returns a copy of this server that uses TLS. */
   @Override
   public abstract Optional<EtcdServer> withTls(SSLContext context);
 

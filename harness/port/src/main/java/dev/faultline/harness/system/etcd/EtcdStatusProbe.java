@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Asks nodes that speak the etcd v3 API how they stand, by {@code Maintenance.Status}. */
+/** Queries the status of etcd v3 API nodes with {@code Maintenance.Status}. */
 public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
 
   private static final Pattern TELLS_NOT_WHAT_IT_APPLIED = Pattern.compile("3\\.[0-3]\\..*");
@@ -30,10 +30,10 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
   private final EtcdCalls calls;
 
   /**
-   * Makes one.
+   * Creates a probe that opens its own connections.
    *
-   * @param shownVersion returns what users are shown of the version that a node tells
-   * @param tls what connections are secured with; null for plain TCP
+   * @param shownVersion converts the version that a node reports into the text shown to users
+   * @param tls the TLS context; null for plain TCP
    */
   public EtcdStatusProbe(
       Map<String, InetSocketAddress> endpoints,
@@ -42,7 +42,7 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
     this(new EtcdChannels(endpoints, tls), shownVersion);
   }
 
-  /** Makes one that asks by {@code calls}, and closes them at its end. */
+  /** Creates a probe that uses {@code calls}, and closes that transport when it is closed. */
   public EtcdStatusProbe(EtcdCalls calls, UnaryOperator<String> shownVersion) {
     this.calls = calls;
     this.shownVersion = shownVersion;
@@ -60,7 +60,7 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
         .thenApply(status -> toStatus(node, status));
   }
 
-  /** An answer without a version is one of a server that only imitates etcd. */
+  /** Queries a node's version; empty for a server that only imitates etcd and reports none. */
   @Override
   public CompletionStage<Optional<String>> version(String node, Duration timeout) {
     return ask(node, timeout)
@@ -79,7 +79,10 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
     return member == 0 || names.containsKey(member);
   }
 
-  /** Asks for the members' names, which also tells that of a leader who has not answered yet. */
+  /**
+   * Fetches the member list to map IDs to names, including that of a leader that has not responded
+   * yet.
+   */
   private CompletionStage<MemberListResponse> learnNames(String node, Duration timeout) {
     return calls
         .call(
@@ -89,7 +92,8 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
             timeout)
         .thenApply(members -> {
           members.getMembersList().stream()
-              .filter(member -> !member.getName().isEmpty()) // A new one that has not started yet.
+              .filter(member ->
+                  !member.getName().isEmpty()) // Skip new members that have not started yet.
               .forEach(member -> names.put(member.getID(), member.getName()));
           return members;
         });

@@ -1,6 +1,6 @@
 /**
- * What speaks etcd's API: how it is spoken to, asked how it stands, and told of new members. The
- * bundled server is such a system too.
+ * Support for servers of the etcd v3 API, including the bundled server: clients, status probes and
+ * membership changes.
  */
 @NullMarked
 package dev.faultline.harness.system.etcd;

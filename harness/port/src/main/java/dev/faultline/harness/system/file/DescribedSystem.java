@@ -33,28 +33,29 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * A system that a {@linkplain SystemFile file} describes.
+ * A system under test that is defined by a {@linkplain SystemFile system file}.
  *
- * @param name what it is called
- * @param description one line that says what it is
- * @param version the version that the file says; empty if nodes have to be asked
- * @param image what its containers are made of
- * @param program its program and the words that always follow it; empty if there is none
- * @param words what follows the program, or the image's entry point
- * @param options the names of options that are no arguments for a node
- * @param files what a node finds in its data directory when it starts for the first time
- * @param morePorts further ports for peers, with their numbers in containers
- * @param peerRouting how a node finds its peers
+ * @param name the system's name
+ * @param description a one-line description
+ * @param version the version that the file declares; empty if the nodes must be queried
+ * @param image its container image
+ * @param program its executable and fixed arguments; empty if there is none
+ * @param words the arguments that follow the program or the image's entry point, and the
+ *     environment
+ * @param options the names of the file's options, which are not passed to nodes as arguments
+ * @param files the files created in a node's data directory before its first start
+ * @param morePorts additional peer ports, with their numbers in containers
+ * @param peerRouting how a node addresses its peers
  * @param servesMetrics whether a node has a metrics port
- * @param health how a node shows that it is fit to serve
- * @param peerHealth how a node shows its peers that it is there
- * @param driver how it is spoken to
- * @param rules the workload of operations and rules that the file names
- * @param tls what a node is told beside all that if it is to speak TLS; empty if it cannot
- * @param timekeeping how nodes tell the time
- * @param members how nodes are replaced; empty if they cannot be
- * @param simulatedAs what the program is taken for in a simulation, if the file says it
- * @param ownFaults the faults that the file brings
+ * @param health the check that a node is ready to serve
+ * @param peerHealth the probe of a node's peer port
+ * @param driver the client driver
+ * @param rules the workload of the file's custom operations and rules
+ * @param tls the additional arguments and environment for TLS; empty if TLS is not supported
+ * @param timekeeping how nodes read the time
+ * @param members the commands for membership changes; empty if they are not supported
+ * @param simulatedAs the simulator to use, if the file specifies one
+ * @param ownFaults the custom faults that the file defines
  */
 record DescribedSystem(
     String name,
@@ -79,10 +80,10 @@ record DescribedSystem(
     List<FileFault> ownFaults)
     implements DrivenSystem {
 
-  /** Arguments, and an addition to the environment. */
+  /** Templates for a node's arguments and additional environment variables. */
   record Words(List<Template> arguments, Map<String, Template> environment) {
 
-    /** Returns the variables in all of them. */
+    /** Returns the template variables that the arguments and the environment use. */
     Stream<String> variables() {
       return Stream.concat(arguments.stream(), environment.values().stream())
           .flatMap(template -> template.variables().stream());
@@ -186,7 +187,10 @@ record DescribedSystem(
     return image.map(own -> options.image().map(other -> another(own, other)).orElse(own));
   }
 
-  /** Returns the same places inside another image, which is not ours to build. */
+  /**
+   * Returns {@code own} with another image reference, which Faultline cannot build. Ports and paths
+   * stay the same.
+   */
   private static ContainerImage another(ContainerImage own, String reference) {
     return new ContainerImage(
         reference,
@@ -207,7 +211,10 @@ record DescribedSystem(
         command.subList(entryPoint.size(), command.size()), environment(node, options));
   }
 
-  /** Returns {@code start} followed by the node's arguments; together they may call a shell. */
+  /**
+   * Returns {@code start} followed by the node's arguments. They are quoted together, since they
+   * may form a shell invocation.
+   */
   private List<String> command(List<ShellWord> start, NodeAddresses node, SystemOptions options) {
     List<Template> all = new ArrayList<>(words.arguments());
     if (!node.joins().isEmpty()) {
@@ -221,7 +228,10 @@ record DescribedSystem(
     return ShellCommands.arguments(command);
   }
 
-  /** Unless it is told otherwise, Java uses no proxy for loopback addresses. */
+  /**
+   * Returns the JVM options for a SOCKS5 proxy. They clear the exclusion list, because by default
+   * Java bypasses proxies for loopback addresses.
+   */
   private static String through(InetSocketAddress front) {
     return " -DsocksProxyHost=%s -DsocksProxyPort=%d -DsocksNonProxyHosts="
         .formatted(front.getAddress().getHostAddress(), front.getPort());
@@ -302,7 +312,7 @@ record DescribedSystem(
     return members.isPresent();
   }
 
-  /** A driver that knows how needs no commands. */
+  /** Uses the file's membership commands, or the driver's implementation if the file has none. */
   @Override
   public Membership membership(
       Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {

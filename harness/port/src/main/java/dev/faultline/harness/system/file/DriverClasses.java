@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the code that a system file names: libraries through Maven, with all that they need, and
- * drivers that are Java sources beside the file.
+ * Loads the code that a system file refers to: libraries, which Maven downloads with their
+ * transitive dependencies, and drivers given as Java source files next to the system file.
  */
 final class DriverClasses {
 
@@ -41,14 +41,20 @@ final class DriverClasses {
 
   private static final long LONGEST_FETCH_MINUTES = 10;
 
-  /** Says that a run leaves nothing in static fields; only JVMs that simulate servers do. */
+  /**
+   * A system property that allows class loaders to be reused, because runs leave no state in static
+   * fields. It is set only in JVMs that simulate servers.
+   */
   private static final String KEEPS = "faultline.keeps-classes";
 
   private static final Map<List<Object>, URLClassLoader> KEPT = new ConcurrentHashMap<>();
 
   private DriverClasses() {}
 
-  /** Makes a driver with {@code options}, by the constructor that takes them if it has one. */
+  /**
+   * Instantiates a driver with {@code options}, using the constructor that takes them if there is
+   * one.
+   */
   static SystemDriver driver(
       String name, String where, ClassLoader loader, Map<String, String> options) {
     return Plugins.instance(
@@ -66,8 +72,8 @@ final class DriverClasses {
   }
 
   /**
-   * Returns a directory with the jars of {@code libraries} and of all that they need. They are
-   * fetched once for each user of this machine, by Maven, so that its settings and mirrors hold.
+   * Returns a directory with the JAR files of {@code libraries} and their transitive dependencies.
+   * They are downloaded once per user by running Maven, so that its settings and mirrors apply.
    *
    * @param libraries each as GROUP:ARTIFACT:VERSION
    */
@@ -106,7 +112,7 @@ final class DriverClasses {
     }
   }
 
-  /** File systems take names of up to 255 bytes. */
+  /** Shortens a name if necessary, since file systems limit names to 255 bytes. */
   private static String directoryName(String libraries) {
     return libraries.length() <= 200
         ? libraries
@@ -169,7 +175,7 @@ final class DriverClasses {
     }
   }
 
-  /** Returns which library is missing, or else what Maven said first. */
+  /** Returns the error from Maven's log that names a missing library, or else its first error. */
   static String reason(Path log) throws IOException {
     try (Stream<String> lines = Files.lines(log, StandardCharsets.UTF_8)) {
       return lines
@@ -182,7 +188,10 @@ final class DriverClasses {
     }
   }
 
-  /** Returns a loader of the jars in {@code directory} beside what {@code parent} sees. */
+  /**
+   * Returns a class loader for the JAR files in {@code directory}, which delegates to {@code
+   * parent}.
+   */
   static URLClassLoader loader(Path directory, ClassLoader parent) {
     try (Stream<Path> jars = Files.list(directory)) {
       List<URL> places = new ArrayList<>();
@@ -195,7 +204,10 @@ final class DriverClasses {
     }
   }
 
-  /** Returns the loader that an earlier run had, where that one left its classes as they were. */
+  /**
+   * Returns a class loader for {@code places}, reusing that of an earlier run if runs leave their
+   * classes unchanged.
+   */
   private static URLClassLoader loader(String name, URL[] places, ClassLoader parent) {
     ClassLoader above = lasting(parent);
     return above == null
@@ -205,22 +217,25 @@ final class DriverClasses {
             unused -> new URLClassLoader(name, places, above));
   }
 
-  /** Returns what {@code loader} stands for if that is there in the next run too; else null. */
+  /**
+   * Returns an equivalent of {@code loader} that outlives this run, or null if there is none or
+   * reuse is disabled.
+   */
   private static @Nullable ClassLoader lasting(ClassLoader loader) {
     ClassLoader above = loader;
     while (above instanceof URLClassLoader none && none.getURLs().length == 0) {
-      above = none.getParent(); // It is closed with the run.
+      above = none.getParent(); // Skip an empty loader, which is closed with the run.
     }
     boolean lasts = DriverClasses.class.getClassLoader().equals(above) || KEPT.containsValue(above);
     return lasts && Boolean.getBoolean(KEEPS) ? above : null;
   }
 
   /**
-   * Compiles {@code source} and what it uses of the sources beside it, once for each user of this
-   * machine as long as nothing of them changes.
+   * Compiles {@code source} and the sources in its directory that it references. The result is
+   * cached per user until an input changes.
    *
-   * @param loader sees what it uses
-   * @return the name of its class, where it is, and a loader that sees it
+   * @param loader provides the classes to compile against
+   * @return the name of the class, its directory, and a class loader for it
    */
   static Compiled compile(Path source, String where, ClassLoader loader) {
     try {
@@ -242,13 +257,13 @@ final class DriverClasses {
     }
   }
 
-  /** Lists the files of a class path, with their sizes and ages. */
+  /** Returns a fingerprint of a class path: its files with their sizes and modification times. */
   private static String filesIn(String classPath) throws IOException {
     StringBuilder all = new StringBuilder();
     for (String place : classPath.split(File.pathSeparator, -1)) {
       all.append(place);
       if (Files.exists(Path.of(place))) {
-        try (Stream<Path> files = Files.walk(Path.of(place))) { // A jar is its only file.
+        try (Stream<Path> files = Files.walk(Path.of(place))) { // For a JAR, yields just that file.
           files
               .sorted()
               .map(Path::toFile)
@@ -260,7 +275,7 @@ final class DriverClasses {
     return all.toString();
   }
 
-  /** A driver's class, the directory of its file, and what loads it. */
+  /** A compiled driver: its class name, its class file directory and its class loader. */
   record Compiled(String name, Path directory, ClassLoader loader) {}
 
   private static String classPath(ClassLoader loader) {

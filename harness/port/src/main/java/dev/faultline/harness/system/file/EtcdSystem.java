@@ -32,28 +32,28 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * <a href="https://etcd.io">etcd</a>, 3.3 and later: the binary on the path or named, or a
- * container.
+ * <a href="https://etcd.io">etcd</a> 3.3 and later, run as a container or as a binary that is on
+ * the PATH or named by the user.
  *
- * <p>How its nodes are started is in {@code harness/scenarios/systems/etcd.yaml}, which the jar
- * carries. This class adds what files cannot say: an image that is built when it is missing, and a
- * look at the program's version.
+ * <p>The way nodes are started is defined in {@code harness/scenarios/systems/etcd.yaml}, which is
+ * packaged in the JAR. This class adds what a system file cannot express: an image that is built on
+ * demand, and a check of the binary's version.
  */
 public final class EtcdSystem extends EtcdServer {
 
-  /** The server's program. */
+  /** The server's executable. */
   public static final Program PROGRAM =
       new Program("etcd", "Debian: apt-get install etcd-server; macOS: brew install etcd");
 
   private static final Pattern VERSION = Pattern.compile("etcd Version: (\\S+)");
 
-  /** The version that its program has to be of; null if any will do. */
+  /** The required version of the binary; null to accept any. */
   private final @Nullable String version;
 
-  /** Read when it is needed: most commands make this system only to learn its name. */
+  /** Loaded lazily, because most commands instantiate this system only to get its name. */
   private final Supplier<SystemUnderTest> described = Suppliers.memoize(this::read);
 
-  /** Makes it. */
+  /** Creates the system, without TLS or a version requirement. */
   public EtcdSystem() {
     this(null, null);
   }
@@ -75,12 +75,18 @@ public final class EtcdSystem extends EtcdServer {
     return Optional.of(new EtcdSystem(context, version));
   }
 
-  /** Returns this system if its program is of {@code wanted}, such as 3.4.23; else it refuses. */
+  /**
+   * Returns a copy of this system that requires the binary to have the version {@code wanted}, such
+   * as 3.4.23.
+   */
   public EtcdSystem ofVersion(String wanted) {
     return new EtcdSystem(tls(), wanted);
   }
 
-  /** An image would be another program than the one that was looked at. */
+  /**
+   * Offers no default image if a version is required, because only the local binary's version is
+   * checked.
+   */
   @Override
   public Optional<ContainerImage> image(SystemOptions options) {
     return version != null && options.image().isEmpty() ? Optional.empty() : super.image(options);
@@ -88,7 +94,7 @@ public final class EtcdSystem extends EtcdServer {
 
   @Override
   public Optional<String> refusal(SystemOptions options) {
-    // Where systems are compared, one name stands for either.
+    // In a comparison, the same name is passed as both the program and the image.
     boolean isOfImage = options.image().stream().anyMatch(name -> !isProgram(name));
     if (version == null || isOfImage) {
       return super.refusal(options);
@@ -151,7 +157,9 @@ public final class EtcdSystem extends EtcdServer {
     return new Launch(words, launch.environment());
   }
 
-  /** etcd ends if both a variable and a flag tell it how to log. */
+  /**
+   * Removes {@code ETCD_LOGGER} if {@code --logger} is given, because etcd exits if both are set.
+   */
   @Override
   public Launch container(NodeAddresses node, SystemOptions options) {
     Launch launch = described.get().container(node, options);

@@ -26,16 +26,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a {@linkplain FileFault fault in a file} does: a command on this machine, such as {@code
- * kill -TERM {pid}}, or a request to a node, such as {@code POST /admin/backup}.
+ * An action of a {@linkplain FileFault fault in a system file}: a local command, such as {@code
+ * kill -TERM {pid}}, or an HTTP request to a node, such as {@code POST /admin/backup}.
  */
 sealed interface FaultAct {
 
-  /** Variables that only a node that runs has, and another value from start to start. */
+  /**
+   * The variables that identify a running node. They exist only while it runs, and may change on
+   * restart.
+   */
   List<String> HANDLES = List.of("pid", "container", "host");
 
   /**
-   * Carries it out, and returns what it printed, or what was answered.
+   * Executes the action, and returns the command's output or the response body.
    *
    * @throws IOException if it did not succeed
    */
@@ -48,16 +51,16 @@ sealed interface FaultAct {
    */
   default void validate(FaultedNode node) {}
 
-  /** Returns which of the {@link #HANDLES} it names. */
+  /** Returns those of the {@link #HANDLES} that this action uses. */
   default List<String> handles() {
     return List.of();
   }
 
   /**
-   * Reads what {@code fault} says of {@code key}.
+   * Parses the action under {@code key} in {@code fault}.
    *
-   * @param here the directory of the file
-   * @param isForAny whether any node will do
+   * @param here the system file's directory
+   * @param isForAny whether the action may be sent to any node
    */
   static FaultAct read(
       YamlNode.Mapping fault, String key, FileTemplates templates, Path here, boolean isForAny) {
@@ -80,10 +83,10 @@ sealed interface FaultAct {
   }
 
   /**
-   * A command.
+   * A command that runs on this machine.
    *
-   * @param isForShell whether it is a text that a shell is to read, not a list of words
-   * @param here the directory of the file
+   * @param isForShell whether it is a shell command line rather than a list of arguments
+   * @param here the system file's directory
    */
   record OfCommand(boolean isForShell, List<Template> words, Path here) implements FaultAct {
 
@@ -138,10 +141,10 @@ sealed interface FaultAct {
   }
 
   /**
-   * A request over HTTP. One that names only a path goes to the node's port for clients.
+   * An HTTP request. If it has only a path, it is sent to the node's client port.
    *
-   * @param isForAny whether other nodes are asked in turn if the first does not take it, as one
-   *     that does not lead may
+   * @param isForAny whether to try the other nodes in turn if the first rejects the request, as a
+   *     follower may
    */
   record OfRequest(String method, Template place, Template body, boolean isForAny)
       implements FaultAct {
@@ -220,7 +223,10 @@ sealed interface FaultAct {
     }
   }
 
-  /** A node answers that it has no such thing; if that was to be ended, it is over. */
+  /**
+   * Signals a 404 or 410 response. When a fault is being removed, it means that the fault has
+   * already ended.
+   */
   final class NothingThereException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -16,36 +16,38 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How a file says that its system is spoken to: by an API that is known, by requests or statements
- * in the file itself, or by a class of the user's own.
+ * Creates the client driver that a system file specifies: a built-in API, HTTP requests or SQL
+ * statements in the file, or a custom class.
  *
- * @param loader loads what the file names: classes of ours, of plugins, and of its libraries
- * @param compiled the class of the driver, if the file names its source
- * @param variables what templates can say of the code, by their names
+ * @param loader loads the classes that the file names, from Faultline, plugins and the file's
+ *     libraries
+ * @param compiled the driver's class name, if the file names its source file
+ * @param variables the template variables for the locations of the libraries and the compiled
+ *     driver
  */
 record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, String> variables) {
 
-  /** The API that is spoken unless a file says otherwise. */
+  /** The default API. */
   private static final String ETCD_V3 = "etcd-v3";
 
-  /** The APIs that a file describes itself. */
+  /** The APIs whose operations the file itself defines. */
   private static final String HTTP = "http";
 
   private static final String JDBC = "jdbc";
 
-  /** The API of a system to which only a test's own clients speak. */
+  /** The API of a system that only a test's own clients access. */
   static final String NONE = "none";
 
-  /** Tells whether {@code said} has any keys about the API. */
+  /** Returns whether {@code said} has any key that specifies the API. */
   static boolean isSaidBy(YamlNode.Mapping said) {
     return Stream.of("api", HTTP, JDBC, "client").anyMatch(said.entries()::containsKey);
   }
 
   /**
-   * Fetches the libraries that a file names and compiles its driver, if it has such.
+   * Downloads the file's libraries and compiles its driver, if it has them.
    *
-   * @param version the version of the system, which libraries may be named after
-   * @param parent has the classes of plugins
+   * @param version the system's version, which library coordinates may refer to
+   * @param parent the class loader of the plugins
    */
   static FileDriver prepare(
       YamlNode.Mapping keys, Path directory, String version, ClassLoader parent)
@@ -74,9 +76,9 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
   }
 
   /**
-   * Returns the clients of the system that {@code file} describes.
+   * Returns the driver for the system that {@code file} describes.
    *
-   * @param options what was said of the file's options
+   * @param options the values of the file's options
    */
   SystemDriver read(
       Path file, YamlNode.Mapping keys, FileRules rules, Map<String, String> options) {
@@ -124,7 +126,7 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
     };
   }
 
-  /** Speaks etcd's API because the file does not say which one it is. */
+  /** The etcd driver used by default when the file does not specify an API. */
   private static final class SupposedEtcd extends EtcdDriver {
 
     private final Path file;

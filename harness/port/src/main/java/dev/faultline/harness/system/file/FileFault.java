@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault that a {@linkplain SystemFile system file} describes:
+ * A custom fault defined in a {@linkplain SystemFile system file}:
  *
  * <pre>
  * faults:
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  *   full-backup:  {on: cluster, begin: POST /admin/backup, end: DELETE /admin/backup}
  * </pre>
  *
- * @param probe succeeds while the fault has its effect; null if that cannot be told
- * @param shown what the probe's answer has in it then; empty if any will do
- * @param isSeenByEnd whether it is the node's end that shows the effect
- * @param mending mends for certain what {@code end} could not; null if nothing else does
+ * @param probe succeeds while the fault is in effect; null if there is no probe
+ * @param shown the text that the probe's output must then contain; empty to accept any output
+ * @param isSeenByEnd whether the effect is verified by the node being down
+ * @param mending forcibly cleans up what {@code end} could not; null if there is no such action
  */
 record FileFault(
     String name,
@@ -47,16 +47,16 @@ record FileFault(
   private static final List<String> KEYS =
       List.of("description", "on", "begin", "end", "probe", "shows", "heals");
 
-  /** What heals a fault by which nodes may end. */
+  /** The value of {@code heals} for a fault that may make nodes exit. */
   private static final String RESTART = "restart";
 
-  /** The probe of a fault by which nodes are to end. */
+  /** The value of {@code probe} for a fault that is expected to make nodes exit. */
   private static final String DOWN = "down";
 
   private static final int MOST_TRIES = 40;
   private static final long AGAIN_AFTER_MILLIS = 200;
 
-  /** Reads what {@code system} says under {@code faults}. */
+  /** Parses the {@code faults} section of {@code system}. */
   static List<FileFault> all(YamlNode.Mapping system, FileTemplates templates, Path here) {
     List<FileFault> faults = new ArrayList<>();
     for (Map.Entry<String, YamlNode.Entry> said :
@@ -134,7 +134,10 @@ record FileFault(
     acts().forEach(act -> act.validate(node));
   }
 
-  /** Carries out an act; a node that was just started listens soon. */
+  /**
+   * Executes an action, retrying refused connections because a node that was just started may not
+   * be listening yet.
+   */
   private static void perform(FaultAct act, FaultedNode node)
       throws IOException, InterruptedException {
     for (int tries = 1; ; tries++) {
@@ -150,7 +153,7 @@ record FileFault(
     }
   }
 
-  /** What heals it ends it too, if the file says nothing else. */
+  /** Runs the {@code end} action, or the {@code heals} action if there is none. */
   @Override
   public void end(FaultedNode node) throws Exception {
     end(ending == null ? mending : ending, node);
@@ -161,7 +164,7 @@ record FileFault(
     end(mending == null ? ending : mending, node);
   }
 
-  /** A process that is gone has nothing that could be ended. */
+  /** Runs a cleanup action, unless it refers to a process that is no longer running. */
   private static void end(@Nullable FaultAct act, FaultedNode node) throws Exception {
     if (act == null || (!node.runs() && !act.handles().isEmpty())) {
       return;
@@ -169,7 +172,7 @@ record FileFault(
     try {
       perform(act, node);
     } catch (FaultAct.NothingThereException unused) {
-      // It is over already.
+      // The fault has already ended.
     }
   }
 
@@ -209,7 +212,10 @@ record FileFault(
         .filter(command -> command.uses("data"));
   }
 
-  /** On this machine, a container's path such as {@code /var/lib/etcd} may hold real data. */
+  /**
+   * Rejects commands that use a container's data path outside the container. On this machine, a
+   * path such as {@code /var/lib/etcd} may hold real data.
+   */
   private Optional<String> dataOutsideContainer() {
     return commandsWithData().allMatch(command -> command.uses("container"))
         ? Optional.empty()
@@ -217,7 +223,10 @@ record FileFault(
             "its command runs on this machine, but {data} is a path inside the container; use 'docker exec {container} ...'");
   }
 
-  /** The variable would be empty, so <code>rm -rf {data}/*</code> would start at the root. */
+  /**
+   * Rejects commands that use the data directory of an existing cluster, which is unknown. The
+   * variable would be empty, so <code>rm -rf {data}/*</code> would start at the root.
+   */
   private Optional<String> unknownData() {
     return commandsWithData()
         .findAny()
@@ -225,7 +234,10 @@ record FileFault(
             "it uses {data}, which --cluster existing does not provide; write the path itself");
   }
 
-  /** Returns what is wrong if a node is named by anything but what such nodes are known by. */
+  /**
+   * Returns an error if {@code handles} contains any identifier other than {@code known}, the one
+   * that this kind of cluster provides.
+   */
   private static Optional<String> named(List<String> handles, String known, String cluster) {
     return handles.stream()
         .filter(handle -> !handle.equals(known))
@@ -235,7 +247,10 @@ record FileFault(
                 .formatted(handle, cluster, known));
   }
 
-  /** Commands may have changed this machine; what they did to a node ended with it. */
+  /**
+   * Returns the cleanup command, since it may have to undo changes to this machine. A command that
+   * targets a running node is omitted, because its effect ends with that node.
+   */
   @Override
   public List<String> endAfterCrash(FaultedNode node) throws IOException {
     return (mending == null ? ending : mending) instanceof FaultAct.OfCommand command

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * The ports of a system's nodes.
  *
- * @param numbers what those have in containers that the file gives a number, by their names
+ * @param numbers the container port numbers that the file specifies, by port name
  */
 record FilePorts(Map<String, Integer> numbers) {
 
@@ -20,7 +20,10 @@ record FilePorts(Map<String, Integer> numbers) {
   private static final int HIGHEST = 65_535;
   private static final List<String> COMMON = List.of("client", "peer", FileTemplates.METRICS);
 
-  /** Any name can be a port's, but for those that are hardly meant so. */
+  /**
+   * Parses the {@code ports} section. Custom port names are allowed, except apparent misspellings
+   * of the standard ones.
+   */
   static FilePorts read(YamlNode.Mapping keys) {
     Set<String> names = new LinkedHashSet<>(keys.within("ports", List.of()).entries().keySet());
     names.removeIf(name -> !NearestName.hint(name, COMMON).isEmpty());
@@ -63,7 +66,7 @@ record FilePorts(Map<String, Integer> numbers) {
     return numbers.containsKey(FileTemplates.METRICS);
   }
 
-  /** Returns the ports for peers beside the first. */
+  /** Returns the additional peer ports. */
   Map<String, Integer> more() {
     Map<String, Integer> more = new LinkedHashMap<>(numbers);
     more.keySet().removeAll(COMMON);

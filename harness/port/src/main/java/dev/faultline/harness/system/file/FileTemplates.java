@@ -11,18 +11,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Reads the texts with variables in one {@linkplain SystemFile system file}.
+ * Parses and validates the templates of one {@linkplain SystemFile system file}.
  *
- * @param known the variables whose value is the same for all nodes
- * @param routing how nodes find their peers
- * @param hasMetrics whether a node has a port for metrics
+ * @param known the variables that have the same value for all nodes
+ * @param routing how nodes address their peers
+ * @param hasMetrics whether a node has a metrics port
  */
 record FileTemplates(Map<String, String> known, PeerRouting routing, boolean hasMetrics) {
 
   static final String SOCKS = "socks";
   static final String METRICS = "metrics";
 
-  /** A variable in the words of a program; braces around anything else are the program's own. */
+  /** Matches a variable in a command's arguments. Braces around anything else are literal text. */
   private static final Pattern IN_PROGRAM =
       Pattern.compile("(?<![${])\\{([a-z][a-z0-9.-]*)(:[^{}]*)?}");
 
@@ -47,7 +47,7 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
     return templates;
   }
 
-  /** Returns the texts under {@code key}, by their names. */
+  /** Returns the templates in the mapping under {@code key}, by name. */
   Map<String, Template> within(YamlNode.Mapping from, String key) {
     Map<String, Template> templates = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Text> entry : from.within(key, List.of()).texts().entrySet()) {
@@ -57,9 +57,9 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
   }
 
   /**
-   * Returns the words of a program that may have braces of its own.
+   * Parses the arguments of a command that may contain literal braces.
    *
-   * @param later variables whose values are supplied each time, by {@link Template#with}
+   * @param later variables whose values are supplied at each use, by {@link Template#with}
    */
   List<Template> ofProgram(List<YamlNode.Text> words, List<String> later) {
     List<YamlNode.Text> escaped = new ArrayList<>();
@@ -72,7 +72,7 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
         boolean hasForm = variable.group(2) != null;
         boolean isVariable =
             !hasForm && (known.containsKey(name) || Template.names().contains(name));
-        // Nested braces, as in {a:{b:1}}, are the program's own, unless they enclose a variable.
+        // Nested braces, as in {a:{b:1}}, are literal unless they enclose a variable.
         if (isLater ? hasForm : !isVariable && word.value().startsWith("}", variable.end())) {
           continue;
         }
@@ -96,7 +96,10 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
     return text.replace("{", "{{").replace("}", "}}");
   }
 
-  /** Returns the words of a command; a program with a slash in its name is found from the file. */
+  /**
+   * Returns {@code command} with a relative executable path, one that contains a slash, resolved
+   * against the system file's directory.
+   */
   static List<YamlNode.Text> located(List<YamlNode.Text> command) {
     List<YamlNode.Text> words = new ArrayList<>(command);
     if (!words.isEmpty() && words.getFirst().value().matches("[^{/].*/.*")) {

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The systems that come with Faultline as files. Each has a folder of its own with everything that
- * Faultline knows of it, to be copied and changed.
+ * The built-in systems that ship as system files. Each has its own directory with all its files,
+ * which users can copy and modify.
  */
 public final class Gallery {
 
@@ -27,9 +27,9 @@ public final class Gallery {
   }
 
   /**
-   * Returns the file about a system.
+   * Returns the system file of a built-in system, if it exists.
    *
-   * @param name what users call it, such as {@code zookeeper}, or {@code zookeeper:3.9.3}
+   * @param name the system's name, such as {@code zookeeper} or {@code zookeeper:3.9.3}
    */
   public static Optional<Path> file(String name) {
     String system = withoutVersion(name);
@@ -47,12 +47,12 @@ public final class Gallery {
   }
 
   /**
-   * Returns the system that users call {@code name}; empty if none is.
+   * Returns the built-in system called {@code name}, or empty if there is none.
    *
-   * @param arguments what nodes are told beside what the file says, or options of the file
-   * @param loader where a client class is looked for
+   * @param arguments additional node arguments, or values for the file's options
+   * @param loader the class loader in which to look for a driver class
    * @throws IOException if its file cannot be read
-   * @throws UserError if its file is wrong, or something that it needs is missing
+   * @throws UserError if its file is invalid, or a prerequisite is missing
    */
   public static Optional<SystemUnderTest> system(
       String name, List<String> arguments, ClassLoader loader) throws IOException {
@@ -66,7 +66,7 @@ public final class Gallery {
     return Optional.of(SystemFile.read(file.get(), version, arguments, loader));
   }
 
-  /** Returns every system's name with a line about it. */
+  /** Returns the one-line description of every built-in system, by name. */
   public static Map<String, String> descriptions() {
     Map<String, String> found = new TreeMap<>();
     if (!Files.isDirectory(folder())) {

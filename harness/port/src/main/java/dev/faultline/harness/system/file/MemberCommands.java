@@ -18,13 +18,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Changes members by programs that a {@linkplain SystemFile system's file} names. One that ends
- * with 0 has done what it was asked.
+ * Changes a cluster's membership with the external commands in a {@linkplain SystemFile system
+ * file}. Exit code 0 means success.
  *
  * @param words the commands
- * @param endpoints where each node serves clients
- * @param nodes what each node is told of itself and the others
- * @param added the nodes that may join and have no vote yet
+ * @param endpoints each node's client address
+ * @param nodes the addresses with which each node is configured
+ * @param added the nodes that have been added but are not voters yet
  */
 record MemberCommands(
     Words words,
@@ -37,14 +37,14 @@ record MemberCommands(
   static final String THROUGH = "through";
 
   /**
-   * The commands, each a program and its arguments; empty where nothing has to be done.
+   * The command templates, each an executable with its arguments. An empty command is skipped.
    *
-   * @param list prints who the members are
-   * @param listed what {@code list} prints of a node that is one
+   * @param list prints the members
+   * @param listed the text that {@code list} prints for a node that is a member
    * @param remove removes a node
-   * @param add lets a node join, before it is started
-   * @param promote gives a node that runs its vote
-   * @param joining more arguments for a node that joins
+   * @param add adds a node, before it is started
+   * @param promote promotes a running node to a voter
+   * @param joining additional arguments for a node that joins
    */
   record Words(
       List<Template> list,
@@ -105,7 +105,10 @@ record MemberCommands(
     });
   }
 
-  /** Returns what a command prints that goes through one node and is about another. */
+  /**
+   * Runs a command that concerns {@code node} against the member {@code through}, and returns its
+   * output.
+   */
   private String run(List<Template> command, String through, String node) throws IOException {
     if (command.isEmpty()) {
       return "";

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads systems from YAML files: a system that speaks a known API needs no class, only a program or
- * an image. {@code docs/reference/system-files.md} lists the keys.
+ * Reads systems under test from YAML system files. A system with a supported API needs no Java
+ * code, only an executable or an image. {@code docs/reference/system-files.md} lists the keys.
  */
 public final class SystemFile {
 
@@ -57,7 +57,7 @@ public final class SystemFile {
           "libraries",
           "client");
 
-  /** The keys that say nothing of how nodes are started. */
+  /** The keys that do not concern how nodes are started. */
   private static final List<String> OF_SPEAKING =
       List.of(
           "description",
@@ -77,7 +77,7 @@ public final class SystemFile {
 
   private SystemFile() {}
 
-  /** Tells whether {@code system}, as users write it, is a file rather than a name. */
+  /** Returns whether the user-supplied {@code system} is a file path rather than a system name. */
   public static boolean isNamedBy(String system) {
     return system.endsWith(".yaml") || system.endsWith(".yml");
   }
@@ -85,21 +85,21 @@ public final class SystemFile {
   /**
    * Reads {@code file}.
    *
-   * @param loader where a client class is looked for
+   * @param loader the class loader in which to look for a driver class
    * @throws IOException if the file cannot be read
-   * @throws UserError if it describes no system
+   * @throws UserError if it is not a valid system file
    */
   public static SystemUnderTest read(Path file, ClassLoader loader) throws IOException {
     return read(file, Optional.empty(), List.of(), loader);
   }
 
   /**
-   * Reads {@code file}.
+   * Reads {@code file}, with a version and arguments chosen by the user.
    *
-   * @param version which version of its system is wanted, if it is not the file's
-   * @param arguments what nodes are told beside what the file says; those that name an option of
-   *     the file set it instead
-   * @param loader where a client class is looked for
+   * @param version the version of the system, overriding the file's default
+   * @param arguments additional node arguments; those that name one of the file's options set that
+   *     option instead
+   * @param loader the class loader in which to look for a driver class
    */
   public static SystemUnderTest read(
       Path file, Optional<String> version, List<String> arguments, ClassLoader loader)
@@ -108,7 +108,9 @@ public final class SystemFile {
     return new SystemReader(file, keys, version, arguments, loader).system();
   }
 
-  /** Reads a file that the jar carries beside this class, and that names no other files. */
+  /**
+   * Reads a system file that is a resource next to this class. It must not refer to other files.
+   */
   static SystemUnderTest ofJar(String name) {
     Path file = Path.of(name);
     try {
@@ -122,12 +124,12 @@ public final class SystemFile {
   }
 
   /**
-   * Returns a system whose nodes are made as another file says, which also says how they are spoken
-   * to.
+   * Returns a system whose nodes are defined by another kind of file, such as a Compose file, that
+   * embeds the client-related keys of a system file.
    *
-   * @param name what it is called
-   * @param said keys of this kind of file, such as {@code api}, {@code ports} and {@code health}.
-   *     If it has none about the API, only others speak to the nodes
+   * @param name the system's name
+   * @param said the embedded keys, such as {@code api}, {@code ports} and {@code health}. If none
+   *     specifies an API, Faultline has no client for the system
    */
   public static SystemUnderTest spokenTo(
       Path file, String name, YamlNode.Mapping said, ClassLoader loader) throws IOException {
@@ -144,20 +146,20 @@ public final class SystemFile {
         .system();
   }
 
-  /** Tells whether {@code said}, keys of this kind of file, have any about the API. */
+  /** Returns whether the system file keys {@code said} specify an API. */
   public static boolean saysHowToSpeak(YamlNode.Mapping said) {
     return FileDriver.isSaidBy(said);
   }
 
   /**
-   * Returns what runs of the system that {@code file} describes are told, as keys of a scenario:
-   * what it says under {@code run}, and before that what follows from the rest of it.
+   * Returns the default scenario options for the system in {@code file}: those implied by the rest
+   * of the file, overridden by its {@code run} section.
    */
   public static Optional<YamlNode> run(Path file) throws IOException {
     return YamlNode.read(file) instanceof YamlNode.Mapping system ? run(system) : Optional.empty();
   }
 
-  /** Returns the same of a system that is described by {@code system}. */
+  /** Returns the default scenario options for an already parsed system file. */
   public static Optional<YamlNode> run(YamlNode.Mapping system) {
     Optional<YamlNode> said = system.value("run");
     Map<String, YamlNode.Entry> entries = new LinkedHashMap<>();
@@ -185,14 +187,17 @@ public final class SystemFile {
     return new YamlNode.Entry(system.where(), new YamlNode.Text(system.where(), value));
   }
 
-  /** Tells whether nodes dial one another where nothing can come between them as processes. */
+  /**
+   * Returns whether the file declares {@code peers: direct}, so that proxies cannot be placed
+   * between local processes.
+   */
   public static boolean hasDirectPeers(Path file) throws IOException {
     return YamlNode.read(file) instanceof YamlNode.Mapping system
         && system.value("peers").orElse(system) instanceof YamlNode.Text peers
         && peers.value().equals("direct");
   }
 
-  /** Returns what a file says of its system in a line. */
+  /** Returns the one-line description of the system in {@code file}. */
   static String description(Path file) throws IOException {
     return YamlNode.read(file)
         .mapping("a system", KEYS)

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes a system of what a file says, and refuses what does not go together. */
+/** Builds a system from a parsed system file, and rejects inconsistent settings. */
 final class SystemReader {
 
   private static final String STANDARD_DATA = "/data";
@@ -27,10 +27,10 @@ final class SystemReader {
   private final YamlNode.Mapping keys;
   private final FilePorts ports;
 
-  /** The variables of templates whose value is the same for all nodes. */
+  /** The template variables that have the same value for all nodes. */
   private final Map<String, String> known = new LinkedHashMap<>();
 
-  /** What is said of the file's options. */
+  /** The values of the file's options. */
   private final Map<String, String> options = new LinkedHashMap<>();
 
   private final FileDriver clients;
@@ -39,7 +39,10 @@ final class SystemReader {
   private final PeerRouting routing;
   private final FileTemplates templates;
 
-  /** Reads {@code file}, which has {@code keys}; the rest is as for {@link SystemFile#read}. */
+  /**
+   * Creates a reader for {@code file}, which was parsed into {@code keys}. The other parameters are
+   * as for {@link SystemFile#read}.
+   */
   SystemReader(
       Path file,
       YamlNode.Mapping keys,
@@ -75,7 +78,10 @@ final class SystemReader {
     this.templates = new FileTemplates(known, routing, ports.hasMetrics());
   }
 
-  /** An argument such as {@code sync=no} is for the option of that name, if there is one. */
+  /**
+   * Resolves the file's options. An argument such as {@code sync=no} overrides the option of that
+   * name, if there is one.
+   */
   private void readOptions(List<String> arguments) {
     for (Map.Entry<String, YamlNode.Text> option :
         keys.within("options", List.of()).texts().entrySet()) {
@@ -199,7 +205,7 @@ final class SystemReader {
             templates.all(members.list("arguments"))));
   }
 
-  /** Returns the words of a command, whose program is found as that of a node is. */
+  /** Parses a membership command, whose executable is located in the same way as a node's. */
   private List<Template> command(YamlNode.Mapping members, String key) {
     return templates.ofProgram(
         FileTemplates.located(members.list(key)), List.of(MemberCommands.THROUGH));
@@ -218,7 +224,10 @@ final class SystemReader {
         : Optional.of(nodeWords(keys.within("tls", List.of("arguments", "environment"))));
   }
 
-  /** A node without TLS has no such files. */
+  /**
+   * Rejects TLS file variables outside the {@code tls} section, since a node without TLS has no
+   * such files.
+   */
   private void refuseTlsFiles(DescribedSystem.Words words) {
     Optional<String> file =
         words.variables().filter(variable -> variable.startsWith(Template.TLS)).findFirst();
@@ -261,8 +270,9 @@ final class SystemReader {
   }
 
   /**
-   * Nodes that are not told of their proxy could not be cut off, and no fault would show. Those
-   * that are not told where to listen would do so at an address that only the proxy knows.
+   * Requires that nodes are given their SOCKS5 proxy and their listen address. Without the proxy,
+   * network faults would have no effect. Without the listen address, a node would try to bind an
+   * address that only the proxy knows.
    */
   private void checkSocksIsUsed(DescribedSystem.Words words, Map<String, Template> files) {
     List<String> used = words.variables().toList();

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Every system under test on the class path, and in plugins. */
+/** The registry of systems under test on the class path and in plugins. */
 public final class Systems {
 
   private static final Pattern PLAIN = Pattern.compile("[a-z0-9.-]*");
@@ -26,20 +26,26 @@ public final class Systems {
   }
 
   /**
-   * Finds every system on the class path; each call makes new ones.
+   * Discovers every system on the class path. Each call creates new instances.
    *
-   * @throws UserError if one cannot be made, or two have one name
+   * @throws UserError if a system cannot be instantiated, or two have the same name
    */
   public static Systems ofClassPath() {
     return in(Systems.class.getClassLoader());
   }
 
-  /** Returns {@code name} as a system on the class path spells it, if it names one. */
+  /**
+   * Returns the canonical spelling of {@code name} if it matches a system on the class path, and
+   * otherwise returns it unchanged.
+   */
   public static String spelled(String name) {
     return spelled(name, Systems::names);
   }
 
-  /** Returns the name of a known bug as {@code system} spells it, if that is on the class path. */
+  /**
+   * Returns the canonical spelling of an injected bug's name, if {@code system} is on the class
+   * path.
+   */
   public static String spelledBug(String name, String system) {
     return spelled(
         name,
@@ -51,7 +57,10 @@ public final class Systems {
                 .toList());
   }
 
-  /** Names of ours are in small letters: only others are worth a look at all systems. */
+  /**
+   * Normalizes the spelling of a name. Built-in names are lowercase, so a lowercase name is
+   * returned without loading any system.
+   */
   private static String spelled(String name, Function<Systems, List<String>> names) {
     if (PLAIN.matcher(name).matches()) {
       return name;
@@ -59,14 +68,14 @@ public final class Systems {
     try {
       return NearestName.spelled(name, names.apply(ofClassPath())).orElse(name);
     } catch (UserError unused) {
-      return name; // The search for the system will say what is wrong.
+      return name; // The later lookup of the system reports the error.
     }
   }
 
   /**
-   * Finds every system that {@code loader} sees.
+   * Discovers every system that is visible to {@code loader}.
    *
-   * @throws UserError if one cannot be made, or two have one name
+   * @throws UserError if a system cannot be instantiated, or two have the same name
    */
   public static Systems in(ClassLoader loader) {
     Systems systems;
@@ -106,16 +115,16 @@ public final class Systems {
     return all.stream().map(SystemUnderTest::name).toList();
   }
 
-  /** Returns every system, by name. */
+  /** Returns all systems, sorted by name. */
   public List<SystemUnderTest> all() {
     return all;
   }
 
   /**
-   * Returns the system called {@code name}, which can be {@code etcd:3.4.23}.
+   * Returns the system called {@code name}, which may include a version, as in {@code etcd:3.4.23}.
    *
-   * @throws IllegalArgumentException if there is none; says which there are
-   * @throws UserError if a file about another one is wrong
+   * @throws IllegalArgumentException if there is none; the message lists the available systems
+   * @throws UserError if a built-in system file is invalid while that list is compiled
    */
   public SystemUnderTest named(String name) {
     List<String> names = names();

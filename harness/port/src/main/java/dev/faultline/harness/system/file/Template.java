@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text with variables in braces, checked when it is read and filled in for each node. {@code
- * docs/reference/system-files.md} lists the variables.
+ * A string with variables in braces. It is validated when it is read, and expanded for each node.
+ * {@code docs/reference/system-files.md} lists the variables.
  *
  * <pre>
  *   template = { character | "{{" | "}}" | variable }
@@ -29,52 +29,59 @@ import org.jspecify.annotations.Nullable;
  *   form     = { character but "{" and "}" }
  * </pre>
  *
- * <p>Two braces of a kind stand for one. A form is repeated for each of the addresses that a
- * listname stands for: {@code {cluster:NODE=http://ADDRESS}} becomes {@code
+ * <p>A doubled brace is a literal brace. A form is a format that is repeated for each address in
+ * the named list: {@code {cluster:NODE=http://ADDRESS}} becomes {@code
  * n1=http://127.0.0.1:4001,n2=http://127.0.0.1:4002}.
  *
- * @param known the variables of the file's own, with the value that is the same for all nodes, or
- *     nothing
+ * @param known the variables that the system file defines, each with its value if that is the same
+ *     for all nodes, and otherwise with an empty string
  */
 record Template(String text, Map<String, String> known) {
 
-  /** The directory of the file that a template stands in; known as soon as that is read. */
+  /**
+   * The variable for the directory of the system file, which is known as soon as the file is read.
+   */
   static final String HERE = "here";
 
-  /** The Java that Faultline runs on: as new as the classes that users compile against ours. */
+  /**
+   * The variable for the Java executable that Faultline runs on, which can run any class that users
+   * compile against Faultline.
+   */
   static final String JAVA = "java";
 
-  /** The directory of the libraries that the file names. */
+  /** The variable for the directory of the file's libraries. */
   static final String LIBRARIES = "libraries";
 
-  /** The directory of the classes that the source of the file's driver was compiled to. */
+  /** The variable for the directory of the compiled classes of the file's driver. */
   static final String DRIVER = "driver";
 
-  /** The version of the system. */
+  /** The variable for the system's version. */
   static final String VERSION = "version";
 
-  /** How the names of files for TLS begin, which only a node that speaks it has. */
+  /** The prefix of the variables for TLS files, which exist only for nodes that use TLS. */
   static final String TLS = "tls.";
 
-  /** What each variable without a form stands for, unless that is known from the file. */
+  /**
+   * Computes each built-in variable that takes no form, unless the system file supplies its value.
+   */
   private static final Map<String, BiFunction<NodeAddresses, SystemOptions, String>> PLAIN =
       plain();
 
-  /** The variables with a form: each stands for the addresses of some nodes. */
+  /** The variables that take a form. Each expands to a list of addresses. */
   private static final List<String> REPEATED =
       List.of("cluster", "others", "clients", "other-clients", "socks");
 
-  /** Two braces, a variable with its form, or a brace alone. */
+  /** Matches a doubled brace, a variable with an optional form, or an unmatched brace. */
   private static final Pattern BRACES =
       Pattern.compile("\\{\\{|}}|\\{(?<name>[^:}]*)(?<form>:[^}]*)?}|[{}]");
 
-  /** What a form has for the parts of an address. */
+  /** Matches a possible placeholder in a form, such as {@code HOST}. */
   private static final Pattern PLACE = Pattern.compile("\\b[A-Z]+\\b");
 
   private static final List<String> PARTS =
       List.of("NODE", "INDEX", "ADDRESS", "HOST", "PORT", "SCHEME");
 
-  /** How the names of further ports end. */
+  /** The suffix of the variables for port numbers, including additional ports. */
   private static final String PORT = ".port";
 
   private static Map<String, BiFunction<NodeAddresses, SystemOptions, String>> plain() {
@@ -104,15 +111,15 @@ record Template(String text, Map<String, String> known) {
     return all;
   }
 
-  /** Returns the names of all variables that a file does not bring itself. */
+  /** Returns the names of all built-in variables. */
   static List<String> names() {
     return Stream.concat(PLAIN.keySet().stream(), REPEATED.stream()).toList();
   }
 
   /**
-   * Reads a template.
+   * Parses and validates a template.
    *
-   * @throws UserError if it has a brace too many or too few, or an unknown variable
+   * @throws UserError if it has an unmatched brace or an unknown variable
    */
   static Template of(YamlNode.Text text, Map<String, String> known) {
     Matcher braces = BRACES.matcher(text.value());
@@ -131,7 +138,7 @@ record Template(String text, Map<String, String> known) {
     return new Template(text.value(), known);
   }
 
-  /** Says what is wrong with a variable; nothing if it is as it should be. */
+  /** Returns an error message for an invalid variable, or an empty string if it is valid. */
   private static String mistake(String name, @Nullable String form, Map<String, String> known) {
     if (REPEATED.contains(name)) {
       return form == null || form.equals(":") || form.contains("{")
@@ -157,7 +164,8 @@ record Template(String text, Map<String, String> known) {
   }
 
   /**
-   * A form may have any words; one that looks like a part of an address which is missing may not.
+   * Returns an error message if a word in the form looks like a misspelling of a placeholder that
+   * the form does not use. Other words are literal text.
    */
   private static String mistakeInForm(String form, Map<String, String> known) {
     List<String> words = PLACE.matcher(form).results().map(MatchResult::group).toList();
@@ -178,7 +186,7 @@ record Template(String text, Map<String, String> known) {
         .orElse("");
   }
 
-  /** Returns the names of the variables that may be another one for each node. */
+  /** Returns the names of the variables in this template whose values may differ between nodes. */
   List<String> variables() {
     return BRACES
         .matcher(text)
@@ -188,7 +196,10 @@ record Template(String text, Map<String, String> known) {
         .toList();
   }
 
-  /** Tells whether a variable is the same for all nodes; the numbers of further ports are not. */
+  /**
+   * Returns whether a variable has the same value for all nodes. The numbers of additional ports do
+   * not.
+   */
   private boolean isSame(String name) {
     return known.containsKey(name) && !name.endsWith(PORT);
   }
@@ -288,7 +299,7 @@ record Template(String text, Map<String, String> known) {
     word.addLiteral(form.substring(end));
   }
 
-  /** Returns the number that a port beside the first for peers has at {@code node}. */
+  /** Returns the number of the additional peer port {@code port} on {@code node}. */
   private static String further(String port, String node, NodeAddresses by) {
     return String.valueOf(by.morePorts().getOrDefault(port, Map.of()).get(node));
   }

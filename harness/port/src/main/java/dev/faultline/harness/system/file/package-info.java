@@ -1,9 +1,9 @@
 /**
- * Systems that users describe in YAML, and those that come with Faultline. {@link
- * dev.faultline.harness.system.file.SystemFile} reads a file and makes a {@link
- * dev.faultline.harness.system.file.DescribedSystem} of it; {@code docs/reference/system-files.md}
- * lists the keys. {@link dev.faultline.harness.system.file.Systems} and {@link
- * dev.faultline.harness.system.file.Gallery} find a system by its name.
+ * Systems defined in YAML system files, both user-written and built in. {@link
+ * dev.faultline.harness.system.file.SystemFile} parses a file into a {@link
+ * dev.faultline.harness.system.file.DescribedSystem}; {@code docs/reference/system-files.md} lists
+ * the keys. {@link dev.faultline.harness.system.file.Systems} and {@link
+ * dev.faultline.harness.system.file.Gallery} look up a system by name.
  */
 @NullMarked
 package dev.faultline.harness.system.file;

@@ -23,9 +23,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The wall clock of a program that asks libc for the time: libfaketime answers in its place, and
- * looks into a file for how wrong to be. Monotonic clocks stay right. Safe for use by several
- * threads.
+ * Controls the wall clock of a program that reads the time through libc. The preloaded libfaketime
+ * intercepts those calls and adds an offset that it reads from a file. Monotonic clocks are
+ * unaffected. Thread-safe.
  */
 public final class FakeTime {
 
@@ -50,11 +50,11 @@ public final class FakeTime {
     environment.put("FAKETIME_TIMESTAMP_FILE", this.file.toString());
     environment.put("FAKETIME_NO_CACHE", "1");
     environment.put("FAKETIME_DONT_FAKE_MONOTONIC", "1");
-    environment.put("NO_FAKE_STAT", "1"); // The times of files do not move with the clock.
+    environment.put("NO_FAKE_STAT", "1"); // Do not shift file timestamps.
     this.launch = new Launch(launch.words(), environment);
   }
 
-  /** Libraries that the node is started with anyway, such as an allocator, stay. */
+  /** Prepends the library to {@code LD_PRELOAD}, keeping existing entries such as an allocator. */
   private static String beforeOthers(Path library, Launch launch) {
     String others =
         launch
@@ -64,10 +64,10 @@ public final class FakeTime {
   }
 
   /**
-   * Makes the clock of one node, which is right at first.
+   * Creates the clock of one node, with an initial offset of zero.
    *
-   * @param launch how the node would be started without it
-   * @param file says how wrong the clock is; written at once
+   * @param launch the node's original command and environment
+   * @param file the file that holds the offset; written immediately
    */
   public static FakeTime of(Launch launch, Path file) throws IOException {
     Path library = library().orElseThrow(() -> new IOException("libfaketime is not installed"));
@@ -77,17 +77,19 @@ public final class FakeTime {
     return made;
   }
 
-  /** Returns how to start the node, so that it goes by this clock. */
+  /** Returns the command and environment that start the node with this clock. */
   public Launch launch() {
     return launch;
   }
 
-  /** Tells whether the library is on this machine. */
+  /** Returns whether libfaketime is installed on this machine. */
   public static boolean isInstalled() {
     return library().isPresent();
   }
 
-  /** Distributions keep it beside other libraries, or in the directory of an architecture. */
+  /**
+   * Locates libfaketime in a standard library directory or an architecture-specific subdirectory.
+   */
   private static Optional<Path> library() {
     for (Path root : ROOTS) {
       if (Files.exists(root.resolve(LIBRARY))) {
@@ -100,13 +102,16 @@ public final class FakeTime {
           }
         }
       } catch (IOException unused) {
-        // There is no such directory, and no library in it.
+        // This directory does not exist; try the next.
       }
     }
     return Optional.empty();
   }
 
-  /** Puts the wall clock into {@code state}, in which it may jump there and back until the next. */
+  /**
+   * Sets the wall clock to {@code state}. If the state has a period, the clock jumps back and forth
+   * until the next call.
+   */
   public synchronized void set(ClockState state) throws IOException {
     strobe.cancel(false);
     now = state;
@@ -127,13 +132,14 @@ public final class FakeTime {
         write(isAhead ? state.ahead() : Duration.ZERO);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // The directory has gone with its cluster: this ends it.
+      // The cluster's directory is gone; throwing cancels this periodic task.
+      throw new UncheckedIOException(e);
     }
   }
 
   /**
-   * A program never finds the file half written. It reads the number in its own locale, which may
-   * want a comma where others want a point: so there is neither.
+   * Writes the offset atomically. It uses exponent notation without a decimal separator, because
+   * the program parses the number in its own locale.
    */
   private void write(Duration ahead) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
@@ -141,7 +147,7 @@ public final class FakeTime {
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Asks a program that was started like the node what time it has; blocks until it says so. */
+  /** Reads the faked time by running {@code date} with the node's environment. Blocks. */
   public ClockReading read() throws IOException {
     ProcessBuilder date =
         new ProcessBuilder("date", "+%s%N").redirectError(ProcessBuilder.Redirect.DISCARD);

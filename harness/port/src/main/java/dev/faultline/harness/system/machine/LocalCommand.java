@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that a user's file names, to be carried out on this machine. It has ten seconds.
+ * A command from a user's file that runs on this machine, with a timeout of ten seconds.
  *
- * @param directory where it is carried out
+ * @param directory its working directory
  */
 public record LocalCommand(List<String> words, Path directory) {
 
-  /** The words before a text that a shell is to read. */
+  /** The arguments that precede a shell command line. */
   public static final List<String> SHELL = List.of("sh", "-c");
 
   private static final long OVER_WITHIN_SECONDS = 10;
@@ -25,12 +25,14 @@ public record LocalCommand(List<String> words, Path directory) {
   }
 
   /**
-   * Carries it out, and returns what it prints; blocks.
+   * Runs the command and returns its output. Blocks.
    *
-   * @throws IOException if it does not end with 0, or not in time; says what it printed
+   * @throws IOException if it times out or exits with a nonzero code; the message includes its
+   *     output
    */
   public String run() throws IOException {
-    // A file, since what it leaves running in the background would keep a pipe open.
+    // Use a file, because background processes that the command leaves behind would keep a pipe
+    // open.
     Path output = Files.createTempFile("faultline-command", ".txt");
     try {
       Process process =
@@ -59,7 +61,10 @@ public record LocalCommand(List<String> words, Path directory) {
     }
   }
 
-  /** Kills it after its time, with what it has started: that would go on without it. */
+  /**
+   * Waits for the process. On timeout, kills it and its descendants, which would otherwise keep
+   * running, and returns false.
+   */
   private static boolean endsInTime(Process process) {
     try {
       process.onExit().orTimeout(OVER_WITHIN_SECONDS, TimeUnit.SECONDS).join();
@@ -72,7 +77,7 @@ public record LocalCommand(List<String> words, Path directory) {
     }
   }
 
-  /** Returns the words, without the shell that reads them. */
+  /** Returns the command line, without any {@code sh -c} prefix. */
   @Override
   public String toString() {
     return String.join(" ", isForShell() ? words.subList(2, words.size()) : words);

@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What names of peers stand for where nodes {@linkplain
- * dev.faultline.harness.system.PeerRouting#NAMES dial names}: for each pair of nodes a loopback
- * address of its own, so that a proxy can listen there at the peer's port.
+ * Generates the hosts files for nodes that {@linkplain
+ * dev.faultline.harness.system.PeerRouting#NAMES connect by host name}. Each directed pair of nodes
+ * gets its own loopback address, so that a proxy can listen there on the peer's port.
  */
 public final class PeerNames {
 
-  /** The file in a node's data directory that Java reads them from. */
+  /** The name of the JVM's hosts file in a node's data directory. */
   public static final String FILE = "hosts";
 
   private PeerNames() {}
 
   /**
-   * Returns the address that a node finds for a peer.
+   * Returns the address to which the node {@code from} resolves the peer {@code to}.
    *
-   * @param nodes the names of all nodes, in their order
+   * @param nodes the names of all nodes, in order
    */
   public static String address(List<String> nodes, String from, String to) {
     return from.equals(to)
@@ -30,12 +30,15 @@ public final class PeerNames {
         : "127.1.%d.%d".formatted(nodes.indexOf(from) + 1, nodes.indexOf(to) + 1);
   }
 
-  /** Tells whether there is something between {@code node} and its peers. */
+  /** Returns whether {@code node} reaches its peers by host name, through proxies. */
   public static boolean areDialledBy(NodeAddresses node) {
     return node.advertised().isUnresolved();
   }
 
-  /** Returns the file of {@code node}. As long as Java is told of one, it asks no name server. */
+  /**
+   * Returns the content of the hosts file for {@code node}. A JVM with a hosts file does not query
+   * DNS.
+   */
   public static String of(NodeAddresses node) {
     List<String> nodes = List.copyOf(node.peers().keySet());
     StringBuilder lines = new StringBuilder("127.0.0.1 localhost\n");
@@ -48,11 +51,14 @@ public final class PeerNames {
     return lines.toString();
   }
 
-  /** Returns what this machine calls itself: {@code InetAddress.getLocalHost} looks that up. */
+  /**
+   * Returns this machine's host name, which {@code InetAddress.getLocalHost} must be able to
+   * resolve.
+   */
   private static Optional<String> machine() {
     try {
       return Optional.of(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
-    } catch (IOException unused) { // It does not run Linux.
+    } catch (IOException unused) { // Not Linux.
       return Optional.empty();
     }
   }

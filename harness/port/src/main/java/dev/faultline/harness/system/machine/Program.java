@@ -9,17 +9,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A program that a system is started by.
+ * An executable that a system needs.
  *
- * @param name what it is called on the path
- * @param remedy how it can be had
+ * @param name its name on the PATH
+ * @param remedy how to install it
  */
 public record Program(String name, String remedy) {
 
-  /** Where Debian keeps servers; the path of a user who is not root lacks it. */
+  /** The directory in which Debian installs servers. It is not on the PATH of non-root users. */
   private static final String SERVERS = File.pathSeparator + "/usr/sbin";
 
-  /** Returns where the program is on the path, if it is; a name with a slash is a path itself. */
+  /**
+   * Searches for the executable on the PATH and in {@code /usr/sbin}. A name with a slash is used
+   * as a path.
+   */
   public Optional<Path> onPath() {
     if (name.contains("/")) {
       return Optional.of(Path.of(name)).filter(Files::isExecutable);
@@ -32,10 +35,10 @@ public record Program(String name, String remedy) {
   }
 
   /**
-   * Returns the program that {@code options} name, or else the one on the path. One that is to run
-   * on another machine is only named.
+   * Returns the executable that {@code options} specify, or else the one on the PATH. For a remote
+   * host, returns the name without checking it.
    *
-   * @throws EnvironmentException if there is none
+   * @throws EnvironmentException if the executable is not found
    */
   public String find(SystemOptions options) throws EnvironmentException {
     if (options.elsewhere()) {

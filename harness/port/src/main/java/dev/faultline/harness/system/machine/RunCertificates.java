@@ -22,13 +22,16 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 
 /**
- * The certificates of one run: an authority, whose key is never written anywhere, the certificate
- * of the harness, and those of the nodes, which are made when it is known where nodes are dialled.
- * Safe for use by several threads.
+ * The TLS certificates of one run: a certificate authority whose key is never written to disk, the
+ * harness's client certificate, and the node certificates, which are issued once the nodes'
+ * addresses are known. Thread-safe.
  */
 public final class RunCertificates {
 
-  /** Runs may take longer than planned; and faults put clocks wrong, by up to five days unasked. */
+  /**
+   * The extra validity before and after the run. Runs may take longer than planned, and generated
+   * clock faults shift clocks by up to five days.
+   */
   private static final Duration MARGIN = Duration.ofDays(7);
 
   private final CertificateAuthority authority;
@@ -42,8 +45,8 @@ public final class RunCertificates {
   }
 
   /**
-   * Makes the certificates of a run that begins at {@code now}. They are worth nothing a week after
-   * it.
+   * Creates the certificates for a run that begins at {@code now}. They expire one week after the
+   * run.
    */
   public static RunCertificates create(Instant now, Duration run) {
     return new RunCertificates(
@@ -51,12 +54,15 @@ public final class RunCertificates {
             "Faultline, for one run", now.minus(MARGIN), now.plus(run).plus(MARGIN)));
   }
 
-  /** Returns the TLS of the harness's own clients and probes. */
+  /** Returns the TLS context for the harness's clients and probes. */
   public SSLContext client() {
     return context;
   }
 
-  /** Writes what people need who want to ask a node by hand: the certificate of a client. */
+  /**
+   * Writes the client certificate, its key and the authority's certificate, so that users can query
+   * a node manually.
+   */
   public void writeClient(Path directory) throws IOException {
     Files.createDirectories(directory);
     writeAuthority(TlsFiles.in(directory.toString()));
@@ -79,8 +85,9 @@ public final class RunCertificates {
   }
 
   /**
-   * Returns every host at which the node may be dialled. Proxies stand on the hosts at which it
-   * dials others; and they dial from there, which etcd compares with the certificate too.
+   * Returns the addresses that the node's certificate must cover. They include the addresses at
+   * which it reaches other nodes, since proxies run there. Proxies also connect from those
+   * addresses, and etcd checks a peer's source address against its certificate.
    */
   private static Set<InetAddress> dialled(NodeAddresses node) {
     Collection<InetSocketAddress> known = new ArrayList<>(node.peers().values());

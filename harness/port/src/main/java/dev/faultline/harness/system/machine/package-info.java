@@ -1,4 +1,7 @@
-/** What nodes find on this machine: programs, names of peers, certificates, and a clock. */
+/**
+ * The local environment of nodes: executables, peer host names, TLS certificates and a fake wall
+ * clock.
+ */
 @NullMarked
 package dev.faultline.harness.system.machine;
 
