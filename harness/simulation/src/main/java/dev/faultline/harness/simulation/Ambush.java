@@ -11,22 +11,26 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Hits a node with several faults together, when it has just reached a rare moment: it stands
- * still, is cut off or loses its power, often just as an earlier fault has ended. Faults of a plan
- * seldom meet at one node, while many bugs need just that, such as a leader that is paused and
- * comes back before it can hear of the next one.
+ * Injects targeted faults: several faults hit one node together, just after a rare coverage point
+ * has been reached. The node is paused, partitioned or loses power, often just as an earlier fault
+ * ends. Planned faults rarely coincide on one node, but many bugs require that, for example a
+ * leader that is paused and resumes before it can learn of its successor.
  *
- * <p>As often the leader is hit, or any node: one comes back, and the next is gone.
+ * <p>The target is, with equal probability, the node that reached the coverage point, the leader,
+ * or a random node. An old leader may return just as its successor is paused.
  */
 final class Ambush {
 
   private static final int POWER_ONE_IN = 4;
   private static final int ONLY_DEAF_ONE_IN = 3;
 
-  /** A moment is long enough for a few messages, and for no election. */
+  /**
+   * The election timeout divided by this is a short delay: long enough for a few messages, but not
+   * for an election.
+   */
   private static final int MOMENTS_IN_TIMEOUT = 20;
 
-  /** How many election timeouts a fault stays at most. */
+  /** The maximum duration of a fault, in election timeouts. */
   private static final int LONGEST_TIMEOUTS = 4;
 
   private final SimulatedCluster cluster;
@@ -34,14 +38,14 @@ final class Ambush {
   private final RandomGenerator random;
   private final long electionNanos;
 
-  /** How often each moment was reached, of which only single ones are asked for. */
+  /** How often each coverage point was reached. Never iterated, so its order does not matter. */
   private final Map<String, Integer> known = new HashMap<>();
 
   private final Rarity messages = new Rarity();
   private final List<Scheduler.Timer> ahead = new ArrayList<>();
   private long restEndNanos;
 
-  /** Whether the next leader that is cut off stands still meanwhile: every second one does. */
+  /** Whether the next isolated leader is also paused. This alternates. */
   private boolean sleeps;
 
   Ambush(SimulatedCluster cluster, Duration electionTimeout) {
@@ -51,7 +55,10 @@ final class Ambush {
     this.electionNanos = electionTimeout.toNanos();
   }
 
-  /** Takes that a node has heard something; what is rare, such as a part of a snapshot, counts. */
+  /**
+   * Called when a node receives a message. A rare message type, such as a snapshot chunk, counts as
+   * a coverage point.
+   */
   void heard(SimulatedHost host, Object message) {
     if (host.world().share(WorldFault.AMBUSH) > 0
         && messages.of(message.getClass()) == Rarity.MOST) {
@@ -59,7 +66,10 @@ final class Ambush {
     }
   }
 
-  /** Takes that a node has reached a moment; the rarer that is, the likelier it is hit. */
+  /**
+   * Called when a node reaches a coverage point. The rarer the point, the more likely it triggers
+   * faults.
+   */
   void reached(SimulatedHost host, String moment) {
     double share = host.world().share(WorldFault.AMBUSH);
     if (share == 0) {
@@ -72,8 +82,8 @@ final class Ambush {
   }
 
   /**
-   * Lets any node stand still, from a moment when a request that is sent now is being worked on.
-   * Nothing happens while another fault of these is under way.
+   * Pauses a random node, starting at about the time when a request sent now is being processed.
+   * Does nothing while another targeted fault is in progress.
    */
   void hitAny() {
     if (scheduler.nowNanos() < restEndNanos) {
@@ -101,7 +111,8 @@ final class Ambush {
     if (host.leads() && random.nextBoolean()) {
       Runnable cut = () -> cluster.isolate(host, true, true);
       if (sleeps) {
-        host.holdBack(true); // It will find the last answers to what it said, and nothing newer.
+        // On resuming, it receives the replies to its last messages, but nothing newer.
+        host.holdBack(true);
         after(random.nextLong(electionNanos / MOMENTS_IN_TIMEOUT), cut);
       } else {
         cut.run();
@@ -132,8 +143,8 @@ final class Ambush {
   }
 
   /**
-   * Draws when a fault begins: at once or later. Half of those that follow a cut wait until the
-   * node is heard again, and let it say a few words.
+   * Chooses the delay before a fault begins, which may be zero. After a partition, half of the
+   * faults wait until it has healed and the node has sent a few messages.
    */
   private long begin(long joinedNanos) {
     if (joinedNanos > 0 && random.nextBoolean()) {
@@ -143,8 +154,9 @@ final class Ambush {
   }
 
   /**
-   * Waits until another node leads than the one that is cut off. If that one stands still as well,
-   * it goes on first, alone, and may take itself for the leader.
+   * Waits until a node other than the isolated one is leader, then heals the partition. If the old
+   * leader is also paused, it first resumes while still isolated, and may believe that it still
+   * leads.
    */
   private void relieve(SimulatedHost first, boolean asleep, long deadlineNanos) {
     Optional<SimulatedHost> next =
@@ -166,8 +178,8 @@ final class Ambush {
   }
 
   /**
-   * Lets the next leader stand still just as the first comes back: the others have to tell whose
-   * log is the right one.
+   * Heals the partition and pauses the new leader at the same time, so that the other nodes must
+   * decide whose log is correct.
    */
   private void join(Optional<SimulatedHost> next) {
     cluster.joinAll();
@@ -183,7 +195,10 @@ final class Ambush {
     host.holdBack(false);
   }
 
-  /** Lets a fault last, the shorter the likelier; returns when it ends. */
+  /**
+   * Schedules a fault with a random duration that is biased towards short ones. Returns the delay
+   * until it ends.
+   */
   private long between(long beginNanos, Runnable begin, Runnable end) {
     long mostNanos = 1 + random.nextLong(LONGEST_TIMEOUTS * electionNanos);
     long endNanos = beginNanos + 1 + random.nextLong(mostNanos);
@@ -197,7 +212,7 @@ final class Ambush {
     restEndNanos = Math.max(restEndNanos, scheduler.nowNanos() + nanos + 2 * electionNanos);
   }
 
-  /** Ends what is under way. */
+  /** Cancels and heals all targeted faults. */
   void end() {
     ahead.forEach(Scheduler.Timer::cancel);
     cluster.joinAll();

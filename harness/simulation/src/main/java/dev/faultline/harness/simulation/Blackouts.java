@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Has the power fail right after a node has written, renamed or removed a file, and before it does
- * anything else: on its machine alone, on half of all, or on all at once. What it had synced by
- * then stays. The fewer files were changed in that way, the likelier: a log is written all the
- * time, and what a node recovers by but seldom.
+ * Injects a power failure immediately after a node has written, renamed or deleted a file. The
+ * failure hits that machine alone, about half of the machines, or all of them. Synced data
+ * survives. Rare kinds of change trigger it more often, because a log is written constantly, but
+ * the files that recovery depends on rarely are.
  */
 final class Blackouts {
 
-  /** Ends what a node is at, whose machine has no power any more. */
+  /** Thrown to abort the current task of a node whose machine has lost power. */
   static final class PowerFailure extends Error {
 
     private static final long serialVersionUID = 1;
@@ -24,22 +24,28 @@ final class Blackouts {
     }
   }
 
-  /** After so many changes of a kind the power fails half as often. */
+  /** The number of changes of one kind after which the probability of a power failure is halved. */
   private static final double FEW = 10;
 
-  /** How likely others lose their power, too. */
+  /**
+   * The probability that each other node also loses power. One value is chosen at random per
+   * failure.
+   */
   private static final double[] OTHERS_TOO = {0, 0.5, 1};
 
   private final SimulatedCluster cluster;
   private final RandomGenerator random;
-  private final Map<String, Integer> changes = new HashMap<>(); // Only ever asked for one.
+  private final Map<String, Integer> changes = new HashMap<>(); // Never iterated.
 
   Blackouts(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.random;
   }
 
-  /** Takes that a file was changed; {@code kind} says how, and which kind of file. */
+  /**
+   * Called after a file change, and may throw a PowerFailure. {@code kind} identifies the operation
+   * and the kind of file.
+   */
   void changed(String kind, WorldSettings world) {
     int before = changes.merge(kind, 1, Integer::sum) - 1;
     if (random.nextDouble() < world.share(WorldFault.BLACKOUT) / (1 + before / FEW)) {
@@ -47,7 +53,7 @@ final class Blackouts {
     }
   }
 
-  /** Has {@code host}, whose power has failed, and perhaps others begin anew. */
+  /** Crashes and restarts {@code host}, whose power has failed, and possibly other hosts too. */
   void strike(SimulatedHost host, PowerFailure failure) {
     host.struck(String.valueOf(failure.getMessage()));
     double share = OTHERS_TOO[random.nextInt(OTHERS_TOO.length)];

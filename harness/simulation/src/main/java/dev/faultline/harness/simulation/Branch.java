@@ -11,21 +11,21 @@ import java.util.Queue;
 import java.util.random.RandomGenerator;
 
 /**
- * A place where a simulated world leaves the course of its seed: what happens by chance from then
- * on follows from other bits, and all before is as it was.
+ * A point at which a simulation diverges from its seed. The run is unchanged up to that point, and
+ * its random choices come from a different seed afterwards.
  *
- * @param at when, counted from the world's beginning
- * @param seed the other bits
+ * @param at the virtual time of the branch, measured from the start of the simulation
+ * @param seed the seed to use from then on
  */
 public record Branch(Duration at, Seed seed) {
 
   private static final String JOINT = "@";
 
   /**
-   * Reads a branch as it is written: {@code 6250ms@0x9e3779b97f4a7c15}.
+   * Parses a branch such as {@code 6250ms@0x9e3779b97f4a7c15}.
    *
-   * @throws IllegalArgumentException if {@code text} is no branch
-   * @throws dev.faultline.nemeses.PlanException if its time is none
+   * @throws IllegalArgumentException if {@code text} is not a valid branch
+   * @throws dev.faultline.nemeses.PlanException if its time is not a valid duration
    */
   public static Branch parse(String text) {
     int joint = text.indexOf(JOINT);
@@ -39,13 +39,15 @@ public record Branch(Duration at, Seed seed) {
         HumanDuration.parse(text.substring(0, joint)), Seed.parse(text.substring(joint + 1)));
   }
 
-  /** Returns the branch as {@link #parse} reads it. */
+  /** Returns the branch in the format that {@link #parse} accepts. */
   @Override
   public String toString() {
     return HumanDuration.format(at) + JOINT + seed;
   }
 
-  /** Returns {@code first}, which changes its course at each of {@code branches}. */
+  /**
+   * Returns a generator that starts as {@code first}, and is reseeded at each of {@code branches}.
+   */
   public static RandomGenerator along(
       Scheduler scheduler, RandomGenerator first, List<Branch> branches) {
     return branches.isEmpty() ? first : new Course(scheduler, first, branches);
@@ -65,7 +67,7 @@ public record Branch(Duration at, Seed seed) {
       nextNanos = ahead.element().at().toNanos();
     }
 
-    /** All other numbers are made of these. */
+    /** Returns the next random value. All other methods derive their results from this one. */
     @Override
     public long nextLong() {
       while (scheduler.nowNanos() >= nextNanos) {

@@ -1,18 +1,19 @@
 package dev.faultline.harness.simulation;
 
 /**
- * What a cluster has taken to do its work, over a whole run. What its nodes do not tell is 0.
+ * The work that a cluster did during a whole run. Values that its nodes do not report are 0.
  *
- * @param messages how many messages, or pieces of connections' streams, were sent to other machines
- * @param syncs how often a file was synced
- * @param elections how often a node became the leader
- * @param terms how many terms that took; 0 where they do not follow one upon the other
- * @param electionNanos for how long those that were elected had stood for election
+ * @param messages the number of messages, or TCP segments, sent to other machines
+ * @param syncs the number of fsyncs
+ * @param elections the number of times that a node became leader
+ * @param terms the number of terms that those elections used, or 0 if the protocol's terms are not
+ *     consecutive
+ * @param electionNanos the total time that the winners spent as candidates
  */
 public record ClusterEffort(
     long messages, long syncs, long elections, long terms, long electionNanos) {
 
-  /** What nodes tell of it while they run; all nodes of a cluster share one. */
+  /** Counters that the nodes update as they run. All nodes of a cluster share one instance. */
   public static final class Tally {
 
     private long syncs;
@@ -21,18 +22,18 @@ public record ClusterEffort(
     private long electionNanos;
     private long lastTerm;
 
-    /** A node has synced a file. */
+    /** Records an fsync. */
     public void synced() {
       syncs++;
     }
 
     /**
-     * A node became the leader of {@code term}, for which it had stood for {@code nanos}.
+     * Records that a node became leader of {@code term} after being a candidate for {@code nanos}.
      *
-     * @param isNext whether a node that stands for election takes the next term
+     * @param isNext whether terms are consecutive, that is, whether a candidate uses the next term
      */
     public void elected(long term, long nanos, boolean isNext) {
-      if (term > lastTerm) { // Else a later leader was quicker to know it.
+      if (term > lastTerm) { // Otherwise a later leader has already reported its election.
         elections++;
         terms += isNext ? term - lastTerm : 0;
         electionNanos += nanos;

@@ -3,8 +3,8 @@ package dev.faultline.harness.simulation;
 import dev.faultline.harness.system.Promise;
 
 /**
- * What the nodes of every simulated system are held to. The constants' names are stored with
- * findings, so they stay.
+ * Invariants and liveness properties that apply to every simulated system. The constants' names are
+ * stored in findings, so they must not change.
  */
 public enum ClusterPromise implements Promise {
   DAMAGE_NOTICED("a node begins only with what it has written (checksums)"),

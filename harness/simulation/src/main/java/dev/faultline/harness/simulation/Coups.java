@@ -7,28 +7,30 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deposes several leaders in a row, so that logs part and nodes lead for a second time:
+ * Injects leader churn: deposes several leaders in a row, so that logs diverge and nodes become
+ * leader a second time.
  *
  * <ol>
- *   <li>No node hears the leader any more. It goes on taking entries, in half of the cases also
- *       those that its followers hand on.
- *   <li>Another node leads, mostly for no more than a few messages.
- *   <li>That one is cut off in its turn, and the first is heard again before it was told anything.
+ *   <li>The leader's outgoing messages are dropped. It keeps appending entries, in half of the
+ *       cases including those that its followers forward.
+ *   <li>Another node becomes leader, usually for only a few messages.
+ *   <li>That leader is isolated in turn, and the first is reconnected before it has learned of the
+ *       change.
  * </ol>
  *
- * <p>Then the cluster has some election timeouts to itself, so that clients get answers.
+ * <p>The cluster is then left alone for several election timeouts, so that clients get responses.
  */
 final class Coups {
 
   private static final int MOST_IN_A_ROW = 5;
 
-  /** How often in an election timeout it is looked at who leads. */
+  /** How many times per election timeout the cluster is polled for a leader. */
   private static final int LOOKS_IN_TIMEOUT = 50;
 
-  /** After so many election timeouts without another leader the rest of a row is given up. */
+  /** The rest of a series is abandoned after this many election timeouts without a new leader. */
   private static final int LONGEST_TIMEOUTS = 4;
 
-  /** How many election timeouts pass between two rows at most. */
+  /** The maximum gap between two series, in election timeouts. */
   private static final int REST_TIMEOUTS = 16;
 
   private final SimulatedCluster cluster;
@@ -44,7 +46,7 @@ final class Coups {
     this.electionNanos = electionTimeout.toNanos();
   }
 
-  /** Lets all nodes be heard, and begins a row after a while. */
+  /** Reconnects all nodes, and schedules the next series after a random delay. */
   void rest() {
     cluster.joinAll();
     int row = 2 + random.nextInt(MOST_IN_A_ROW - 1);
@@ -66,7 +68,7 @@ final class Coups {
 
   private void depose(SimulatedHost leader, int left) {
     cluster.isolate(leader, true, false);
-    // It must not hear of the next leader, whose entries would take the place of its own.
+    // It must not hear from the next leader, whose entries would overwrite its own.
     after(
         random.nextBoolean() ? 0 : electionNanos,
         () -> {
@@ -79,7 +81,7 @@ final class Coups {
     next = scheduler.after(nanos, task);
   }
 
-  /** Ends what is under way. */
+  /** Cancels the current series and reconnects all nodes. */
   void end() {
     if (next != null) {
       next.cancel();

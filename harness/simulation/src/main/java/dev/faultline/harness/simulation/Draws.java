@@ -4,20 +4,23 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * What the nodes of a cluster draw to get out of each other's way. In some worlds those who draw at
- * about the same time often draw the same: then several stand for election at once, again and
- * again, and terms have more than one candidate.
+ * Supplies the random values with which nodes break symmetry, such as for election timeouts. With
+ * the split-votes fault, nodes that ask at about the same time often get the same value. Several
+ * nodes then repeatedly campaign at once, so that a term has more than one candidate.
  */
 final class Draws {
 
-  /** More than it takes a heartbeat to reach all followers, who draw anew with each. */
+  /**
+   * The window in which values may be equal. It is longer than a heartbeat needs to reach all
+   * followers, each of which then picks a new timeout.
+   */
   private static final long MOMENT_NANOS = Duration.ofMillis(50).toNanos();
 
   private long momentEndNanos;
   private boolean tie;
   private long last;
 
-  /** Returns 64 random bits, which may be those of the last time. */
+  /** Returns 64 random bits, or the previous value again during a tie. */
   long next(long nowNanos, RandomGenerator random, WorldSettings world) {
     if (tie && nowNanos < momentEndNanos) {
       return last;

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Connections of clients to a host; each call has one of its own. */
+/** A client's way of calling a simulated host. Each call behaves like a separate connection. */
 final class HostConnection implements SimulatedConnection {
 
   private final SimulatedHost host;
@@ -21,9 +21,9 @@ final class HostConnection implements SimulatedConnection {
   private final Scheduler scheduler;
 
   /**
-   * Makes one.
+   * Creates a connection to {@code host}.
    *
-   * @param way brings requests and answers to the other end
+   * @param way delivers requests and responses to the other end
    */
   HostConnection(SimulatedHost host, Consumer<Runnable> way, Scheduler scheduler) {
     this.host = host;
@@ -47,7 +47,7 @@ final class HostConnection implements SimulatedConnection {
     var unused = scheduler.after(delay.toNanos(), task);
   }
 
-  /** Does what {@link #call} does, but waits for ever. */
+  /** Like {@link #call}, but without a timeout. */
   <A> Answer<A> ask(Function<SimulatedNode, CompletionStage<A>> request) {
     Answer<A> answer = new Answer<>();
     way.accept(() -> arrive(request, answer));
@@ -56,7 +56,7 @@ final class HostConnection implements SimulatedConnection {
 
   private <A> void arrive(Function<SimulatedNode, CompletionStage<A>> request, Answer<A> answer) {
     if (host.isUnplugged()) {
-      return; // The client is not told that its packets do not arrive.
+      return; // The packets are dropped silently.
     }
     if (host.node() == null) {
       back(() -> answer.end(null, new UnreachableException("connection refused", false)));
@@ -81,7 +81,7 @@ final class HostConnection implements SimulatedConnection {
     }
   }
 
-  /** What a client waits for, until a deadline or for ever. */
+  /** A client's pending response, with an optional deadline. */
   static final class Answer<A> extends CompletableFuture<A> {
 
     private Scheduler.@Nullable Timer deadline;

@@ -3,27 +3,30 @@ package dev.faultline.harness.simulation;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.List;
 
-/** Something that the world does to a node's machine, and that stands in no plan of faults. */
+/**
+ * A trace event for something that the simulator does to a node's machine, such as a background
+ * fault.
+ */
 public sealed interface MachineEvent extends NodeEvent {
 
   /**
-   * A fault begins or ends.
+   * The start or end of a fault.
    *
-   * @param what what follows the node's name in a sentence, such as "is cut off"
+   * @param what a phrase to follow the node's name in a sentence, such as "is cut off"
    */
   record Struck(long nanos, String node, String what) implements MachineEvent {}
 
   /**
-   * The node's life ends as if the power failed.
+   * A crash of the node that has the effect of a power failure.
    *
-   * @param files those that are left
+   * @param files the files that survived
    */
   record LostPower(long nanos, String node, List<LeftFile> files) implements MachineEvent {}
 
-  /** A file after a loss of power, and how much had been written to it. */
+  /** A file after a power failure, with its remaining size and its size before the failure. */
   record LeftFile(String name, int sizeBytes, int writtenBytes) {
 
-    /** Tells whether its end is lost. */
+    /** Returns whether the end of the file was lost. */
     public boolean isTorn() {
       return sizeBytes < writtenBytes;
     }

@@ -12,12 +12,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moments that the nodes of a cluster have reached: how often each, and which of them soon
- * after which. Many a bug needs two of them together.
+ * Records the coverage points that a cluster's nodes reach: how often each was reached, and which
+ * pairs occurred in close succession. Many bugs require such a pair.
  */
 final class Moments {
 
-  /** Within what time two moments count as a combination. */
+  /** The maximum interval between two coverage points that count as a pair. */
   private static final long TOGETHER_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final class Moment {
@@ -26,7 +26,7 @@ final class Moments {
     private long count;
     private long lastNanos;
 
-    /** The numbers of those that this one has followed. */
+    /** The numbers of the coverage points that this one has closely followed. */
     private final BitSet followed = new BitSet();
 
     private Moment(String name, int number) {
@@ -40,7 +40,7 @@ final class Moments {
   private final SortedMap<String, Long> combinations = new TreeMap<>();
   private @Nullable Moment last;
 
-  /** Takes a moment that is reached now. */
+  /** Records that a coverage point has been reached. */
   void reached(String name, long nowNanos) {
     Moment moment = byName.get(name);
     if (moment == null) {
@@ -48,7 +48,7 @@ final class Moments {
       byName.put(name, moment);
       inOrder.add(moment);
     }
-    // What may follow itself has followed all else that it can.
+    // If the same point repeats, its pairs with all other points were recorded last time.
     List<Moment> before = moment == last ? List.of(moment) : inOrder;
     for (Moment earlier : before) {
       if (nowNanos - earlier.lastNanos <= TOGETHER_NANOS
@@ -63,14 +63,14 @@ final class Moments {
     last = moment;
   }
 
-  /** Returns how often each was reached. */
+  /** Returns how often each coverage point was reached. */
   SortedMap<String, Long> counts() {
     SortedMap<String, Long> counts = new TreeMap<>();
     inOrder.forEach(moment -> counts.put(moment.name, moment.count));
     return counts;
   }
 
-  /** Returns when each combination came about first. */
+  /** Returns the time, in nanoseconds, at which each pair first occurred. */
   SortedMap<String, Long> combinations() {
     return Collections.unmodifiableSortedMap(combinations);
   }

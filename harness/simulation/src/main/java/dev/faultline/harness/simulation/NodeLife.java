@@ -18,10 +18,16 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A life of a node, from its start to a crash, with its machine as the node sees it. */
+/**
+ * One incarnation of a node, from its start to its crash. It is also the node's interface to its
+ * simulated machine.
+ */
 final class NodeLife implements SimulatedMachine {
 
-  /** After how many promises of a kind the power flickers once, at first. */
+  /**
+   * The nth fact recorded for an invariant triggers a power loss with a probability of one in n
+   * times this value.
+   */
   private static final int FLICKER_AFTER = 3;
 
   private final SimulatedHost host;
@@ -30,24 +36,33 @@ final class NodeLife implements SimulatedMachine {
   private final RandomGenerator random;
   private @Nullable SimulatedNode node;
 
-  /** What the node has to do, in order. A crash forgets it with the life. */
+  /** The node's pending tasks, in order. A crash discards them. */
   private final Queue<SimulatedHost.Act> next = new ArrayDeque<>();
 
   private boolean performing;
 
-  /** What the node is at, if the cluster's loop {@linkplain SimulatedCluster#acting is in it}. */
+  /**
+   * The task in progress, valid while the cluster's loop {@linkplain SimulatedCluster#acting is
+   * executing this node}.
+   */
   private SimulatedHost.@Nullable Act doing;
 
-  /** Whether the power flickers as soon as the node has done what it is at. */
+  /** Whether the node loses power as soon as its current task finishes. */
   private boolean flickers;
 
-  /** Until when the node waits for its disk, and does nothing else. */
+  /** The time until which the node is blocked on its disk. */
   private long busyUntilNanos;
 
-  /** Whether the power failed while the node waited, which cannot know that it is gone. */
+  /**
+   * Whether power failed during a blocking sync. The node's code continues to the end of its task,
+   * unaware of the crash.
+   */
   private boolean cutOff;
 
-  /** The promise that the node has broken, which ends it even if it catches the exception. */
+  /**
+   * The invariant violation that the node has caused, if any. It stops the node even if the node
+   * catches the exception.
+   */
   private @Nullable BrokenPromiseException broken;
 
   NodeLife(SimulatedHost host, SimulatedCluster cluster) {
@@ -57,23 +72,26 @@ final class NodeLife implements SimulatedMachine {
     this.random = cluster.random;
   }
 
-  /** Returns the node; null until it has begun. */
+  /** Returns the node, or null until it has started. */
   @Nullable SimulatedNode running() {
     return node;
   }
 
-  /** Takes the node that has begun. */
+  /** Sets the node once it has started. */
   void runs(SimulatedNode begun) {
     node = begun;
   }
 
-  /** Has the node do something, after all that it is at; later, if it stands still or waits. */
+  /**
+   * Queues a task for the node. It runs after all earlier tasks, once the node is neither paused
+   * nor blocked.
+   */
   void perform(SimulatedHost.Act act) {
     next.add(act);
     goOn();
   }
 
-  /** Does what there is to do, and what follows from it at the same time. */
+  /** Runs the queued tasks, including those that they add for the same instant. */
   void goOn() {
     while (!performing && !next.isEmpty() && !host.standsStill() && host.lives(this)) {
       if (scheduler.nowNanos() < busyUntilNanos) {
@@ -86,7 +104,7 @@ final class NodeLife implements SimulatedMachine {
     }
   }
 
-  /** What a node throws ends it, as it would end its process. */
+  /** Runs a task. An exception crashes the node, as it would crash its process. */
   @SuppressWarnings("CatchThrowable")
   private void complete(SimulatedHost.Act act) {
     Throwable end = null;
@@ -97,7 +115,7 @@ final class NodeLife implements SimulatedMachine {
     } catch (Throwable e) {
       end = e;
     }
-    scheduler.nowNanos(); // Throws if the world has gone on without this thread.
+    scheduler.nowNanos(); // Throws if the simulation has abandoned this thread.
     cluster.acting.lazySet(null);
     end = broken == null ? end : broken;
     if (end instanceof Blackouts.PowerFailure failure && host.lives(this)) {
@@ -106,14 +124,16 @@ final class NodeLife implements SimulatedMachine {
       host.endedBy(end);
     }
     if (cutOff) {
-      host.disk.crash(() -> 0, host.world()); // Nothing stays of what it wrote when it was gone.
+      host.disk.crash(() -> 0, host.world()); // Discards everything written after the power failed.
       host.start();
     } else if (flickers && host.lives(this)) {
-      host.flicker(); // What is on its way to the node meets the next life.
+      host.flicker(); // Messages in flight reach the next incarnation.
     }
   }
 
-  /** Ends the node, which never comes back from what it is at: {@code trace} is where it is. */
+  /**
+   * Fails the node because its current task never returns. {@code trace} shows where it is stuck.
+   */
   void endLoop(StackTraceElement[] trace) {
     cluster.acting.set(null);
     BrokenPromiseException endless =
@@ -126,7 +146,10 @@ final class NodeLife implements SimulatedMachine {
     host.fail(endless);
   }
 
-  /** Lets {@code effect} out once the disk is done, if the node still lives by then. */
+  /**
+   * Runs an externally visible {@code effect} once the disk has finished, unless the node has
+   * crashed by then.
+   */
   void emit(Runnable effect) {
     if (scheduler.nowNanos() >= busyUntilNanos) {
       effect.run();
@@ -191,7 +214,7 @@ final class NodeLife implements SimulatedMachine {
         host.clock.whenItShows(timeNanos),
         () -> {
           if (host.clock.at(scheduler.nowNanos()) < timeNanos) {
-            at(timeNanos, task); // A fault has slowed the clock down meanwhile.
+            at(timeNanos, task); // A fault has slowed the clock in the meantime.
           } else {
             perform(task::run);
           }
@@ -226,7 +249,11 @@ final class NodeLife implements SimulatedMachine {
     return host.disk.journal();
   }
 
-  /** A crash hurts most right after a promise; the rarer the promise, the likelier is a crash. */
+  /**
+   * Checks and records a fact for an invariant, and may inject a power loss. A crash is most
+   * revealing just after a node has committed itself to something, and rare facts trigger one more
+   * often.
+   */
   @Override
   public void hold(Promise promise, Object about, Object fact) {
     if (cutOff) {
@@ -280,7 +307,7 @@ final class NodeLife implements SimulatedMachine {
         host.disk.syncNanos(host.world()),
         () -> {
           if (host.lives(this)) {
-            host.disk.reachPlatter(); // The disk works while the process is paused.
+            host.disk.reachPlatter(); // The disk keeps working while the process is paused.
             perform(task::run);
           }
         });

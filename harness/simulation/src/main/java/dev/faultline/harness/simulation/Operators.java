@@ -14,20 +14,21 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Several people who change the members of a cluster by hand, at once, and know nothing of each
- * other. Each one removes a node, whichever it is, and adds it again under the same name; or adds a
- * stranger that never starts, tries to give it a vote, and removes it. They ask any node, often two
- * at a time, and repeat what was not answered soon.
+ * Injects concurrent reconfiguration: simulates several operators who change a cluster's membership
+ * at the same time without coordination. Each one repeatedly either removes a random node and adds
+ * it back under the same name, or adds a phantom member (a "stranger") that never starts, tries to
+ * promote it, and removes it. Operators send their requests to random nodes, often to two at once,
+ * and retry those that time out.
  *
- * <p>Half of the times a machine stands still just as a node is to be removed, whichever it is.
- * Whoever has removed a node goes on until it votes again: a cluster whose faults are healed gets
- * all its members back. Owned by the scheduler's thread.
+ * <p>In half of the cases, a random machine is paused just as a node is being removed. An operator
+ * who has removed a node continues until it is a voter again, so a healed cluster regains all its
+ * members. This class is confined to the scheduler's thread.
  */
 final class Operators {
 
   private static final int MOST = 3;
 
-  /** One deployment in so many is a stranger's. */
+  /** One in this many membership changes adds a phantom member. */
   private static final int STRANGER_ONE_IN = 3;
 
   private final List<String> nodes;
@@ -41,12 +42,12 @@ final class Operators {
   private boolean over;
 
   /**
-   * Prepares them.
+   * Creates a random number of operators without starting them.
    *
-   * @param memberships makes one for each of them, which remembers what it has seen; is told
-   *     whether that is to add learners
-   * @param accident lets a machine stand still for a while
-   * @param pauseNanos for how long one waits at most before he goes on
+   * @param memberships creates a stateful membership client for each operator; its argument says
+   *     whether to add members as learners
+   * @param accident pauses a random machine temporarily
+   * @param pauseNanos the maximum delay between an operator's steps
    */
   Operators(
       List<String> nodes,
@@ -72,11 +73,11 @@ final class Operators {
   }
 
   /**
-   * Lets them finish what they are at, and begin nothing more.
+   * Lets the operators finish their current changes, and start no new ones.
    *
-   * @param settled tells whether nobody else waits for a place among the members, which a stranger
-   *     may have taken
-   * @param then run when all nodes that they have removed vote again
+   * @param settled returns whether no other node is waiting to join; a phantom member may be
+   *     blocking it
+   * @param then run when all nodes that the operators have removed are voters again
    */
   void end(BooleanSupplier settled, Runnable then) {
     over = true;
@@ -84,7 +85,10 @@ final class Operators {
     sendStrangersAway(settled);
   }
 
-  /** A request to add one may have been late. */
+  /**
+   * Keeps removing phantom members until membership has settled, because a delayed request may
+   * still add one.
+   */
   private void sendStrangersAway(BooleanSupplier settled) {
     if (!areIdle() || !settled.getAsBoolean()) {
       for (String stranger : SimulatedSystem.STRANGERS) {
@@ -94,7 +98,7 @@ final class Operators {
     }
   }
 
-  /** Tells whether one of them is still bringing {@code node} back. */
+  /** Returns whether an operator is currently removing or re-adding {@code node}. */
   boolean areAt(String node) {
     return all.stream().anyMatch(operator -> operator.at.equals(node));
   }
@@ -103,15 +107,16 @@ final class Operators {
     return all.stream().allMatch(operator -> operator.at.isEmpty());
   }
 
-  /** Removes {@code node} for somebody else, however long that takes. */
+  /** Removes {@code node} on behalf of another component, retrying until that succeeds. */
   CompletionStage<Void> remove(String node) {
     return helper.untilDone(() -> helper.remove(node));
   }
 
   /**
-   * Asks once whether {@code node}, which has been stopped, is no member; without an answer it may
-   * be one. A change counts from the moment when it is in the leader's log, and is listed later. So
-   * another one is made first: members change one at a time.
+   * Checks once that the stopped {@code node} is not a member. Completes with false if there is no
+   * answer. A change takes effect once it is in the leader's log, but appears in the member list
+   * only later. This method therefore first makes a dummy change as a barrier, since changes happen
+   * one at a time.
    */
   CompletionStage<Boolean> isGone(String node) {
     String through = one(nodes.stream().filter(other -> !other.equals(node)).toList());
@@ -135,10 +140,10 @@ final class Operators {
 
     private final Membership membership;
 
-    /** The node that this one deploys, empty if none. */
+    /** The node that this operator is replacing, or the empty string if none. */
     private String at = "";
 
-    /** The node that this one asks, as long as it answers. */
+    /** The node to which this operator sends requests until one fails. */
     private String asked = one(nodes);
 
     Operator(Membership membership) {
@@ -197,8 +202,8 @@ final class Operators {
     }
 
     /**
-     * Asks for something unless there is no need. What member {@code node} is now is looked up
-     * first, so that no late request is about one that was added since.
+     * Sends a request unless it is unnecessary. First looks up the current member for {@code node},
+     * so that a delayed request cannot affect a member that was added later.
      */
     private CompletionStage<Void> ask(
         String node, Predicate<Boolean> isNeeded, Function<String, CompletionStage<Void>> request) {
@@ -212,7 +217,10 @@ final class Operators {
           .whenComplete((unused, failure) -> asked = failure == null ? asked : one(nodes));
     }
 
-    /** Asks {@code node}, and perhaps another one at once; completes as soon as one has done it. */
+    /**
+     * Sends a request to {@code node}, and in half of the cases also to a random node. Completes as
+     * soon as one succeeds.
+     */
     private CompletionStage<Void> askSome(
         String node, Function<String, CompletionStage<Void>> request) {
       CompletionStage<Void> first = request.apply(node);

@@ -7,18 +7,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What the nodes of a cluster have promised each other, which cannot be seen from outside. */
+/** The cluster-wide state for checking internal invariants, which clients cannot observe. */
 final class Promises {
 
-  /** The facts by promise and by what they are about; only ever asked for one. */
+  /** The recorded facts by invariant and subject. Never iterated. */
   private final Map<Promise, Map<Object, Object>> facts = new HashMap<>();
 
   private final Map<Class<?>, Object> shared = new HashMap<>();
 
   /**
-   * Takes down a fact. Returns how many of this promise are known if it is new, else 0.
+   * Records a fact, and checks that it agrees with any earlier fact about the same subject. Returns
+   * the number of facts for this invariant if the fact is new, or else 0.
    *
-   * @throws BrokenPromiseException if another one is known
+   * @throws BrokenPromiseException if a different fact has been recorded
    */
   int hold(Promise promise, Object about, Object fact) {
     Map<Object, Object> ofPromise = facts.computeIfAbsent(promise, unused -> new HashMap<>());
@@ -35,7 +36,10 @@ final class Promises {
     return 0;
   }
 
-  /** Returns the one {@code type} that there is; {@code first} makes it. */
+  /**
+   * Returns the cluster's single instance of {@code type}, creating it with {@code first} if
+   * necessary.
+   */
   <T> T shared(Class<T> type, Supplier<T> first) {
     return type.cast(shared.computeIfAbsent(type, unused -> first.get()));
   }

@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proof that a majority gets on alone: all others stand still, in the middle of their work,
- * until it has elected a leader and taken a write. It begins where faults have just ended, since
- * that is where nodes may wait for each other for ever.
+ * A liveness check that a bare majority can make progress on its own. All other nodes are paused in
+ * the middle of their work until the majority has elected a leader and accepted a write. The check
+ * starts just after faults have ended, when nodes are most likely to wait for each other forever.
  *
- * <p>Its time counts from the moment when the nodes of the majority run and reach each other. An
- * election takes one to two election timeouts, and fails if two nodes stand at once. With a bare
- * majority of slow nodes that happens to half of the elections at worst, so that ten in a row mean
- * something else.
+ * <p>Its time limit counts from when the majority's nodes are running and connected. An election
+ * takes one to two election timeouts, and fails if two nodes campaign at once. With a bare majority
+ * of slow nodes, that affects at worst half of the elections, so ten failures in a row indicate a
+ * different problem.
  *
- * <p>Where slow nodes have more to do than they can, the write may come too late each time. They
- * get on all the same if one leader has others' writes committed, which shows in the second half.
+ * <p>If slow nodes are overloaded, the write may time out every time. The check still passes if a
+ * single leader commits other writes during the second half of the time limit.
  */
 final class QuorumTrial {
 
@@ -35,7 +35,7 @@ final class QuorumTrial {
   private static final Duration LEAST_BOUND = Duration.ofSeconds(20);
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
-  /** No workload uses this key, so that no history has to tell of what is written to it. */
+  /** No workload uses this key, so writes to it need not appear in any history. */
   private static final String KEY = "faultline-majority";
 
   private final Scheduler scheduler;
@@ -47,13 +47,13 @@ final class QuorumTrial {
   private final long boundNanos;
   private long wholeSinceNanos;
 
-  /** How the majority stood after half of the time; null before. */
+  /** The majority's progress at half of the time limit, or null before then. */
   private @Nullable Progress halfway;
 
   private int writes;
   private boolean over;
 
-  /** How far the latest leader that some nodes know has had entries committed. */
+  /** The highest term among some nodes, and the highest commit index in that term. */
   private record Progress(long term, long commitIndex) {
 
     static Progress of(List<SimulatedHost> hosts) {
@@ -66,18 +66,22 @@ final class QuorumTrial {
           .orElse(new Progress(0, 0));
     }
 
-    /** A new leader may commit an entry of its own, whether or not it serves anybody. */
+    /**
+     * Returns whether the same leader has committed client requests since {@code earlier}. One
+     * entry is not enough, because a new leader may commit an entry of its own.
+     */
     boolean isServiceSince(Progress earlier) {
       return term == earlier.term && commitIndex > earlier.commitIndex + 1;
     }
   }
 
   /**
-   * Prepares a trial.
+   * Creates the check without starting it.
    *
-   * @param clients of the cluster's nodes
-   * @param hosts all of the cluster; the first ones are the majority
-   * @param end told once how it ended: null, or what was seen instead of a write
+   * @param clients opens clients for the cluster's nodes
+   * @param hosts all hosts of the cluster, of which the first ones form the majority
+   * @param end called once with the result: null on success, or else a description of the nodes'
+   *     states
    */
   QuorumTrial(
       SimulatedCluster cluster,
@@ -107,7 +111,7 @@ final class QuorumTrial {
       return;
     }
     if (majority.stream().anyMatch(host -> host.condition() == NodeCondition.EXITED)) {
-      finish(null); // There is no majority left to try.
+      finish(null); // The majority no longer exists, so there is nothing to check.
       return;
     }
     if (!majority.stream().allMatch(SimulatedHost::isUp) || !reachEachOther()) {
@@ -154,7 +158,7 @@ final class QuorumTrial {
         : new Operation.Read(KEY);
   }
 
-  /** Lets the others go on, after success and failure alike. */
+  /** Resumes the other nodes and reports the result. */
   private void finish(@Nullable String breach) {
     if (!over) {
       over = true;
@@ -163,7 +167,7 @@ final class QuorumTrial {
     }
   }
 
-  /** Ends the trial without a result: the run is over. */
+  /** Stops the check without a result because the run is over. */
   void abandon() {
     over = true;
   }

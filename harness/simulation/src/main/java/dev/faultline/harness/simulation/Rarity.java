@@ -4,24 +4,25 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Knows how rare each kind of message is. Most of what a cluster sends is the same few kinds, over
- * and over, while a handful of votes decides who leads: chance alone would hardly ever hit these.
+ * Tracks how rare each message type is, so that faults can target rare ones. Most traffic consists
+ * of a few types, whereas a handful of votes decides an election. Uniformly random faults would
+ * hardly ever hit those.
  */
 final class Rarity {
 
-  /** The most that {@link #of} returns. */
+  /** The maximum value that {@link #of} returns. */
   static final double MOST = 16;
 
   private static final class Count {
     private long messages;
   }
 
-  private final Map<Class<?>, Count> kinds = new HashMap<>(); // Only ever asked for single ones.
+  private final Map<Class<?>, Count> kinds = new HashMap<>(); // Never iterated.
   private long messages;
 
   /**
-   * Counts a message of {@code kind}, and returns how many times rarer than the average it is; 1 if
-   * it is not.
+   * Counts a message of type {@code kind}, and returns how many times rarer than average that type
+   * is. The result is at least 1.
    */
   double of(Class<?> kind) {
     Count count = kinds.computeIfAbsent(kind, unused -> new Count());

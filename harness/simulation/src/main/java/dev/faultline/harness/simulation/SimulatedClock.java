@@ -6,15 +6,17 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * A machine's clocks, a monotonic one and one on the wall.
+ * The monotonic clock and the wall clock of a simulated machine.
  *
- * <p>The monotonic clock shows any time at first, goes a little wrong by itself, and leaps ahead
- * when the machine has slept. The wall clock is right. A fault makes either worse.
+ * <p>The monotonic clock may start at an arbitrary value, drift slightly, and jump forward as if
+ * the machine had been suspended. The wall clock is accurate by default. A planned clock fault can
+ * skew both.
  */
 public final class SimulatedClock {
 
   /**
-   * No run lasts that long, and sums with it still fit: servers also wait until the end of time.
+   * The upper bound for deadlines, since servers also wait with infinite timeouts. It is longer
+   * than any run, but small enough that sums do not overflow.
    */
   private static final long NEVER_NANOS = 1L << 60;
 
@@ -25,13 +27,16 @@ public final class SimulatedClock {
   private double rate;
   private long aheadNanos;
 
-  /** From when on the monotonic clock goes as it does: what it showed then is in what is ahead. */
+  /**
+   * The simulation time of the last rate change. {@code aheadNanos} holds the monotonic clock's
+   * value at that time.
+   */
   private long sinceNanos;
 
   private ClockState fault = ClockState.RIGHT;
   private long faultSinceNanos;
 
-  /** Makes clocks that go as wrong as {@code world} has it. */
+  /** Creates clocks with a random drift within the limit that {@code world} sets. */
   public SimulatedClock(WorldSettings world, RandomGenerator random) {
     double drift = world.share(WorldFault.DRIFT);
     ownRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
@@ -39,13 +44,16 @@ public final class SimulatedClock {
     aheadNanos = drift == 0 ? 0 : random.nextLong(MOST_AT_FIRST_NANOS);
   }
 
-  /** Returns what the monotonic clock shows at a time of the world. */
+  /** Returns the monotonic clock's value at the given simulation time. */
   public long at(long worldNanos) {
     long passedNanos = worldNanos - sinceNanos;
     return aheadNanos + (rate == 1 ? passedNanos : (long) (passedNanos * rate));
   }
 
-  /** Returns the first time of the world at which it shows {@code timeNanos}, if it goes on so. */
+  /**
+   * Returns the earliest simulation time at which the monotonic clock reaches {@code timeNanos} at
+   * its current rate.
+   */
   public long whenItShows(long timeNanos) {
     long dueNanos = Math.min(timeNanos, NEVER_NANOS);
     long toPassNanos = dueNanos - aheadNanos;
@@ -56,7 +64,7 @@ public final class SimulatedClock {
     return worldNanos;
   }
 
-  /** Returns what the wall clock shows at a time of the world, which begins at 0. */
+  /** Returns the wall clock's value at the given simulation time. Both start at 0. */
   public long wallAt(long worldNanos) {
     long passedNanos = worldNanos - faultSinceNanos;
     return worldNanos
@@ -64,7 +72,7 @@ public final class SimulatedClock {
         + (fault.rate() == 1 ? 0 : (long) (passedNanos * (fault.rate() - 1)));
   }
 
-  /** Makes the clocks as wrong as {@code state} says. The monotonic one goes on where it was. */
+  /** Applies a clock fault. The monotonic clock changes only its rate, and does not jump. */
   public void become(ClockState state, long worldNanos) {
     aheadNanos = at(worldNanos);
     sinceNanos = worldNanos;
@@ -73,7 +81,7 @@ public final class SimulatedClock {
     faultSinceNanos = worldNanos;
   }
 
-  /** Returns what both clocks show at a time of the world. */
+  /** Returns a reading of both clocks at the given simulation time. */
   public ClockReading read(long worldNanos) {
     return new ClockReading(
         worldNanos, 0, at(worldNanos), Duration.ofNanos(wallAt(worldNanos) - worldNanos));

@@ -47,19 +47,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of {@linkplain SimulatedHost hosts} in this JVM. All of it, clients included, belongs
- * to the thread that lets the scheduler's time pass.
+ * An in-process cluster of simulated {@linkplain SimulatedHost hosts}. The cluster and its clients
+ * are confined to the thread that runs the scheduler.
  *
- * <p>To kill a node is to cut its machine's power: unlike a process's, its unsynced writes are
- * lost.
+ * <p>Killing a node simulates a power failure. Unlike killing a real process, it loses unsynced
+ * writes.
  */
 public final class SimulatedCluster implements ManagedCluster {
 
   private static final int EXIT_BY_ITSELF = 1;
 
   /**
-   * Faults that hit one machine at a time, again and again. They stop when everything is healed,
-   * because no leader would last.
+   * Background faults that repeatedly hit individual machines. They stop when the planned faults
+   * are healed, because no leader would otherwise last.
    */
   private static final Set<WorldFault> STROKES =
       EnumSet.of(
@@ -76,9 +76,10 @@ public final class SimulatedCluster implements ManagedCluster {
   private static final Duration TRIAL_PATIENCE = Duration.ofSeconds(1);
 
   /**
-   * Clients may ask for more than small requests carry over slow links and disks, most of all of a
-   * single voter that operators have left. A new member never catches up then. That is no fault of
-   * the system's: so long after the heal, links and disks hold nothing up any more.
+   * The time after healing at which the network and disks become as fast as possible, if membership
+   * changes may still be pending. Clients can offer more load than small replication batches carry
+   * over slow links and disks, especially when operators have left a single voter. A new member
+   * then never catches up, through no fault of the system.
    */
   private static final Duration QUICK_AFTER = Duration.ofSeconds(20);
 
@@ -96,7 +97,7 @@ public final class SimulatedCluster implements ManagedCluster {
   private @Nullable QuorumTrial trial;
   private @Nullable SimulatedHost isolated;
 
-  // What the hosts share.
+  // State shared by the hosts.
   final Scheduler scheduler;
   final RandomGenerator random;
   final SimulatedNetwork network;
@@ -105,16 +106,19 @@ public final class SimulatedCluster implements ManagedCluster {
   final Promises promises = new Promises();
   final Draws draws = new Draws();
 
-  /** The life whose node the loop's thread is in, for who watches that thread. */
+  /**
+   * The incarnation whose code the loop's thread is executing, or null. Read by the watchdog
+   * thread.
+   */
   final AtomicReference<@Nullable NodeLife> acting = new AtomicReference<>();
 
   /**
-   * Lays out a cluster, none of whose nodes runs yet. Nothing goes wrong by itself until {@link
-   * #unleash}.
+   * Creates a cluster without starting its nodes. No background faults are injected until {@link
+   * #unleash} is called.
    *
-   * @param random the source of all that happens by chance
-   * @param events told of nodes that end by themselves
-   * @param watch told of what nodes do
+   * @param random the source of all randomness
+   * @param events notified of nodes that exit unexpectedly
+   * @param watch receives the nodes' trace events
    */
   public SimulatedCluster(
       SimulatedSystem system,
@@ -140,19 +144,22 @@ public final class SimulatedCluster implements ManagedCluster {
     this.members = new SimulatedMembers(this, system, world, options.electionTimeout());
   }
 
-  /** Begins a life of a node. */
+  /** Starts a new incarnation of a node. */
   SimulatedNode simulate(SimulatedMachine machine) throws IOException {
     return system.simulate(machine, options);
   }
 
-  /** Takes that a node has ended by itself. */
+  /** Records and reports that a node has exited unexpectedly. */
   void died(String node, Throwable cause) {
     deaths.put(node, cause);
     About about = cause instanceof BrokenPromiseException broken ? broken.about() : About.NOTHING;
     events.exited(new NodeExit(node, EXIT_BY_ITSELF, reason(cause), about));
   }
 
-  /** Loses what {@code host} sends, or what is sent to it, or both; all others are heard again. */
+  /**
+   * Drops the outgoing messages of {@code host} if {@code isMute}, and its incoming messages if
+   * {@code isDeaf}. Any other isolated host is reconnected.
+   */
   void isolate(SimulatedHost host, boolean isMute, boolean isDeaf) {
     if (isolated != host) {
       joinAll();
@@ -171,20 +178,20 @@ public final class SimulatedCluster implements ManagedCluster {
     network.joinAll();
   }
 
-  /** Takes a moment that a node has reached. */
+  /** Records that a node has reached a coverage point, which may trigger targeted faults. */
   void reached(SimulatedHost host, String moment) {
     moments.reached(moment, scheduler.nowNanos());
     ambush.reached(host, moment);
   }
 
-  /** Tells the watch of an event. Without a watch none is made. */
+  /** Reports a trace event. The event is not even created if there is no listener. */
   void tell(Supplier<? extends NodeEvent> event) {
     if (!watch.equals(NodeWatch.NONE)) {
       watch.happened(event.get());
     }
   }
 
-  /** Lets the world be as bad as it is: the cluster is up, and clients are about to begin. */
+  /** Enables background faults. Called when the cluster is up and clients are about to start. */
   public void unleash() {
     become(world);
     members.unleash();
@@ -199,9 +206,9 @@ public final class SimulatedCluster implements ManagedCluster {
   }
 
   /**
-   * Takes notice that everything that was broken is about to be healed: nothing hits machines any
-   * more. In half of the cases a majority has to {@linkplain QuorumTrial get on alone} first, in a
-   * world where nothing goes wrong any more.
+   * Stops background faults on machines, because all planned faults are about to be healed. In half
+   * of the cases, it then checks that a majority can {@linkplain QuorumTrial make progress on its
+   * own}, with background faults suspended.
    */
   public void healing() {
     world = world.without(STROKES);
@@ -226,7 +233,7 @@ public final class SimulatedCluster implements ManagedCluster {
 
   private void tryMajority(List<SimulatedHost> drawn) {
     if (!members.areSettled()) {
-      return; // Who is a majority changes as long as members come back.
+      return; // The majority is not well defined while members are rejoining.
     }
     become(world.calm());
     trial =
@@ -248,11 +255,14 @@ public final class SimulatedCluster implements ManagedCluster {
     trial.begin();
   }
 
-  /** Returns what delivers {@code message}, which a member sends to a member, and no later one. */
+  /**
+   * Returns a task that delivers {@code message}. The message is dropped if the sender or the
+   * receiver has been replaced by a new member in the meantime.
+   */
   Runnable delivery(SimulatedHost from, String to, Object message) {
     SimulatedHost host = hosts.get(to);
     if (host == null) {
-      return () -> {}; // A member that never starts.
+      return () -> {}; // A phantom member, which never starts.
     }
     int erasures = from.erasures() + host.erasures();
     return () -> {
@@ -263,7 +273,7 @@ public final class SimulatedCluster implements ManagedCluster {
     };
   }
 
-  /** What a node does with a message. */
+  /** The task of handling a received message. */
   private record Arrival(SimulatedHost host, String from, Object message)
       implements SimulatedHost.Act {
 
@@ -279,16 +289,16 @@ public final class SimulatedCluster implements ManagedCluster {
   }
 
   /**
-   * Returns what ends the node that the loop's thread is in, for when it never comes back from
-   * there; nothing if it is in none.
+   * Returns a task that fails the node whose code the loop's thread is stuck in, or empty if the
+   * thread is not executing a node.
    *
-   * @param trace where the thread is
+   * @param trace the stack trace of that thread
    */
   public Optional<Runnable> endOfLoop(StackTraceElement[] trace) {
     return Optional.ofNullable(acting.get()).map(life -> () -> life.endLoop(trace));
   }
 
-  /** Returns the hosts, in order; the list is the caller's. */
+  /** Returns a new, mutable list of the hosts in order. */
   List<SimulatedHost> hosts() {
     return new ArrayList<>(hosts.values());
   }
@@ -307,17 +317,20 @@ public final class SimulatedCluster implements ManagedCluster {
         : cause.toString();
   }
 
-  /** Tells whether {@code node} ended because it broke a promise, or found one broken. */
+  /**
+   * Returns whether {@code node} was stopped because it violated an invariant or detected a
+   * violation.
+   */
   public boolean hasBrokenPromise(String node) {
     return deaths.get(node) instanceof BrokenPromiseException;
   }
 
-  /** Returns what ended {@code node}, if it ended by itself. */
+  /** Returns the reason why {@code node} exited unexpectedly, or empty if it did not. */
   public Optional<String> death(String node) {
     return Optional.ofNullable(deaths.get(node)).map(SimulatedCluster::reason);
   }
 
-  /** Returns the moments worth reaching in a cluster of {@code system}. */
+  /** Returns the names of the coverage points that a cluster of {@code system} can reach. */
   public static List<String> momentsOf(SimulatedSystem system) {
     List<String> moments = new ArrayList<>(system.moments());
     if (!moments.isEmpty() && system.tellsStatus()) {
@@ -326,17 +339,20 @@ public final class SimulatedCluster implements ManagedCluster {
     return moments;
   }
 
-  /** Returns how often the nodes have reached each of the moments that they tell of. */
+  /** Returns how often the nodes have reached each coverage point. */
   public SortedMap<String, Long> moments() {
     return moments.counts();
   }
 
-  /** Returns when one of them first followed another one soon, by what both are called. */
+  /**
+   * Returns the time at which each pair of coverage points first occurred in close succession,
+   * keyed by both names.
+   */
   public SortedMap<String, Long> combinations() {
     return moments.combinations();
   }
 
-  /** Returns what the cluster has taken until now, as far as its nodes tell. */
+  /** Returns the work that the cluster has done so far, as reported by its nodes. */
   public ClusterEffort effort() {
     return promises
         .shared(ClusterEffort.Tally.class, ClusterEffort.Tally::new)
@@ -403,7 +419,10 @@ public final class SimulatedCluster implements ManagedCluster {
     });
   }
 
-  /** Notes that a node is about to go on, which may not know who leads by now. */
+  /**
+   * Called just before a node resumes. Records a coverage point if it still claims leadership while
+   * another node does too.
+   */
   void goesOn(SimulatedHost host) {
     if (host.leads() && hosts.values().stream().anyMatch(other -> other != host && other.leads())) {
       moments.reached(REPLACED_MEANWHILE, scheduler.nowNanos());
@@ -457,8 +476,9 @@ public final class SimulatedCluster implements ManagedCluster {
   }
 
   /**
-   * The question takes no time: it is asked so often that its way would be a tenth of a run. Only
-   * members are asked, so that a cluster has not recovered before all nodes are members again.
+   * Returns a node's status without network latency, because status is polled so often that
+   * simulating the network would take a tenth of a run. Fails for a node whose membership is
+   * changing, so a cluster counts as recovered only when all nodes are members again.
    */
   @Override
   public CompletionStage<NodeStatus> status(String node) {
@@ -469,7 +489,10 @@ public final class SimulatedCluster implements ManagedCluster {
         .ask(running -> CompletableFuture.completedFuture(running.status()));
   }
 
-  /** A probe is a message like any other, but not subject to chance: it shows the link's state. */
+  /**
+   * Probes a link. Unlike a normal message, a probe is exempt from background faults, so it
+   * reflects only the link's planned state.
+   */
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     return network.probe(

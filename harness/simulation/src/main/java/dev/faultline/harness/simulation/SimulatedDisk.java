@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's disk, with all that goes wrong with disks. All of it can be mended, so that a broken
- * promise is never the disks' fault.
+ * The in-memory disk of a simulated machine, with its latency and faults. All simulated damage is
+ * recoverable, so it never excuses an invariant violation.
  */
 final class SimulatedDisk {
 
@@ -35,7 +35,7 @@ final class SimulatedDisk {
     this.random = random;
   }
 
-  /** Makes the disk as bad as a plan has it, beside what goes wrong by itself. */
+  /** Applies a planned disk fault, which is in addition to background faults. */
   void become(DiskState state) {
     planned = state;
     mend();
@@ -45,7 +45,7 @@ final class SimulatedDisk {
     return planned;
   }
 
-  /** Has {@code told} run after each change of a file; null ends that. */
+  /** Sets the listener that is called after each file change. Null removes it. */
   void tellChanges(@Nullable Consumer<String> told) {
     directory.tellChanges(told);
   }
@@ -58,7 +58,10 @@ final class SimulatedDisk {
     return journal;
   }
 
-  /** Returns how long it takes to do what it was asked for, and perhaps fails from then on. */
+  /**
+   * Returns a random latency for one fsync. May also inject a disk error that affects later
+   * operations.
+   */
   long syncNanos(WorldSettings world) {
     if (world.brings(WorldFault.OUTAGE, random)) {
       refuses = true;
@@ -73,7 +76,7 @@ final class SimulatedDisk {
     return random.nextLong(world.syncNanos()) + 1 + stallNanos + planned.syncDelay().toNanos();
   }
 
-  /** Puts an empty disk in its place. */
+  /** Replaces the disk with an empty one. */
   void erase() {
     directory.erase();
     journal.erase();
@@ -85,8 +88,9 @@ final class SimulatedDisk {
   }
 
   /**
-   * Loses what had not reached the platter, but for a beginning that {@code torn} draws. Half of
-   * the planned power cuts leave none. Returns what tells of the files that are left.
+   * Simulates a power failure: discards unsynced data, except for a prefix whose length {@code
+   * torn} chooses. Half of the planned power failures keep no prefix. Returns a supplier of the
+   * surviving files, for tracing.
    */
   Supplier<List<MachineEvent.LeftFile>> crash(RandomGenerator torn, WorldSettings world) {
     Map<String, Integer> written = directory.sizes();
@@ -105,12 +109,12 @@ final class SimulatedDisk {
             .toList();
   }
 
-  /** Tells whether it holds another bit than was written, which its reader must notice. */
+  /** Returns whether a bit on the disk has been flipped, which the node must detect. */
   boolean isDamaged() {
     return directory.isDamaged();
   }
 
-  /** Tells whether a node that ended with {@code cause} did so because of this disk. */
+  /** Returns whether an injected disk fault explains why a node exited with {@code cause}. */
   boolean isToBlameFor(Throwable cause) {
     if (!refuses && !planned.refuses() && !isDamaged()) {
       return false;
@@ -123,7 +127,7 @@ final class SimulatedDisk {
     return false;
   }
 
-  /** Makes it as good as new but for what is planned, with all that was on it. */
+  /** Repairs all background faults and keeps the data. Planned faults remain in effect. */
   void mend() {
     refuses = false;
     directory.failWrites(planned.full() ? FULL : null);
@@ -131,7 +135,7 @@ final class SimulatedDisk {
     directory.repair();
   }
 
-  /** A journal on a disk that takes its time. */
+  /** A journal whose entries become durable only when the disk is synced. */
   private static final class Journal implements SimulatedJournal {
 
     private final List<Object> entries = new ArrayList<>();
@@ -152,12 +156,12 @@ final class SimulatedDisk {
       durable = 0;
     }
 
-    /** Makes durable what was appended. */
+    /** Makes all appended entries durable. */
     void reachPlatter() {
       durable = entries.size();
     }
 
-    /** Takes back what was not durable, but for some beginning of it. */
+    /** Discards the unsynced entries, except for a random prefix. */
     void crash(RandomGenerator torn) {
       if (durable < entries.size()) {
         durable += torn.nextInt(entries.size() - durable + 1);

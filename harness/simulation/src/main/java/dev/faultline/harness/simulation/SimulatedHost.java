@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine with a node on it, through all the node's lives. What is to happen on it waits while it
- * is paused, and is forgotten when it crashes.
+ * A simulated machine that runs one node across restarts. Its pending tasks are delayed while it is
+ * paused, and discarded when it crashes.
  */
 final class SimulatedHost {
 
@@ -29,20 +29,25 @@ final class SimulatedHost {
   final SimulatedDisk disk;
   final SimulatedClock clock;
 
-  /** What hangs up on each caller: a list, for they are few, and most of them go soon. */
+  /**
+   * Callbacks that reset the connections of pending calls. A list suffices, since they are few and
+   * mostly short-lived.
+   */
   private final List<Runnable> hangUps = new ArrayList<>();
 
   private NodeCondition condition = NodeCondition.DOWN;
   private boolean unplugged;
   private boolean heldBack;
 
-  /** Whether the node is down until its disk is mended. */
+  /** Whether the node is down until its disk has been repaired. */
   private boolean awaitsRepair;
 
   private @Nullable NodeLife life;
   private int lives;
 
-  /** How often the machine was given an empty disk, and with it another member of the cluster. */
+  /**
+   * How often the disk has been wiped. After each wipe, the node is a new member of the cluster.
+   */
   private int erasures;
 
   SimulatedHost(String name, SimulatedCluster cluster, WorldSettings world) {
@@ -53,7 +58,7 @@ final class SimulatedHost {
     this.clock = new SimulatedClock(world, cluster.random);
   }
 
-  /** Makes the world as bad as {@code settings} say. */
+  /** Applies the background fault rates in {@code settings}. */
   void become(WorldSettings settings) {
     world = settings;
     disk.tellChanges(
@@ -66,7 +71,7 @@ final class SimulatedHost {
     return condition;
   }
 
-  /** Tells whether there is a node that does something and can be reached. */
+  /** Returns whether the node is running, not paused, and connected to the network. */
   boolean isUp() {
     return condition == NodeCondition.RUNNING && !heldBack && !unplugged;
   }
@@ -79,12 +84,12 @@ final class SimulatedHost {
     unplugged = out;
   }
 
-  /** Returns the node's present life; null if it has none. */
+  /** Returns the node's current incarnation, or null if it is down. */
   @Nullable SimulatedNode node() {
     return life == null ? null : life.running();
   }
 
-  /** Tells whether there is a node that says that it leads. */
+  /** Returns whether the node is alive and claims to be leader. */
   boolean leads() {
     SimulatedNode node = node();
     return node != null && node.status().claimsLeadership();
@@ -114,7 +119,10 @@ final class SimulatedHost {
     cluster.ambush.reached(this, CAME_BACK);
   }
 
-  /** The node has stopped because of its disk, as it should; it is mended after a while. */
+  /**
+   * Handles a node that has correctly stopped after a disk fault: repairs the disk, and restarts
+   * the node after a random delay.
+   */
   private void awaitRepair() {
     crash(NodeCondition.DOWN);
     disk.mend();
@@ -122,13 +130,14 @@ final class SimulatedHost {
     cluster.scheduler.after(
         cluster.random.nextLong(LONGEST_REPAIR_NANOS),
         () -> {
-          if (awaitsRepair && !disk.planned().refuses()) { // Else whoever heals it starts the node.
+          // Otherwise healing the planned fault restarts it.
+          if (awaitsRepair && !disk.planned().refuses()) {
             start();
           }
         });
   }
 
-  /** Ends the node's life at this very moment, and forgets what had not reached the disk. */
+  /** Crashes the node immediately, as in a power failure, and discards its unsynced writes. */
   void crash(NodeCondition after) {
     boolean lived = life != null;
     life = null;
@@ -144,7 +153,9 @@ final class SimulatedHost {
     callers.forEach(Runnable::run);
   }
 
-  /** Ends the node's life for good: the next one joins the cluster with an empty disk. */
+  /**
+   * Crashes the node and wipes its disk. The next incarnation joins the cluster as a new member.
+   */
   void erase() {
     crash(NodeCondition.DOWN);
     disk.erase();
@@ -155,7 +166,7 @@ final class SimulatedHost {
     return erasures;
   }
 
-  /** Ends the node's life as if by itself. */
+  /** Crashes the node, and reports it as having exited unexpectedly with {@code cause}. */
   void fail(Throwable cause) {
     cluster.tell(() -> new NodeEvent.Failed(cluster.scheduler.nowNanos(), name, cause));
     crash(NodeCondition.EXITED);
@@ -176,7 +187,7 @@ final class SimulatedHost {
     }
   }
 
-  /** Lets the node stand still as in a pause, but one that no plan has asked for. */
+  /** Pauses or resumes the node, independently of pauses in the fault plan. */
   void holdBack(boolean back) {
     if (back != heldBack) {
       struck(back ? "stands still" : "goes on");
@@ -185,7 +196,7 @@ final class SimulatedHost {
     goOn();
   }
 
-  /** Tells stories what the world does to the node. */
+  /** Emits a trace event for a fault that the simulator injects into this node. */
   void struck(String what) {
     cluster.tell(() -> new MachineEvent.Struck(cluster.scheduler.nowNanos(), name, what));
   }
@@ -200,12 +211,12 @@ final class SimulatedHost {
     }
   }
 
-  /** Tells whether {@code some} life is the node's present one. */
+  /** Returns whether {@code some} is the node's current incarnation. */
   boolean lives(NodeLife some) {
     return life == some;
   }
 
-  /** The node has thrown {@code end}, which ends it. */
+  /** Handles an exception that has terminated the node. */
   void endedBy(Throwable end) {
     if (disk.isToBlameFor(end)) {
       awaitRepair();
@@ -214,7 +225,7 @@ final class SimulatedHost {
     }
   }
 
-  /** The power fails for a moment: the node begins anew, with what was durable. */
+  /** Simulates a brief power failure: the node restarts immediately with its durable data. */
   void flicker() {
     crash(NodeCondition.DOWN);
     start();
@@ -224,31 +235,34 @@ final class SimulatedHost {
     return world;
   }
 
-  /** Something that the node does. */
+  /** A task that the node executes. */
   interface Act {
     void perform() throws IOException;
 
-    /** Says what it is, for people. */
+    /** Describes the task for error messages. */
     default String what() {
       return "its startup, a client request or a background task";
     }
   }
 
-  /** Lets the node do something as soon as it runs; nothing if it is down. */
+  /** Queues a task for the node. The task is dropped if the node is down. */
   void let(Act act) {
     if (life != null) {
       life.perform(act);
     }
   }
 
-  /** Lets out what the node has just done; never, if it crashes while its disk still works. */
+  /**
+   * Runs an externally visible effect of the node once its disk has finished. The effect is dropped
+   * if the node crashes first.
+   */
   void emit(Runnable effect) {
     if (life != null) {
       life.emit(effect);
     }
   }
 
-  /** Has {@code hangUp} run when the node's present life ends. */
+  /** Registers {@code hangUp} to run when the node's current incarnation crashes. */
   void whenGone(Runnable hangUp) {
     hangUps.add(hangUp);
   }

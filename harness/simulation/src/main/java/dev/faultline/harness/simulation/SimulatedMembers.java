@@ -15,14 +15,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a simulated cluster, as the fault that replaces nodes changes them, and {@link
- * Operators} at the same time. Neither is there for a system whose members stay.
+ * Manages the membership changes of a simulated cluster. They come from the planned fault that
+ * replaces nodes, and concurrently from {@link Operators}. Neither exists for a system with fixed
+ * membership.
  */
 final class SimulatedMembers implements MemberChanges.Hosts {
 
-  /**
-   * How long members may take to agree on another one, and after which time they are asked again.
-   */
+  /** The timeout of a membership change and, below, the delay before it is retried. */
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration MOMENT = Duration.ofMillis(200);
@@ -33,8 +32,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   private final @Nullable MemberChanges changes;
   private final @Nullable Operators operators;
 
-  /** Nodes whose disks are about to be erased: none of them may start meanwhile. */
-  private final Set<String> beingErased = new HashSet<>(); // Only ever asked for one.
+  /** Nodes whose disks are about to be wiped, and that must not start in the meantime. */
+  private final Set<String> beingErased = new HashSet<>(); // Never iterated.
 
   SimulatedMembers(
       SimulatedCluster cluster,
@@ -56,8 +55,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
                 cluster.random,
                 2 * electionTimeout.toNanos())
             : null;
-    // What others have changed meanwhile must be known then. The one place for a learner may be
-    // taken by a member that never starts, so that new members do not wait for it.
+    // With operators, the client must allow for their concurrent changes. It also adds voters
+    // directly, because a phantom member may occupy the only learner slot.
     this.changes =
         (hasOperators
                 ? amongOthers.apply(false)
@@ -71,14 +70,14 @@ final class SimulatedMembers implements MemberChanges.Hosts {
             .orElse(null);
   }
 
-  /** Lets operators begin. */
+  /** Starts the operators, if there are any. */
   void unleash() {
     if (operators != null) {
       operators.begin();
     }
   }
 
-  /** Has operators finish what they are at, and runs {@code then} when they have. */
+  /** Tells the operators to finish their current changes, and runs {@code then} when they have. */
   void whenLeftAlone(Runnable then) {
     if (operators == null) {
       then.run();
@@ -87,38 +86,38 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     }
   }
 
-  /** Tells whether the fault has no node on its way out or back in, nor is about to. */
+  /** Returns whether the planned fault has no membership change in progress or pending. */
   boolean areSettled() {
     return changes == null || changes.areOver();
   }
 
-  /** Tells whether anybody has {@code node} on its way out or back in. */
+  /** Returns whether the planned fault or an operator is removing or re-adding {@code node}. */
   boolean isChanging(String node) {
     return (changes != null && !changes.isSettled(node))
         || (operators != null && operators.areAt(node));
   }
 
-  /** Tells whether the fault leaves {@code node} its vote. */
+  /** Returns whether {@code node} is a voter, as far as the planned fault is concerned. */
   CompletionStage<Boolean> hasVote(String node) {
     return changes == null || changes.isSettled(node)
         ? CompletableFuture.completedFuture(true)
         : changes.hasVote(node);
   }
 
-  /** Takes {@code node} out of the members; nothing if they cannot be changed. */
+  /** Removes {@code node} from the cluster. Returns empty if the membership is fixed. */
   Optional<CompletionStage<Void>> leave(String node) {
     return Optional.ofNullable(changes).map(all -> all.leave(node));
   }
 
-  /** Brings {@code node} back as a new member; nothing if they cannot be changed. */
+  /** Adds {@code node} back as a new member. Returns empty if the membership is fixed. */
   Optional<CompletionStage<Void>> join(String node) {
     if (operators != null) {
-      runAgain(node); // They may have added it meanwhile, so that nothing goes on without it.
+      runAgain(node); // Operators may have re-added it, so the quorum may need it.
     }
     return Optional.ofNullable(changes).map(all -> all.join(node));
   }
 
-  /** Starts {@code node}, unless it runs or its disk is about to be erased. */
+  /** Starts {@code node}, unless it is running or its disk is about to be wiped. */
   void start(String node) {
     if (!beingErased.contains(node)) {
       cluster.host(node).start();
@@ -132,7 +131,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
 
   @Override
   public CompletionStage<Void> mayEnd(String node, boolean may) {
-    return DONE; // A node that ends by itself is a defect all the same.
+    return DONE; // An unexpected exit is a defect even during a membership change.
   }
 
   @Override
@@ -144,8 +143,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   /**
    * {@inheritDoc}
    *
-   * <p>Operators may have added the node again, and need it to agree. So it runs until it is
-   * removed, and is stopped before the last look.
+   * <p>Operators may have re-added the node, and then need it for a quorum. It therefore keeps
+   * running until it has been removed, and is stopped before the final membership check.
    */
   @Override
   public CompletionStage<Void> erase(String node) {
@@ -173,7 +172,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
         });
   }
 
-  /** Gives up what is under way. */
+  /** Abandons any membership change in progress. */
   void close() {
     if (changes != null) {
       changes.close();

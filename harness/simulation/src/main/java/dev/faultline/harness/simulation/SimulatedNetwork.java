@@ -14,18 +14,24 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between the hosts, and between clients and hosts. Messages on a link are independent
- * of each other: what is younger may arrive first.
+ * The simulated network between hosts, and between clients and hosts. Messages on a link are
+ * delayed independently, so they may be reordered.
  */
 public final class SimulatedNetwork {
 
-  /** What TCP waits before it sends again what was not acknowledged, at least. */
+  /** TCP's minimum retransmission timeout. */
   private static final long SENT_AGAIN_AFTER_NANOS = Duration.ofMillis(200).toNanos();
 
-  /** How many of its kind a late copy lets pass at most, before it comes in front of the next. */
+  /**
+   * The exclusive upper bound on how many messages of the same type overtake a delayed duplicate
+   * before it is delivered.
+   */
   private static final int MOST_LET_PASS = 4;
 
-  /** A copy that comes just before a message of its kind, which it may be taken for. */
+  /**
+   * A delayed duplicate that arrives just before a newer message of the same type, for which it may
+   * be mistaken.
+   */
   private static final class LateCopy {
     private final Link link;
     private final Class<?> kind;
@@ -48,7 +54,7 @@ public final class SimulatedNetwork {
   private WorldSettings world;
   private Map<Link, LinkState> states = Map.of();
 
-  /** A node that is cut off in secret, if there is one. */
+  /** The node that a background fault has isolated, or null. */
   private @Nullable String isolated;
 
   private boolean mute;
@@ -56,28 +62,29 @@ public final class SimulatedNetwork {
 
   private long sent;
 
-  /** The late copy that is on its way, if there is one. */
+  /** The pending delayed duplicate, or null. */
   private @Nullable LateCopy lateCopy;
 
-  /** Makes a network in which no link is broken yet. */
+  /** Creates a network in which all links are healthy. */
   public SimulatedNetwork(Scheduler scheduler, RandomGenerator random, WorldSettings world) {
     this.scheduler = scheduler;
     this.random = random;
     this.world = world;
   }
 
-  /** Makes the world as bad as {@code settings} say. */
+  /** Applies the latency and background fault rates in {@code settings}. */
   public void become(WorldSettings settings) {
     world = settings;
   }
 
-  /** Brings every link into its state; those that are not named are healthy. */
+  /** Sets the state of all links. Links that are not listed become healthy. */
   public void shape(Map<Link, LinkState> newStates) {
-    states = new HashMap<>(newStates); // Only ever asked for single links.
+    states = new HashMap<>(newStates); // Never iterated.
   }
 
   /**
-   * Loses what a node sends or what is sent to it, until {@link #joinAll}. Probes do not show it.
+   * Drops a node's outgoing messages, its incoming messages or both, until {@link #joinAll} is
+   * called. Probes are not affected.
    */
   void isolate(String node, boolean isMute, boolean isDeaf) {
     isolated = node;
@@ -93,12 +100,12 @@ public final class SimulatedNetwork {
     return isolated != null && ((mute && from.equals(isolated)) || (deaf && to.equals(isolated)));
   }
 
-  /** Returns how many messages and pieces of streams were sent, those included that were lost. */
+  /** Returns the number of messages and TCP segments sent, including lost ones. */
   public long sent() {
     return sent;
   }
 
-  /** Tells whether nothing but chance holds up what is sent over {@code link}. */
+  /** Returns whether no planned fault affects {@code link}. Background faults may still do so. */
   boolean isHealthy(Link link) {
     return state(link).equals(LinkState.HEALTHY);
   }
@@ -108,9 +115,10 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Sends a message from one node to another; {@code arrival} happens once, twice or never.
+   * Sends a message from one node to another. {@code arrival} runs once, twice if the message is
+   * duplicated, or never if it is lost.
    *
-   * @param kind what kind of message it is
+   * @param kind the message type
    */
   public void send(String from, String to, Class<?> kind, int sizeBytes, Runnable arrival) {
     sent++;
@@ -135,8 +143,9 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * A copy comes right after the first, or as late as a message can be, when no node waits for it.
-   * Half of the late ones come when a node does wait: for another message of that kind.
+   * Schedules a duplicate. It arrives either just after the original, or with a long delay. Half of
+   * the delayed ones are timed to arrive when the receiver expects another message of the same
+   * type.
    */
   private void repeat(Link link, Class<?> kind, Runnable arrival, long delayNanos) {
     if (random.nextBoolean()) {
@@ -150,7 +159,7 @@ public final class SimulatedNetwork {
   }
 
   private boolean isFree(@Nullable LateCopy copy) {
-    return copy == null || scheduler.nowNanos() > copy.endNanos; // Copies may be lost, too.
+    return copy == null || scheduler.nowNanos() > copy.endNanos; // Duplicates may be lost too.
   }
 
   private void bringCopy(LateCopy copy, String from, String to, long delayNanos) {
@@ -163,9 +172,9 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Returns how long a piece of a connection's stream takes over {@code link}; empty if it is lost
-   * for as long as the link is cut. What is lost by chance, or late, is sent again: all that comes
-   * after it has to wait, and nothing waits for longer than that.
+   * Returns the latency of a TCP segment on {@code link}, or empty while the link is partitioned. A
+   * random loss or delay is modelled as a retransmission, which holds up all later segments. Each
+   * adds at most one retransmission timeout.
    */
   public OptionalLong pieceNanos(Link link, int sizeBytes) {
     sent++;
@@ -183,21 +192,28 @@ public final class SimulatedNetwork {
     return OptionalLong.of(nanos);
   }
 
-  /** Tells whether the state of {@code link} loses a message that nothing sends again. */
+  /**
+   * Decides at random whether the planned state of {@code link} drops a message that is not
+   * retransmitted.
+   */
   public boolean loses(Link link) {
     return happens(state(link).stallProbability());
   }
 
-  /** Tells whether the state of {@code link} resets a connection within {@code nanos}. */
+  /**
+   * Decides at random whether the planned state of {@code link} resets a connection within {@code
+   * nanos}.
+   */
   public boolean resets(Link link, long nanos) {
     return breaks(state(link), nanos);
   }
 
   /**
-   * Sends a probe over {@code link}, which nothing but the link's state holds up, and back on a way
-   * that no fault touches. Completes with the round trip; never if the probe is lost.
+   * Sends a probe over {@code link}. Only the link's planned state affects it, and the reply is
+   * free of faults. Completes with the round-trip time in nanoseconds, or never if the probe is
+   * lost.
    *
-   * @param answers whether the node answers when the probe arrives
+   * @param answers returns whether the node responds when the probe arrives
    */
   public CompletionStage<Long> probe(Link link, int payloadBytes, BooleanSupplier answers) {
     CompletableFuture<Long> roundTrip = new CompletableFuture<>();
@@ -215,7 +231,7 @@ public final class SimulatedNetwork {
     return roundTrip;
   }
 
-  /** Carries something on a way that no fault touches, such as a client's. */
+  /** Delivers something over a path that is free of faults, such as a client's. */
   void carry(Runnable arrival) {
     scheduler.after(hopNanos(), arrival);
   }
@@ -226,7 +242,7 @@ public final class SimulatedNetwork {
 
   private long heldUpNanos(LinkState state, int sizeBytes) {
     if (state.equals(LinkState.HEALTHY)) {
-      return 0; // Most links, and most messages.
+      return 0; // The common case.
     }
     long nanos = state.latency().toNanos();
     long jitterNanos = state.jitter().toNanos();
@@ -245,17 +261,23 @@ public final class SimulatedNetwork {
     return Math.max(nanos, 0);
   }
 
-  /** A reset takes away what is under way, the more likely the longer that takes. */
+  /**
+   * Decides at random whether a connection reset drops a message in flight. The probability grows
+   * with its delay.
+   */
   private boolean breaks(LinkState state, long delayNanos) {
     long everyNanos = state.resetEvery().toNanos();
     return everyNanos > 0 && happens((double) delayNanos / everyNanos);
   }
 
-  /** Lets {@code fault} hit a message: where it is aimed, the likelier the rarer the kind is. */
+  /**
+   * Decides at random whether {@code fault} hits a message. If the fault is targeted, rare message
+   * types are hit more often.
+   */
   private boolean hits(WorldFault fault, Class<?> kind) {
     double share = world.share(fault);
     if (share == 0) {
-      return false; // Draws nothing for what never happens.
+      return false; // Consumes no random number for a disabled fault.
     }
     double drawn = random.nextDouble();
     return world.aimed().contains(fault)
@@ -263,7 +285,10 @@ public final class SimulatedNetwork {
         : drawn < share;
   }
 
-  /** Draws nothing for what never happens: a calm world is a fast one. */
+  /**
+   * Returns true with the given probability. Consumes no random number if that is 0, which keeps
+   * fault-free runs fast.
+   */
   private boolean happens(double probability) {
     return probability > 0 && random.nextDouble() < probability;
   }

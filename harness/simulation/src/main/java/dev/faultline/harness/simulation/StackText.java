@@ -3,14 +3,14 @@ package dev.faultline.harness.simulation;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Says in one line where a thread of a node is, or was when it threw something. */
+/** Formats a stack trace of a node as a single line. */
 public final class StackText {
 
   private static final int MOST_FRAMES = 4;
 
   private StackText() {}
 
-  /** Returns the innermost frames that are not the JDK's. */
+  /** Returns the innermost few frames that are not in the JDK. */
   public static String of(StackTraceElement[] trace) {
     return Arrays.stream(trace)
         .filter(frame -> !frame.getClassName().startsWith("java."))

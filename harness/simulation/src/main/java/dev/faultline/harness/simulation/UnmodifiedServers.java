@@ -26,27 +26,28 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Simulates servers that were not written for it: Java programs as they are released. Found by
- * {@link ServiceLoader}, since it needs a later Java than the rest.
+ * The service interface for simulating unmodified servers, which were not written for simulation.
+ * The implementation is found through {@link ServiceLoader}, because it requires a newer Java than
+ * the rest of Faultline.
  */
 public interface UnmodifiedServers {
 
-  /** When a simulation begins, on the clock on the wall. */
+  /** The wall-clock time at which every simulation starts. */
   Instant EPOCH = Instant.parse("2024-01-01T00:00:00Z");
 
   /**
-   * What a run of such servers takes place in.
+   * The environment of a simulated run of unmodified servers.
    *
-   * @param scheduler the run's loop, of which all that happens is a task
-   * @param seed what everything that happens by chance follows from
-   * @param branches where chance leaves the course of the seed
-   * @param settings how bad the world is when no fault makes it worse
-   * @param events told of nodes that end by themselves
-   * @param watch told of each turn of each of their threads
-   * @param logs where each node gets a directory for its log
+   * @param scheduler the run's event loop, on which everything executes
+   * @param seed the seed from which all randomness is derived
+   * @param branches the points at which the run diverges from its seed
+   * @param settings the latencies and background fault rates
+   * @param events notified of nodes that exit unexpectedly
+   * @param watch notified each time that a node's thread is scheduled
+   * @param logs the directory in which each node gets a log directory
    * @param inputs the directories of the system file and of test commands, which programs must be
-   *     able to read wherever they are
-   * @param breaksDisks whether a plan makes disks fail
+   *     able to read wherever they are located
+   * @param breaksDisks whether the fault plan includes disk faults
    */
   record Surroundings(
       VirtualScheduler scheduler,
@@ -59,7 +60,10 @@ public interface UnmodifiedServers {
       List<Path> inputs,
       boolean breaksDisks) {
 
-    /** Returns chance of its own for what is called {@code name}. */
+    /**
+     * Returns an independent random number generator for the component {@code name}, which follows
+     * the run's branches.
+     */
     public RandomGenerator chance(String name) {
       List<Branch> own =
           branches.stream()
@@ -69,120 +73,131 @@ public interface UnmodifiedServers {
     }
   }
 
-  /** Which of its two compilers a JVM uses. Histories are the same with either. */
+  /** The JIT compilers that the simulation's JVM uses. The choice does not affect histories. */
   enum Compilers {
-    /** The quick one alone, for single runs and short hunts. */
+    /** C1 only, for single runs and short hunts. */
     FIRST,
-    /** Both: the first runs cost more, and later ones much less. */
+    /** C1 and C2. The first runs are slower, and later ones much faster. */
     BOTH
   }
 
-  /** A thread of a node never gave way: this JVM can make no other run. */
+  /** Thrown if a node's thread never yields. The JVM cannot execute further runs afterwards. */
   final class StandstillException extends EnvironmentException {
 
     private static final long serialVersionUID = 1;
 
-    /** Makes one from what stands still and what to do about it. */
+    /** Creates an exception from a description of the hang and a suggested remedy. */
     public StandstillException(String what, String remedy) {
       super(what, remedy);
     }
   }
 
-  /** A cluster in a world that can be bad by itself. */
+  /** A simulated cluster with background faults. */
   interface Cluster extends ManagedCluster {
 
-    /** Lets the world be as bad as it is: the cluster is up, and clients are about to begin. */
+    /** Enables background faults. Called when the cluster is up and clients are about to start. */
     void unleash();
 
-    /** Lets nothing hit machines any more: all that was broken is about to be healed. */
+    /** Stops background faults on machines. Called just before all planned faults are healed. */
     void healing();
 
-    /** Returns what the cluster has taken until now, as far as that can be seen from outside. */
+    /**
+     * Returns the work that the cluster has done so far, as far as it is observable from outside
+     * the nodes.
+     */
     ClusterEffort effort();
 
     /**
-     * Returns test commands that run in the cluster's time and reach its nodes as clients do.
+     * Returns a runner for test commands, which run in the cluster's virtual time and reach its
+     * nodes as clients do.
      *
-     * @throws EnvironmentException if this machine cannot run programs so
+     * @throws EnvironmentException if this host cannot simulate such programs
      */
     CommandPlace commands(CommandFiles files) throws EnvironmentException, IOException;
   }
 
-  /** Tells whether a cluster of {@code kind} simulates the servers of {@code system} unmodified. */
+  /** Returns whether a cluster of {@code kind} simulates {@code system} as unmodified servers. */
   static boolean areIn(ClusterKind kind, SystemUnderTest system) {
     return kind == ClusterKind.SIMULATED && !(system instanceof SimulatedSystem);
   }
 
-  /** Returns what can simulate unmodified servers, unless it is not on the class path. */
+  /** Returns the implementation on the class path, or empty if there is none. */
   static Optional<UnmodifiedServers> find() {
     return ServiceLoader.load(UnmodifiedServers.class, UnmodifiedServers.class.getClassLoader())
         .findFirst();
   }
 
   /**
-   * Returns why {@code system} cannot be simulated; empty if it can, as far as can be told before
-   * its nodes run.
+   * Returns the reason why {@code system} cannot be simulated, or empty if no problem can be
+   * detected without running its nodes.
    */
   Optional<String> refusal(SystemUnderTest system, SystemOptions options);
 
   /**
-   * Returns what can be done to a cluster of {@code system}.
+   * Returns the capabilities of a simulated cluster of {@code system}.
    *
-   * @throws EnvironmentException if there can be none
+   * @throws EnvironmentException if the system cannot be simulated
    */
   Set<Capability> capabilities(SystemUnderTest system, SystemOptions options)
       throws EnvironmentException;
 
   /**
-   * Returns what the nodes of {@code system} are taken for.
+   * Returns whether the nodes of {@code system} are simulated as Java programs or as Linux
+   * programs.
    *
    * @throws EnvironmentException if they cannot be simulated
    */
   ProgramKind kind(SystemUnderTest system, SystemOptions options) throws EnvironmentException;
 
   /**
-   * Looks whether this machine can simulate programs that are not written in Java.
+   * Checks that this host can simulate non-Java programs.
    *
-   * @throws EnvironmentException if not; says what to do about it
+   * @throws EnvironmentException if it cannot; the exception suggests a remedy
    */
   void checkForLinuxPrograms() throws EnvironmentException;
 
-  /** Tells whether this JVM can simulate them; else one that {@link #command} starts can. */
+  /**
+   * Returns whether this JVM is patched for simulation. If it is not, {@link #command} gives the
+   * command for one that is.
+   */
   boolean isReady();
 
   /**
-   * Returns the command that starts a JVM which can, on the class path of this one.
+   * Returns the command that starts a patched JVM with this JVM's class path.
    *
-   * @param main the class to start there
-   * @throws EnvironmentException if this Java is none that is known
+   * @param main the main class to run in it
+   * @throws EnvironmentException if this JDK is not supported
    */
   List<String> command(String main, List<String> arguments, Compilers compilers)
       throws EnvironmentException;
 
-  /** Returns the same for a JVM that makes few runs. */
+  /**
+   * Returns the command for a patched JVM that executes only a few runs, and therefore uses only
+   * C1.
+   */
   default List<String> command(String main, List<String> arguments) throws EnvironmentException {
     return command(main, arguments, Compilers.FIRST);
   }
 
   /**
-   * Returns the methods of servers in Java whose classes this JVM has loaded, by their names with
-   * those of their classes, and whether each has run in any simulation.
+   * Returns method coverage for the Java server classes that this JVM has loaded. Each qualified
+   * method name maps to whether the method has run in any simulation.
    */
   SortedMap<String, Boolean> methods();
 
   /**
-   * Lays out a cluster, none of whose nodes runs yet.
+   * Creates a cluster without starting its nodes.
    *
-   * @throws EnvironmentException if the system's nodes are no Java programs
+   * @throws EnvironmentException if the system's nodes cannot be simulated
    */
   Cluster create(
       SystemUnderTest system, SystemOptions options, List<String> nodes, Surroundings around)
       throws EnvironmentException, IOException;
 
   /**
-   * Lets time pass until {@code isOver}; what a task throws comes out of here.
+   * Runs the event loop until {@code isOver} returns true. An exception from a task is rethrown.
    *
-   * @throws EnvironmentException if a thread of a node never gives way
+   * @throws EnvironmentException if a node's thread never yields
    */
   void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver) throws EnvironmentException;
 }

@@ -10,13 +10,14 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * How bad the simulated world is when no fault makes it worse.
+ * The latencies and background fault rates of a simulated environment, which apply in addition to
+ * the fault plan.
  *
- * @param hopNanos how long a message takes at most, as long as nothing holds it up
- * @param longestDelayNanos how late a message is at most that is late
- * @param syncNanos how long a disk takes at most to sync
- * @param faults how often each fault happens, as a share; those that never happen are missing
- * @param aimed the faults that hit a message the likelier the fewer there are of its kind
+ * @param hopNanos the maximum latency of a message that is not delayed by a fault
+ * @param longestDelayNanos the maximum extra latency of a delayed message
+ * @param syncNanos the maximum latency of a normal fsync
+ * @param faults the rate of each enabled fault
+ * @param aimed the message faults that hit rare message types more often
  */
 public record WorldSettings(
     long hopNanos,
@@ -30,12 +31,12 @@ public record WorldSettings(
   private static final long QUICKEST_HOP_NANOS = 200_000;
   private static final long QUICKEST_SYNC_NANOS = 100_000;
 
-  /** A world in which nothing goes wrong by itself. */
+  /** Settings with no background faults. */
   public static final WorldSettings CALM =
       new WorldSettings(
           Duration.ofMillis(1).toNanos(), 0, Duration.ofMillis(2).toNanos(), Map.of(), Set.of());
 
-  /** Takes over copies of {@code faults} and {@code aimed}. */
+  /** Creates settings with defensive copies of {@code faults} and {@code aimed}. */
   public WorldSettings {
     Map<WorldFault, Double> copy = new EnumMap<>(WorldFault.class);
     copy.putAll(faults);
@@ -45,7 +46,10 @@ public record WorldSettings(
     aimed = copyOfAimed;
   }
 
-  /** Draws a world. Each fault is missing in half of them, so that it cannot hide the others. */
+  /**
+   * Generates random settings. Each fault is disabled in half of the runs, so that it cannot mask
+   * the others.
+   */
   public static WorldSettings draw(RandomGenerator random) {
     long hopNanos = random.nextLong(QUICKEST_HOP_NANOS, Duration.ofMillis(10).toNanos());
     long longestDelayNanos =
@@ -65,7 +69,7 @@ public record WorldSettings(
         aimed.add(fault);
       }
     }
-    for (WorldFault fault : YOUNGER) { // Last, so that all else is as it was before them.
+    for (WorldFault fault : YOUNGER) { // Chosen last, so that seeds keep their other settings.
       if (random.nextBoolean()) {
         faults.put(fault, random.nextDouble(fault.most()));
       }
@@ -73,19 +77,22 @@ public record WorldSettings(
     return new WorldSettings(hopNanos, longestDelayNanos, syncNanos, faults, aimed);
   }
 
-  /** Returns how often {@code fault} happens, as a share. */
+  /** Returns the rate of {@code fault}, or 0 if it is disabled. */
   public double share(WorldFault fault) {
-    Double share = faults.get(fault); // Asked at every message: no default, which would be boxed.
+    Double share = faults.get(fault); // Hot path: getOrDefault would box the default.
     return share == null ? 0 : share;
   }
 
-  /** Lets {@code fault} happen as often as it does; draws nothing for what never happens. */
+  /**
+   * Decides at random whether {@code fault} occurs now. Consumes no random number if the fault is
+   * disabled.
+   */
   public boolean brings(WorldFault fault, RandomGenerator random) {
     double share = share(fault);
     return share > 0 && random.nextDouble() < share;
   }
 
-  /** Returns this world without some of its faults; the others are as bad as they were. */
+  /** Returns a copy with the {@code spared} faults disabled and all other rates unchanged. */
   public WorldSettings without(Collection<WorldFault> spared) {
     Map<WorldFault, Double> left = new EnumMap<>(WorldFault.class);
     left.putAll(faults);
@@ -93,7 +100,7 @@ public record WorldSettings(
     return new WorldSettings(hopNanos, longestDelayNanos, syncNanos, left, aimed);
   }
 
-  /** Returns this world with {@code asked}, each as bad as it gets. */
+  /** Returns a copy with the {@code asked} faults enabled at their maximum rates. */
   public WorldSettings with(Collection<WorldFault> asked) {
     Map<WorldFault, Double> all = new EnumMap<>(WorldFault.class);
     all.putAll(faults);
@@ -101,12 +108,15 @@ public record WorldSettings(
     return new WorldSettings(hopNanos, longestDelayNanos, syncNanos, all, aimed);
   }
 
-  /** Returns this world before anything goes wrong by itself. */
+  /** Returns a copy with all background faults disabled except clock drift. */
   public WorldSettings calm() {
     return without(EnumSet.complementOf(EnumSet.of(WorldFault.DRIFT)));
   }
 
-  /** Returns this world calm, with links and disks as quick as those of any world. */
+  /**
+   * Returns a copy with no background faults except clock drift, and with the lowest network and
+   * disk latencies.
+   */
   WorldSettings quickest() {
     return new WorldSettings(QUICKEST_HOP_NANOS, 0, QUICKEST_SYNC_NANOS, calm().faults, aimed);
   }

@@ -1,30 +1,31 @@
 /**
- * A cluster that is made up: the nodes' own code is real, the machines around it are not.
+ * Deterministic simulation of a cluster: the nodes run their real code on simulated machines.
  *
- * <h2>Why</h2>
+ * <h2>Motivation</h2>
  *
- * A run on real processes takes its time, shows one interleaving of events, and never happens
- * twice. Here the same server, clients, workloads, faults and checkers run in one thread, and time
- * jumps from one event to the next: a run of half a minute takes some milliseconds, and its seed
- * repeats it to the byte.
+ * A run on real processes is slow, shows one interleaving of events, and cannot be reproduced. Here
+ * the same server, clients, workloads, faults and checkers run on one thread, and virtual time
+ * jumps from one event to the next. A run of half a minute takes milliseconds, and the same seed
+ * reproduces it exactly.
  *
- * <h2>How</h2>
+ * <h2>Design</h2>
  *
- * A {@link dev.faultline.harness.loop.VirtualScheduler} runs one task after the other. {@link
- * dev.faultline.harness.simulation.SimulatedCluster} is to the run what a cluster of processes is.
+ * A {@link dev.faultline.harness.loop.VirtualScheduler} runs tasks one at a time. {@link
+ * dev.faultline.harness.simulation.SimulatedCluster} takes the place of a cluster of processes.
  * Each of its {@linkplain dev.faultline.harness.simulation.SimulatedHost hosts} gives a node a
- * clock, chance and a {@linkplain dev.faultline.raft.log.MemoryDirectory disk} that forgets in a
- * crash what was not synced; a {@linkplain dev.faultline.harness.simulation.SimulatedNetwork
- * network} delays, loses, repeats and overtakes messages. How bad the world is differs from seed to
- * seed ({@link dev.faultline.harness.simulation.WorldSettings}): a bug that needs slow disks and a
- * perfect network is found in another run than one that needs the opposite.
+ * clock, a random number generator and a {@linkplain dev.faultline.raft.log.MemoryDirectory disk}
+ * that loses unsynced writes in a crash. The {@linkplain
+ * dev.faultline.harness.simulation.SimulatedNetwork network} delays, drops, duplicates and reorders
+ * messages. Background fault rates vary from seed to seed ({@link
+ * dev.faultline.harness.simulation.WorldSettings}), so a bug that needs slow disks and a perfect
+ * network is found in a different run than one that needs the opposite.
  *
- * <h2>What must hold</h2>
+ * <h2>Determinism</h2>
  *
- * Nothing in here, and no node, may ask the real world for the time, for chance, for a thread or
- * for the order of a hash table.
+ * Neither this package nor any node may use real time, unseeded randomness or threads, or depend on
+ * the iteration order of a hash table.
  *
- * <p>{@code SimulatedClusterTest} and {@code SimulationArchitectureTest} hold it.
+ * <p>{@code SimulatedClusterTest} and {@code SimulationArchitectureTest} enforce this.
  */
 @NullMarked
 package dev.faultline.harness.simulation;

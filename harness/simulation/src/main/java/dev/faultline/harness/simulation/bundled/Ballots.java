@@ -18,28 +18,27 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Everything that the nodes of a cluster have said in elections: which node supports which
- * candidate, in which term. Support counts from when it is sent, so that a candidate never has more
- * than is known here.
+ * Records all votes and pre-votes in a cluster, by term and candidate. A vote counts from when it
+ * is sent, so a candidate never has more votes than are recorded here.
  */
 final class Ballots {
 
   private record Candidacy(long term, String candidate) {}
 
-  /** What voters said first to each candidate, by their names. */
+  /** The first vote from each voter, by candidacy and voter name. */
   private final Map<Candidacy, SortedMap<String, NodeEvent>> votes = new LinkedHashMap<>();
 
   private final Map<Candidacy, SortedMap<String, NodeEvent>> preVotes = new LinkedHashMap<>();
 
-  /** What each candidate said that its log ends with. */
+  /** The last log position that each candidate announced. */
   private final Map<Candidacy, LogEnd> ends = new HashMap<>();
 
-  /** A node has voted for a candidate, perhaps itself. */
+  /** Records a vote, which may be for the voter itself. */
   void voted(RaftEvent.Voted vote) {
     add(votes, vote, new Candidacy(vote.term(), vote.candidate()));
   }
 
-  /** A node has said that it would vote for a candidate. */
+  /** Records a granted pre-vote. */
   void preVoted(RaftEvent.PreVoted would) {
     add(preVotes, would, new Candidacy(would.term(), would.candidate()));
   }
@@ -49,7 +48,9 @@ final class Ballots {
     supporters.computeIfAbsent(of, unused -> new TreeMap<>()).putIfAbsent(vote.node(), vote);
   }
 
-  /** Returns what {@code voter} has voted in {@code term}: once, if it keeps its promise. */
+  /**
+   * Returns the votes that {@code voter} cast in {@code term}. A correct node casts at most one.
+   */
   List<NodeEvent> votesOf(String voter, long term) {
     return votes.entrySet().stream()
         .filter(each -> each.getKey().term() == term)
@@ -57,26 +58,30 @@ final class Ballots {
         .toList();
   }
 
-  /** {@code candidate}, whose log ends with {@code end}, asks for votes in {@code term}. */
+  /**
+   * Records that {@code candidate}, whose log ends at {@code end}, requests votes in {@code term},
+   * and checks that it won the pre-vote.
+   */
   void stands(String candidate, long term, LogEnd end, Configuration members) {
     ends.put(new Candidacy(term, candidate), end);
     hold(ServerPromise.PRE_VOTE, preVotes, new Candidacy(term, candidate), members, "stands in");
   }
 
-  /**
-   * Returns what the log of {@code candidate} ended with when it asked for votes in {@code term}.
-   */
+  /** Returns the last log position of {@code candidate} when it requested votes in {@code term}. */
   LogEnd end(String candidate, long term) {
     return ends.getOrDefault(new Candidacy(term, candidate), new LogEnd(0, 0));
   }
 
-  /** Returns the nodes that have voted for {@code candidate} in {@code term}, in order. */
+  /** Returns the nodes that voted for {@code candidate} in {@code term}, sorted by name. */
   List<String> voters(String candidate, long term) {
     return List.copyOf(
         votes.getOrDefault(new Candidacy(term, candidate), new TreeMap<>()).keySet());
   }
 
-  /** {@code leader} has begun to lead {@code term}. */
+  /**
+   * Checks that {@code leader}, which has become leader of {@code term}, has the votes of a
+   * majority.
+   */
   void elected(String leader, long term, Configuration members) {
     hold(ServerPromise.MAJORITY_ELECTS, votes, new Candidacy(term, leader), members, "leads");
   }
@@ -88,7 +93,7 @@ final class Ballots {
       Configuration members,
       String does) {
     Set<String> all = new TreeSet<>(supporters.getOrDefault(candidacy, new TreeMap<>()).keySet());
-    all.add(candidacy.candidate()); // A node does not tell that it supports itself.
+    all.add(candidacy.candidate()); // A node's support for itself is implicit.
     all.removeIf(node -> !members.voters().contains(new NodeId(node)));
     if (all.size() < members.quorum()) {
       throw new BrokenPromiseException(
@@ -96,7 +101,7 @@ final class Ballots {
           "%s %s term %d with the support of %s"
               .formatted(candidacy.candidate(), does, candidacy.term(), all),
           About.NOTHING.withNodes(candidacy.candidate()).withTerms(candidacy.term()),
-          // It may have counted those of another term, or a pre-vote of this one.
+          // Evidence: it may have counted votes from another term, or a pre-vote from this one.
           Stream.concat(
                   supporters.entrySet().stream(),
                   preVotes.entrySet().stream().filter(each -> each.getKey().equals(candidacy)))

@@ -37,27 +37,33 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The bundled server with one of its protocols, each node a JVM with this JVM's class path. */
+/**
+ * The bundled server with one of its consensus protocols. Each node runs in its own JVM with this
+ * JVM's class path.
+ */
 abstract class BundledServer extends EtcdServer {
 
   /**
-   * Flags for the nodes' JVMs beside our own, with blanks between; the launcher names its cache
-   * here, whose path may have blanks too.
+   * The environment variable with additional, space-separated flags for the nodes' JVMs. The
+   * launcher passes its AOT cache here, whose path may itself contain spaces.
    */
   public static final String NODE_FLAGS = "FAULTLINE_NODE_FLAGS";
 
   private static final Pattern FLAGS = Pattern.compile("\\s+(?=--?\\w)");
 
-  /** What names our own classes, or a cache of them, which fits no other release's. */
+  /**
+   * Matches flags that refer to this build's classes or their AOT cache, and so do not apply to
+   * another version.
+   */
   private static final Pattern OWN_CLASSES = Pattern.compile("-XX:AOT|--class-path=");
 
-  /** Lets members be added while others are missing. */
+  /** Allows adding members while other members are down. */
   static final String ANY_TIME = "--strict-reconfig-check=false";
 
-  /** Lets the harness put a node's clock wrong. */
+  /** Lets the harness skew a node's clock. */
   private static final String SETTABLE_CLOCK = "--settable-clock";
 
-  /** Has a node end with its harness. */
+  /** Makes a node exit when the harness does. */
   private static final String EXIT_WITH_STDIN = "--exit-with-stdin";
 
   /** See the server's {@code Main}. */
@@ -66,25 +72,28 @@ abstract class BundledServer extends EtcdServer {
   private static final List<String> JVM_FLAGS =
       List.of(
           "-XX:+UseSerialGC",
-          // A node seldom lives for more than seconds: C2 would take more time than it saves.
+          // A node rarely lives for more than seconds, so C2 would cost more time than it saves.
           "-XX:TieredStopAtLevel=1",
-          // And the interpreter takes more than C1: what is called 40 times is compiled, not 200.
+          // Interpreting costs more than C1 does, so compile methods after 40 calls instead of 200.
           "-XX:CompileThresholdScaling=0.2",
-          // What the start cache knows to be called often is compiled after a few calls.
+          // Compile methods that the AOT cache knows to be hot after only a few calls.
           "-XX:Tier0InvokeNotifyFreqLog=4",
           "-Xms32m",
-          // What requests leave behind fills the JVM's own choice a dozen times a second.
+          // Garbage from requests would fill the default young generation a dozen times a second.
           "-XX:NewSize=24m",
           "-Xmx160m",
           "--enable-native-access=ALL-UNNAMED");
 
-  /** Netty and protobuf use what Java 23 and later warn of; earlier ones refuse the flag. */
+  /**
+   * Suppresses the warnings of Java 23 and later about Netty's and protobuf's use of Unsafe.
+   * Earlier versions reject the flag.
+   */
   private static final List<String> UNSAFE_FLAGS =
       Runtime.version().feature() >= 23
           ? List.of("--sun-misc-unsafe-memory-access=allow")
           : List.of();
 
-  /** The recipe of the image, which is the same for all protocols. */
+  /** The name of the container image recipe, which all protocols share. */
   private static final String RECIPE = "raft";
 
   final ServerProtocol protocol;
@@ -99,7 +108,10 @@ abstract class BundledServer extends EtcdServer {
     return RECIPE;
   }
 
-  /** A system whose core is stepped has no threads there that could err. */
+  /**
+   * Returns the injectable bugs. Those that need threads are omitted if the core is simulated
+   * without threads.
+   */
   @Override
   public List<KnownBug> deviations() {
     return protocol.deviations().stream()
@@ -145,7 +157,7 @@ abstract class BundledServer extends EtcdServer {
           .forEach(command::add);
     }
     command.add(Main.class.getName());
-    if (release.isEmpty()) { // Earlier ones do not know them.
+    if (release.isEmpty()) { // Earlier versions do not support these flags.
       command.add(SETTABLE_CLOCK);
       command.add(ANY_TIME);
     }
@@ -154,7 +166,10 @@ abstract class BundledServer extends EtcdServer {
     return Launch.of(command);
   }
 
-  /** Nodes on other machines are brought no more than they need. */
+  /**
+   * Returns the nodes' class path. For nodes on other machines, it has only the entries that the
+   * server needs.
+   */
   private static String classPath(SystemOptions options) {
     String ours = System.getProperty("java.class.path");
     try (InputStream listed = Main.class.getResourceAsStream("libraries")) {
@@ -181,14 +196,14 @@ abstract class BundledServer extends EtcdServer {
     }
   }
 
-  /** Returns the class path of the release whose jars lie in {@code directory}. */
+  /** Returns the class path of the server version whose jars are in {@code directory}. */
   private static String jarsOf(Path directory) throws EnvironmentException {
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory, "*.jar")) {
       if (jars.iterator().hasNext()) {
         return directory.resolve("*").toString();
       }
     } catch (IOException unused) {
-      // Told below, in the same words: there is none.
+      // Reported below in the same way as a directory without jars.
     }
     throw new EnvironmentException(
         "no JAR files of the bundled server were found in " + directory,
@@ -226,7 +241,7 @@ abstract class BundledServer extends EtcdServer {
         words,
         "--client-addresses",
         node.node() + "=" + NodeAddresses.text(node.advertisedClient()));
-    if (protocol != ServerProtocol.RAFT) { // Earlier releases know Raft alone, and no such option.
+    if (protocol != ServerProtocol.RAFT) { // Earlier versions have only Raft, and lack this option.
       option(words, "--protocol", protocol.toString());
     }
     option(words, "--heartbeat-interval", Long.toString(options.heartbeat().toMillis()));
@@ -247,7 +262,9 @@ abstract class BundledServer extends EtcdServer {
     return new EtcdStatusProbe(calls, BundledServer::ownVersion);
   }
 
-  /** The server says both: the version of the API that it speaks, and its own. */
+  /**
+   * Extracts the server's own version from a string that also contains the version of the etcd API.
+   */
   private static String ownVersion(String both) {
     int mark = both.indexOf(EtcdService.OWN_VERSION_MARK);
     return mark < 0 ? both : both.substring(mark + EtcdService.OWN_VERSION_MARK.length());
@@ -265,7 +282,7 @@ abstract class BundledServer extends EtcdServer {
         .collect(Collectors.joining(","));
   }
 
-  /** Returns the flags that demand certificates of everybody. */
+  /** Returns the flags that require mutual TLS from clients and peers. */
   private static List<String> tlsArguments(TlsFiles files) {
     return List.of(
         "--cert-file=" + files.certificate(),

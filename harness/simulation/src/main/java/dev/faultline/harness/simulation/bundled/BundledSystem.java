@@ -27,10 +27,13 @@ import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The bundled server with one of its protocols; its core can be simulated without its threads. */
+/**
+ * The bundled server with one of its consensus protocols, including in-process simulation of its
+ * core without threads.
+ */
 class BundledSystem extends BundledServer implements SimulatedSystem {
 
-  /** How much goes into one request, and how many are under way: one, few, or many. */
+  /** Raft replication variants, which vary the batch size and the number of requests in flight. */
   private static final List<String> RAFT_REPLICATION =
       List.of(
           "",
@@ -43,7 +46,9 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
           "--max-batch-bytes 1 --max-inflight 4",
           "--max-batch-bytes 500 --max-inflight 1");
 
-  /** How much may be proposed at a time: one slot, few, or many. */
+  /**
+   * Paxos replication variants, which vary the batch size and the number of slots proposed at once.
+   */
   private static final List<String> PAXOS_REPLICATION =
       List.of(
           "",
@@ -54,8 +59,8 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
           "--max-inflight 16 --max-batch-bytes 1000");
 
   /**
-   * When the beginning of a log is given up, and old revisions: seldom in a short run, now and
-   * then, or at once; in large parts or small ones.
+   * Snapshot variants, which vary how often the log and old revisions are compacted, and the size
+   * of snapshot chunks.
    */
   private static final List<String> SNAPSHOTS =
       List.of(
@@ -96,7 +101,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
     };
   }
 
-  /** Every way to replicate with every way to make snapshots. */
+  /** Returns every combination of a replication variant and a snapshot variant. */
   @Override
   public List<String> variants() {
     List<String> replication =

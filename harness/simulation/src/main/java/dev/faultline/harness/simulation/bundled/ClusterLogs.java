@@ -13,9 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of all nodes of a cluster, and what was committed and answered: all that the nodes'
- * promises about the replicated log are judged by. Every look takes the same short time, however
- * long the logs are.
+ * A global view of all nodes' logs and of the committed and acknowledged entries, against which the
+ * log invariants are checked. The cost of a check does not depend on the length of the logs.
  */
 final class ClusterLogs {
 
@@ -24,34 +23,44 @@ final class ClusterLogs {
   private record Answer(long index, long hash) {}
 
   private final Map<String, LogCopy> copies = new TreeMap<>();
-  private final Map<Place, Long> hashes = new HashMap<>(); // Only ever asked for one.
+  private final Map<Place, Long> hashes = new HashMap<>(); // Never iterated.
 
-  /** The hash that was logged last at each index, 0 if none: mostly the next node's, too. */
+  /**
+   * The hash most recently logged at each index, or 0. It is a fast path, since the next node
+   * usually logs the same one.
+   */
   private long[] latestHashes = new long[1024];
 
   private final LogCopy.Entries committed = new LogCopy.Entries();
 
-  /** How far the leader of a term has committed. */
+  /** The highest index that the leader of each term has committed. */
   private final NavigableMap<Long, Long> committedIn = new TreeMap<>();
 
-  /** The last entry that was answered in a term before it was applied. */
+  /** For each term, the last entry that was acknowledged to a client before it was applied. */
   private final NavigableMap<Long, Answer> answeredIn = new TreeMap<>();
 
-  /** Takes that {@code node} was given another disk, whatever becomes of its first life there. */
+  /**
+   * Forgets the log of {@code node}, whose disk has been replaced, whether or not its next start
+   * succeeds.
+   */
   void replaced(String node) {
     copies.remove(node);
   }
 
-  /** Takes the copy with which a life of {@code node} begins; returns that of the life before. */
+  /**
+   * Registers the log of a new incarnation of {@code node}. Returns the previous incarnation's log,
+   * or {@code copy} if there is none.
+   */
   LogCopy begin(String node, LogCopy copy) {
     LogCopy before = copies.put(node, copy);
     return before == null ? copy : before;
   }
 
   /**
-   * Returns the committed entries, which {@code node} has a snapshot of up to {@code index}.
+   * Checks that the snapshot of {@code node} covers only committed entries, and returns all
+   * committed entries.
    *
-   * @param index 0 if it has none
+   * @param index the snapshot's last index, or 0 if there is no snapshot
    */
   LogCopy.Entries committed(String node, long index) {
     if (index > committed.lastIndex()) {
@@ -64,7 +73,7 @@ final class ClusterLogs {
     return committed;
   }
 
-  /** Takes an entry that {@code node} has in its log now. */
+  /** Records an entry that {@code node} has appended, and checks the Log Matching property. */
   void logged(String node, long index, long term, long hash) {
     int place = (int) index;
     if (place >= latestHashes.length) {
@@ -84,7 +93,10 @@ final class ClusterLogs {
     }
   }
 
-  /** {@code node} has begun to lead {@code term}. */
+  /**
+   * Checks that {@code node}, the new leader of {@code term}, has all entries that were committed
+   * or acknowledged in earlier terms (Leader Completeness).
+   */
   void elected(String node, long term) {
     LogCopy.Entries log = copy(node).entries;
     committedIn
@@ -111,12 +123,15 @@ final class ClusterLogs {
         });
   }
 
-  /** {@code node} has told a client of an entry that it does not know to be committed. */
+  /**
+   * Records that {@code node} acknowledged an entry to a client before it knew that the entry was
+   * committed.
+   */
   void answeredEarly(String node, long index, long term) {
     answeredIn.put(term, new Answer(index, copy(node).entries.hash(index)));
   }
 
-  /** Returns the last entry that any node has committed. */
+  /** Returns the highest index that any node has committed. */
   long committedIndex() {
     return committed.lastIndex();
   }
@@ -125,7 +140,10 @@ final class ClusterLogs {
     return index <= committed.lastIndex();
   }
 
-  /** {@code node} commits everything up to {@code index} in {@code term}, by counting copies. */
+  /**
+   * Records that the leader {@code node} commits up to {@code index} by counting replicas. Checks
+   * that the entry is durable on a majority and belongs to {@code term}.
+   */
   void commits(String node, long term, long index, Configuration members) {
     LogCopy.Entries log = copy(node).entries;
     int copiesOnDisk = copiesOnDisk(copy(node), index, members);
@@ -148,7 +166,10 @@ final class ClusterLogs {
     committedIn.merge(term, index, Math::max);
   }
 
-  /** Returns how many voters among {@code members} have {@code log} up to {@code index} on disk. */
+  /**
+   * Returns how many voters among {@code members} have durably stored {@code log} up to {@code
+   * index}.
+   */
   int copiesOnDisk(LogCopy log, long index, Configuration members) {
     int copiesOnDisk = 0;
     for (NodeId voter : members.voters()) {
@@ -160,12 +181,12 @@ final class ClusterLogs {
     return copiesOnDisk;
   }
 
-  /** Returns the log of {@code node}; null if it has never begun. */
+  /** Returns the log of {@code node}, or null if it has never started. */
   @Nullable LogCopy logOf(NodeId node) {
     return copies.get(node.name());
   }
 
-  /** Returns the nodes that have the log of {@code node} up to {@code index} on their disks. */
+  /** Returns the nodes that have durably stored the log of {@code node} up to {@code index}. */
   List<String> holders(String node, long index) {
     LogCopy.Entries log = copy(node).entries;
     return copies.entrySet().stream()
@@ -174,7 +195,10 @@ final class ClusterLogs {
         .toList();
   }
 
-  /** {@code node} takes everything up to {@code index} for committed. */
+  /**
+   * Checks that the entries up to {@code index}, which {@code node} considers committed, really are
+   * committed.
+   */
   void learns(String node, long index) {
     if (!copy(node).entries.agreesWith(committed, index)) {
       throw new BrokenPromiseException(

@@ -21,8 +21,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * The stores of a cluster as they were after some entries, so that one that differs there can be
- * told by what differs. Only the latest are kept: nodes are seldom far apart.
+ * Compares the nodes' key-value stores at the same log index, and describes any difference. It
+ * keeps the stores for recent indexes only, since nodes are rarely far apart.
  */
 final class ComparedStores {
 
@@ -31,9 +31,11 @@ final class ComparedStores {
   private record Store(String node, KvSnapshot contents, SortedSet<Long> leases, long hash) {}
 
   /**
-   * Something that a store holds: {@code revision 83} {@code writes k = 5}.
+   * One item of a store's contents, as a subject and a description: {@code revision 83} {@code
+   * writes k = 5}.
    *
-   * @param values the same for programs; JSON's null for a key without a value, and for a lease
+   * @param values the same information in machine-readable form; JSON null for a key without a
+   *     value, and for a lease
    */
   private record Fact(String about, String words, Map<String, Json> values) {
     Fact(String about, String words, KeyValue held) {
@@ -51,16 +53,16 @@ final class ComparedStores {
     }
   }
 
-  /** How two stores differ, in words and for programs. */
+  /** A difference between two stores, as text and in machine-readable form. */
   private record Difference(String words, Map<String, Json> values) {}
 
-  /** The first store that was seen after an entry, by the promise that it was held to. */
+  /** The first store seen at each log index, by the invariant that is checked. */
   private final TreeMap<Long, Map<Promise, Store>> first = new TreeMap<>();
 
   /**
-   * Holds the store of a node against the first one that was seen after the same entries.
+   * Checks that a node's store equals the first store seen at the same log index.
    *
-   * @param hash stands for all that has to be the same
+   * @param hash a hash of all the state that must be equal
    */
   void hold(SimulatedMachine machine, Promise promise, long index, KvStateMachine of, long hash) {
     Store store = new Store(machine.node(), of.snapshot(), of.leaseIds(), hash);
@@ -88,7 +90,9 @@ final class ComparedStores {
     machine.hold(promise, new WatchedLife.Numbered("entry", index), hash);
   }
 
-  /** Says what only {@code one} of two stores holds, and what the other has in its place. */
+  /**
+   * Describes the first item that only {@code one} contains, and what {@code other} has instead.
+   */
   private static Optional<Difference> difference(Store one, Store other, long oldest) {
     Set<Fact> here = facts(one, oldest);
     Set<Fact> there = facts(other, oldest);
@@ -111,7 +115,8 @@ final class ComparedStores {
   }
 
   /**
-   * Returns the keys as of revision {@code oldest}, what was changed from there on, and the leases.
+   * Returns a store's keys at revision {@code oldest}, its changes from that revision on, and its
+   * leases.
    */
   private static Set<Fact> facts(Store store, long oldest) {
     Set<Fact> facts = new LinkedHashSet<>();
@@ -143,7 +148,7 @@ final class ComparedStores {
         .forEach(lease ->
             facts.add(new Fact("lease " + lease, "is there", Map.of("lease " + lease, Json.NULL))));
     for (Change change : contents.changesFrom(oldest)) {
-      if (change.revision() == oldest) { // What keys held before that is not kept.
+      if (change.revision() == oldest) { // The keys' previous values have been compacted.
         String words = words(new Change(change.now(), null, null));
         facts.add(
             new Fact("revision " + oldest + ", the oldest that is kept,", words, change.now()));

@@ -16,21 +16,24 @@ import dev.faultline.raft.core.RaftProtocol.HardState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one life of a Raft node owes the candidates and leaders that ask it (paper, figures 2 and
- * 13). A node that keeps still breaks no safety rule, and others make up for it until they are
- * away.
+ * Liveness checks for one incarnation of a Raft node: it must respond correctly to candidates and
+ * leaders (Raft paper, figures 2 and 13). A node that stays silent violates no safety invariant,
+ * and other nodes mask the problem until they fail.
  */
 final class FollowerDuties {
 
   private final String node;
   private final ClusterLogs cluster;
 
-  /** The write after which the node's term and vote are durable, and the last one that is done. */
+  /**
+   * The sequence number of the write that persists the current term and vote and, below, that of
+   * the last completed write.
+   */
   private long stateSequence;
 
   private long persistedSequence;
 
-  /** The latest round of heartbeats that the node has answered, and of which term. */
+  /** The term and number of the latest heartbeat round that the node has answered. */
   private long answeredTerm;
 
   private long answeredRound;
@@ -41,9 +44,10 @@ final class FollowerDuties {
   }
 
   /**
-   * Takes a step before the node's {@code log} knows of it.
+   * Checks a step before it has been applied to {@code log}.
    *
-   * @param members none if the node does not know them yet; it must not vote then
+   * @param members the configuration, which is empty if the node does not know it yet and so must
+   *     not vote
    */
   void stepped(Step step, LogCopy log, Configuration members) {
     votes(step, log, members);
@@ -67,8 +71,8 @@ final class FollowerDuties {
   }
 
   /**
-   * A node tells a leader of an earlier term of its own. It answers a new heartbeat of its own
-   * leader at once, unless its term is still on its way to the disk.
+   * Checks that the node reports its term to a stale leader, and answers a new heartbeat from its
+   * current leader immediately, unless its term is still being persisted.
    */
   private void answers(Step step, NodeId leader, RaftMessage.AppendRequest request, LogCopy log) {
     long term = step.after().term();
@@ -100,10 +104,13 @@ final class FollowerDuties {
                 && to.equals(leader));
   }
 
-  /** Entries that follow a snapshot's last one stay: the node may have acknowledged them. */
+  /**
+   * Checks that installing a snapshot keeps matching entries after its last index, since the node
+   * may have acknowledged them.
+   */
   private void keepsEntries(Step step, @Nullable Snapshot snapshot, LogCopy log) {
     if (snapshot != null
-        && step.inputs().size() == 1 // Else a leader may have replaced them just before.
+        && step.inputs().size() == 1 // Otherwise a leader may just have overwritten them.
         && snapshot.index() > log.committedIndex()
         && snapshot.index() < log.lastIndex()
         && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
@@ -117,9 +124,9 @@ final class FollowerDuties {
   }
 
   /**
-   * A node that hears no leader votes for a candidate whose log is as good as its own, unless it
-   * has voted for another in that term (paper, sections 5.2 and 5.4.1). Without that there may be
-   * no leader though a majority lives.
+   * Checks that a node with no leader grants its vote to a candidate whose log is at least as up to
+   * date, unless it has voted for another in that term (Raft paper, sections 5.2 and 5.4.1).
+   * Otherwise a live majority might never elect a leader.
    */
   private void votes(Step step, LogCopy log, Configuration members) {
     ConsensusStatus before = step.before();

@@ -27,20 +27,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A node's store, held against those of all other nodes: the same entries are applied to each, and
- * lead to the same contents.
+ * Wraps a node's key-value state machine and checks it against those of the other nodes: all must
+ * apply the same entries and reach the same contents.
  */
 final class JudgedStore implements StateMachine<CommandResult> {
 
-  /** A leader proposes the end of a lease each second until it has taken effect. */
+  /**
+   * The interval between checks for overdue leases. A leader proposes a lease's expiry every second
+   * until it takes effect.
+   */
   private static final long OVERDUE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** How many entries it takes at least until contents are compared again; a power of two. */
+  /** The minimum number of entries between two comparisons of the contents. A power of two. */
   private static final int LEAST_ENTRIES = 128;
 
-  /**
-   * An entry as it was applied; one without a command, or with one that counts no more, is empty.
-   */
+  /** An applied entry. The command is empty if the entry has none or was skipped. */
   private record Applied(long term, ByteString command) {
 
     @Override
@@ -58,21 +59,29 @@ final class JudgedStore implements StateMachine<CommandResult> {
   private long appliedIndex;
   private long nextLookNanos = Long.MIN_VALUE;
 
-  /** After how many entries a snapshot is due, if they take as much room as the last one. */
+  /**
+   * The number of entries after which a snapshot is due, provided that they are as large as the
+   * last snapshot.
+   */
   private final long snapshotCount;
 
-  /** Whether the last snapshot was another node's, or of another life. */
+  /**
+   * Whether the last snapshot was restored, from another node or an earlier incarnation, rather
+   * than taken by this one.
+   */
   private boolean cameWithSnapshot;
 
   private long snapshotIndex;
 
-  /** The last entry that has renewed each lease, as far as this store has applied it. */
-  private final Map<Long, Long> renewals = new HashMap<>(); // Only ever asked for one.
+  /** For each lease, the index of the last applied entry that renewed it. */
+  private final Map<Long, Long> renewals = new HashMap<>(); // Never iterated.
 
-  /** How much less the commands since the last snapshot take than that does. */
+  /** The size of the restored snapshot minus the size of the commands applied since. */
   private long missingBytes;
 
-  /** Each has the node look after a watch, and tells whether there was something to be sent. */
+  /**
+   * One check per open watch, which advances the watch and returns whether it had unsent responses.
+   */
   private final Set<BooleanSupplier> watches = new LinkedHashSet<>();
 
   private long watchedRevision;
@@ -110,7 +119,10 @@ final class JudgedStore implements StateMachine<CommandResult> {
     return result;
   }
 
-  /** A leader asks for the end of a lease as it knows it; a renewal may be ahead of that. */
+  /**
+   * Checks that an expiry does not revoke a renewed lease. A leader proposes an expiry from its own
+   * view, and a renewal may precede it in the log.
+   */
   private void followLease(long index, Command<?> command, CommandResult result) {
     if (command instanceof Command.LeaseKeepAlive(var request)) {
       renewals.put(request.getID(), index);
@@ -145,7 +157,8 @@ final class JudgedStore implements StateMachine<CommandResult> {
   /**
    * {@inheritDoc}
    *
-   * <p>What comes out again is looked at once for each snapshot, and what goes in each time.
+   * <p>The restored state is re-serialized and checked once per snapshot. For later restores of the
+   * same snapshot, only the input is checked.
    */
   @Override
   public void restore(long index, Iterable<byte[]> contents) {
@@ -161,9 +174,9 @@ final class JudgedStore implements StateMachine<CommandResult> {
     others.hold(machine, ServerPromise.SAME_SNAPSHOT, index, store, hash);
   }
 
-  /** The last entries of the snapshots that some store of the cluster went on from. */
+  /** The last indexes of the snapshots that any store in the cluster has restored. */
   private static final class Restored {
-    private final Set<Long> indexes = new HashSet<>(); // Only ever asked for one.
+    private final Set<Long> indexes = new HashSet<>(); // Never iterated.
   }
 
   private static WatchedLife.Numbered entry(long index) {
@@ -187,8 +200,9 @@ final class JudgedStore implements StateMachine<CommandResult> {
   /**
    * {@inheritDoc}
    *
-   * <p>Here a step begins, and all is done that the last one led to. What a node has forgotten to
-   * do by itself no client may ever notice, or only after hours.
+   * <p>This is called at the start of a step, when all effects of the previous step are complete.
+   * It therefore also checks for omitted background work (snapshots, watch notifications and lease
+   * expiry), which clients might never notice, or only after hours.
    */
   @Override
   public List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
@@ -222,13 +236,19 @@ final class JudgedStore implements StateMachine<CommandResult> {
     return due;
   }
 
-  /** Holds the store to a watch, until what this returns is run. */
+  /**
+   * Registers a watch to be checked for missed notifications, and returns a task that unregisters
+   * it.
+   */
   Runnable watched(BooleanSupplier wasOverdue) {
     watches.add(wasOverdue);
     return () -> watches.remove(wasOverdue);
   }
 
-  /** The next change mends that a watcher was forgotten, and under load that comes at once. */
+  /**
+   * Checks that waiting watchers were notified of the last change. Clients would rarely notice a
+   * miss, because the next change repairs it, and under load that follows immediately.
+   */
   private void tellsWatchers() {
     long before = watchedRevision;
     watchedRevision = store.snapshot().revision();
@@ -258,8 +278,9 @@ final class JudgedStore implements StateMachine<CommandResult> {
   }
 
   /**
-   * Compares all contents, the more seldom the more there are: in the long run that costs each
-   * entry the same. Nodes with the same contents do so at the same entries.
+   * Periodically compares the whole store with those of other nodes. The interval grows with the
+   * number of keys, so the amortized cost per entry is constant. Nodes with equal contents compare
+   * at the same indexes.
    */
   private void compare(long index) {
     appliedIndex = index;

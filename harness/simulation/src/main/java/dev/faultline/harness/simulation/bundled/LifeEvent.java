@@ -3,87 +3,87 @@ package dev.faultline.harness.simulation.bundled;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.List;
 
-/** Something that happens to nodes of the bundled server, under any protocol. */
+/** A trace event of a node of the bundled server that is independent of the consensus protocol. */
 public sealed interface LifeEvent extends NodeEvent {
 
   /**
-   * The node read its disk, before it {@linkplain NodeEvent.Began began}.
+   * The node recovered its state from disk before it {@linkplain NodeEvent.Began started}.
    *
-   * @param snapshotIndex the last entry that its snapshot stands for, 0 if it has none
-   * @param lost what its life before had in its log, and is not there
-   * @param incarnation which of its lives it takes this one for
+   * @param snapshotIndex the last index that its snapshot covers, or 0 if it has none
+   * @param lost the entries of the previous incarnation's log that are now missing
+   * @param incarnation the incarnation number that the node believes it has
    */
   record Found(long nanos, String node, long snapshotIndex, List<LogEntry> lost, long incarnation)
       implements LifeEvent {}
 
   /**
-   * The node applied an entry, which it takes for committed.
+   * The node applied an entry that it considers committed.
    *
-   * @param duplicate whether it left the data as they were, because the client's proposal had taken
-   *     effect before
+   * @param duplicate whether the entry was ignored because the client's proposal had already been
+   *     applied
    */
   record Applied(long nanos, String node, LogEntry entry, boolean duplicate) implements LifeEvent {}
 
   /**
-   * The node has failed, or broken a promise, in the step in which it got {@code message}.
+   * The node crashed or violated an invariant in the step in which it received {@code message}.
    *
-   * @param answers what it meant to send to {@code peer} in that step
+   * @param answers the messages that it was about to send to {@code peer} in that step
    */
   record HeardLast(long nanos, String node, String peer, Object message, List<Object> answers)
       implements LifeEvent {}
 
-  /** The node found that the time of a lease is over, and proposed its end. */
+  /** The node found that a lease had expired, and proposed revoking it. */
   record ProposedEnd(long nanos, String node, long lease) implements LifeEvent {}
 
-  /** The node's store threw an exception at the command of entry {@code index}. */
+  /** The node's state machine threw an exception while applying the command at {@code index}. */
   record NotApplied(long nanos, String node, long index, String command) implements LifeEvent {}
 
   /**
-   * The node began to answer a read of a client of its own.
+   * The node began to serve a read for one of its clients.
    *
-   * @param leads whether it took itself for the leader of {@code term}
-   * @param index up to where it had to have applied the log
-   * @param confirmed whether a majority, or the leader that it follows, has spoken to it since the
-   *     client asked
+   * @param leads whether it considered itself the leader of {@code term}
+   * @param index the read index, up to which it had to apply the log
+   * @param confirmed whether it had heard from a majority, or from its leader, since the client's
+   *     request
    */
   record ServedRead(
       long nanos, String node, boolean leads, long term, long index, boolean confirmed)
       implements LifeEvent {}
 
   /**
-   * The node handed a proposal of its client on to {@code peer}, which it takes for the leader.
+   * The node forwarded a client's proposal to {@code peer}, which it considers the leader.
    *
-   * @param proposal without a place in the log
+   * @param proposal the proposal, which has no log index yet
    */
   record Forwarded(long nanos, String node, String peer, LogEntry proposal) implements LifeEvent {}
 
-  /** The node had what it wrote synced, and has these files on its disk, in order. */
+  /** The node synced its writes. {@code files} lists the files on its disk, in order. */
   record Synced(long nanos, String node, List<String> files) implements LifeEvent {}
 
-  /** The node has a snapshot of its own on its disk, in place of its log up to {@code index}. */
+  /** The node persisted its own snapshot, which replaces its log up to {@code index}. */
   record KeptSnapshot(long nanos, String node, long index) implements LifeEvent {}
 
-  /** The node found that a peer needs a snapshot, and sends the one of {@code index}. */
+  /** The node found that a peer needs a snapshot, and sends the one at {@code index}. */
   record SentSnapshot(long nanos, String node, String peer, long index) implements LifeEvent {}
 
   /**
-   * The node sent a part of its snapshot of {@code index}.
+   * The node sent a chunk of its snapshot at {@code index}.
    *
-   * @param transfer the same for all parts that belong together
-   * @param hash tells apart what one part held when it was sent twice
+   * @param transfer the ID that all chunks of one transfer share
+   * @param hash a hash of the chunk, which reveals whether a retransmission had different contents
    */
   record SentPart(
       long nanos, String node, String peer, long transfer, long index, int part, int hash)
       implements LifeEvent {}
 
-  /** The node told {@code peer} which part of its snapshot it wants next. */
+  /** The node requested the next snapshot chunk from {@code peer}. */
   record WantedPart(long nanos, String node, String peer, long transfer, int part)
       implements LifeEvent {}
 
-  /** The node took another one's snapshot in place of its log and of all that it had applied. */
+  /** The node installed another node's snapshot, replacing its log and its state machine. */
   record TookSnapshot(long nanos, String node, long index, long committed) implements LifeEvent {}
 
-  /** The node got another one's snapshot, and left it, since it had come as far itself. */
+  /** The node ignored another node's snapshot because it had already caught up. */
   record RefusedSnapshot(long nanos, String node, long index, long committed)
       implements LifeEvent {}
 }

@@ -14,14 +14,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One node's copy of the replicated log, with its term and vote: as the node has them in memory,
- * and as far as they are on its disk.
+ * The invariant checker's model of one node's Raft log, term and vote. It tracks both their
+ * in-memory state and how much of them is durable.
  */
 final class LogCopy {
 
   /**
-   * Entries with one hash for each, which stands for all up to it: two logs are compared by one
-   * look, however long they are.
+   * A sequence of log entries with a cumulative hash at each index, so that two logs can be
+   * compared in constant time.
    */
   static final class Entries {
 
@@ -31,19 +31,22 @@ final class LogCopy {
     private Entry[] entries = new Entry[64];
     private int lastIndex;
 
-    /** Those that entries here have brought, in order. */
+    /** The membership configurations that these entries introduce, in order. */
     private final List<Configuration> configurations = new ArrayList<>();
 
     long lastIndex() {
       return lastIndex;
     }
 
-    /** Returns the members that the last entry about them has; {@code first} if there is none. */
+    /** Returns the latest configuration in the log, or {@code first} if there is none. */
     Configuration members(Configuration first) {
       return configurations.isEmpty() ? first : configurations.getLast();
     }
 
-    /** Returns the members that the last entry about them up to {@code index} has. */
+    /**
+     * Returns the latest configuration at or before {@code index}, or {@code first} if there is
+     * none.
+     */
     Configuration membersAt(long index, Configuration first) {
       for (Configuration configuration : configurations.reversed()) {
         if (configuration.index() <= index) {
@@ -58,23 +61,23 @@ final class LogCopy {
       return hashes[(int) index];
     }
 
-    /** Returns the term of the entry at {@code index}; 0 before the first one. */
+    /** Returns the term of the entry at {@code index}, or 0 for index 0. */
     long termAt(long index) {
       return index == 0 ? 0 : entries[(int) index].term();
     }
 
-    /** Returns the entries from {@code first} to {@code last}, as far as they are there. */
+    /** Returns the existing entries from {@code first} to {@code last}, inclusive. */
     List<Entry> range(long first, long last) {
       int end = (int) Math.min(last, lastIndex) + 1;
       return List.of(Arrays.copyOfRange(entries, (int) Math.min(first, end), end));
     }
 
-    /** Tells whether {@code other} has the same entries up to {@code index}. */
+    /** Returns whether {@code other} has the same entries up to {@code index}. */
     boolean agreesWith(Entries other, long index) {
       return index <= lastIndex && index <= other.lastIndex && hash(index) == other.hash(index);
     }
 
-    /** Returns the last index up to {@code most} at which {@code other} has the same entries. */
+    /** Returns the length of the common prefix with {@code other}, limited to {@code most}. */
     long agreement(Entries other, long most) {
       long low = 0;
       long high = Math.min(most, Math.min(lastIndex, other.lastIndex));
@@ -89,20 +92,20 @@ final class LogCopy {
       return low;
     }
 
-    /** Takes what {@code other} has up to {@code index} in place of all that is here. */
+    /** Replaces all entries with those of {@code other} up to {@code index}. */
     private void restart(Entries other, long index) {
       cutAfter((int) agreement(other, index));
       extend(other, index);
     }
 
-    /** Takes over from {@code other} what it has up to {@code index} and is missing here. */
+    /** Appends the entries of {@code other} up to {@code index} that this log lacks. */
     void extend(Entries other, long index) {
       while (lastIndex < index) {
         add(other.hash(lastIndex + 1L), other.entries[lastIndex + 1]);
       }
     }
 
-    /** Puts {@code entry} at its place and removes what followed there. */
+    /** Stores {@code entry} at its index, and truncates all later entries. */
     private void put(Entry entry) {
       cutAfter((int) entry.index() - 1);
       add(hash(hash(lastIndex), entry), entry);
@@ -148,47 +151,55 @@ final class LogCopy {
 
   private long durableIndex;
 
-  /** Up to where the node knows that its log is committed. */
+  /** The node's commit index. */
   private long committedIndex;
 
-  /** Up to where the disk had entries that others have taken the place of since. */
+  /** The durable index just before durable entries were last overwritten. */
   private long replacedIndex;
 
-  /** What the sync under way makes durable. */
+  /** The index up to which the sync in progress makes the log durable. */
   private long syncingIndex;
 
   private boolean writesSnapshot;
 
   /**
-   * The ends that the log on the disk may have after a crash, by their hashes: the one that is
-   * durable, and all that were written since.
+   * The cumulative hashes of the logs that a crash may leave on disk: the durable log, and every
+   * version written since.
    */
   private final List<Long> ends = new ArrayList<>();
 
-  /** The terms and votes that the disk may have then; the node has the last one in memory. */
+  /**
+   * The terms and votes that a crash may leave on disk. The last one is the node's in-memory state.
+   */
   private final List<HardState> states = new ArrayList<>();
 
-  /** How many of these are over when the sync under way is done. */
+  /**
+   * How many elements of {@code ends} and {@code states} become obsolete when the sync in progress
+   * completes.
+   */
   private int endsBeforeSync;
 
   private int statesBeforeSync;
 
-  /** The highest index that the log has had, in this life or before. */
+  /** The highest index that the log has had in this or any earlier incarnation. */
   private long highestIndex;
 
-  /** Where the file ends that was written when {@link #givenUp} was. */
+  /** The last index of the log segment that was being written when {@link #givenUp} was set. */
   private long fileEnds;
 
-  /** What was given up last, and before that; and what is on no disk any more. */
+  /**
+   * The indexes of the last three compactions that rotated the segment, most recent first. Entries
+   * up to {@code forgotten} are no longer on disk.
+   */
   private long givenUp;
 
   private long removed;
   private long forgotten;
 
   /**
-   * Makes the copy of a node that begins with {@code boot}, all of which is on its disk.
+   * Creates the model of a node that starts from {@code boot}, all of which is durable.
    *
-   * @param committed the entries that a snapshot may stand for
+   * @param committed the committed entries, which supply those that a snapshot covers
    */
   LogCopy(BootState boot, Entries committed) {
     states.add((HardState) boot.state());
@@ -204,12 +215,15 @@ final class LogCopy {
     ends.add(entries.hash(lastIndex()));
   }
 
-  /** Takes that the node had {@code before} on the same disk. */
+  /** Carries over state from {@code before}, the previous incarnation's log on the same disk. */
   void follows(LogCopy before) {
     highestIndex = Math.max(highestIndex, before.highestIndex);
   }
 
-  /** Takes what was committed up to {@code index}, with that entry's term, in place of the log. */
+  /**
+   * Replaces the log with the committed entries up to {@code index}, the last of which has {@code
+   * term}.
+   */
   private void restart(long index, long term, Entries committed) {
     entries.restart(committed, index);
     lastTerm = term;
@@ -226,12 +240,15 @@ final class LogCopy {
     return entries.range(index, lastIndex());
   }
 
-  /** Returns the term of the last entry, 0 if there is none. */
+  /** Returns the term of the last entry, or 0 if there is none. */
   long lastTerm() {
     return lastTerm;
   }
 
-  /** Returns the index of the first entry of {@code term}, the last one or a later one. */
+  /**
+   * Returns the index at which {@code term} begins. It must be the term of the last entry or a
+   * later one.
+   */
   long termBegins(long term) {
     return lastTerm == term ? lastTermBegins : lastIndex() + 1;
   }
@@ -244,22 +261,25 @@ final class LogCopy {
     committedIndex = index;
   }
 
-  /** Returns the last index up to which the log, as it is in memory now, is on the disk. */
+  /** Returns the highest index up to which the current in-memory log is durable. */
   long durableIndex() {
     return durableIndex;
   }
 
-  /** Tells whether the disk had another entry at {@code index}, which counts no more. */
+  /**
+   * Returns whether the disk held an entry at {@code index} that has since been overwritten in
+   * memory.
+   */
   boolean hadAnother(long index) {
     return index > durableIndex && index <= replacedIndex;
   }
 
-  /** Tells whether {@code log} up to {@code index} is on the disk. */
+  /** Returns whether this node has durably stored {@code log} up to {@code index}. */
   boolean hasOnDisk(Entries log, long index) {
     return durableIndex >= index && entries.agreesWith(log, index);
   }
 
-  /** Returns the term and vote as they are in memory. */
+  /** Returns the in-memory term and vote. */
   HardState state() {
     return states.getLast();
   }
@@ -269,14 +289,14 @@ final class LogCopy {
   }
 
   /**
-   * Tells whether a crash can have left just {@code found} of this: not less than was durable, and
-   * nothing that had gone.
+   * Returns whether {@code found} is a legal state after a crash: it has everything that was
+   * durable, and nothing that had been durably replaced.
    */
   boolean mayHaveLeft(LogCopy found) {
     return ends.contains(found.entries.hash(found.lastIndex())) && states.contains(found.state());
   }
 
-  /** Tells whether the node is writing a snapshot to its disk, or was when it ended. */
+  /** Returns whether the node is writing a snapshot to disk, or was when it crashed. */
   boolean writesSnapshot() {
     return writesSnapshot;
   }
@@ -286,8 +306,9 @@ final class LogCopy {
   }
 
   /**
-   * Takes that the node has given up its log up to {@code index}. With that it begins a new file,
-   * and removes those that have nothing else; their names are gone for good when it does so again.
+   * Records that the node has compacted its log up to {@code index}. The node then starts a new
+   * segment file, and deletes segments with only compacted entries. Those deletions become durable
+   * at the next such compaction.
    */
   void givesUp(long index) {
     if (index >= fileEnds) {
@@ -298,15 +319,15 @@ final class LogCopy {
     }
   }
 
-  /** Returns the last index that no file has any more. */
+  /** Returns the highest index that is certain to be gone from all log files. */
   long forgotten() {
     return forgotten;
   }
 
   /**
-   * Takes what the node asks its disk to write.
+   * Applies a write that the node has requested.
    *
-   * @param committed the entries that a snapshot may stand for
+   * @param committed the committed entries, which supply those that a snapshot covers
    */
   void write(Effect.Persist persist, Entries committed) {
     if (persist.state() != null) {
@@ -314,7 +335,7 @@ final class LogCopy {
     }
     Snapshot snapshot = persist.snapshot();
     if (snapshot != null) {
-      // Of what is on the disk, only that counts which the snapshot stands for too.
+      // Only the durable entries that match the snapshot remain valid.
       replacedFrom(entries.agreement(committed, snapshot.index()) + 1);
       restart(snapshot.index(), snapshot.term(), committed);
     }
@@ -325,7 +346,10 @@ final class LogCopy {
     highestIndex = Math.max(highestIndex, lastIndex());
   }
 
-  /** A sync under way says nothing about entries that have taken the place of others. */
+  /**
+   * Marks the entries from {@code index} on as not durable. A sync in progress does not cover their
+   * replacements.
+   */
   private void replacedFrom(long index) {
     if (index <= durableIndex) {
       replacedIndex = durableIndex;
@@ -345,14 +369,14 @@ final class LogCopy {
     }
   }
 
-  /** Everything that was to be written until now is on its way to the disk. */
+  /** Records the start of a sync, which covers everything written so far. */
   void syncBegins() {
     syncingIndex = lastIndex();
     endsBeforeSync = ends.size() - 1;
     statesBeforeSync = states.size() - 1;
   }
 
-  /** What was on its way has arrived. */
+  /** Records that the sync in progress has completed. */
   void syncEnds() {
     durableIndex = Math.max(durableIndex, syncingIndex);
     ends.subList(0, endsBeforeSync).clear();

@@ -18,15 +18,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of a log, as a story tells of it.
+ * A summary of a log entry for use in a story, the annotated trace of a run.
  *
- * @param index its place, which Paxos calls a slot
- * @param term the term of the leader that made it; of Paxos, the number that it was first proposed
- *     under
- * @param proposal names what clients asked for; the same in two entries if it was proposed twice.
- *     Null if no client did
- * @param key what it writes to or deletes, or null
- * @param value what it writes, or null
+ * @param index the log index, which Paxos calls a slot
+ * @param term the term of the leader that created it or, in Paxos, the number under which it was
+ *     first proposed
+ * @param proposal the ID of the client's proposal, which two entries share if it was proposed
+ *     twice; null if no client proposed the entry
+ * @param key the key that it writes or deletes, or null
+ * @param value the value that it writes, or null
  */
 public record LogEntry(
     long index,
@@ -35,10 +35,10 @@ public record LogEntry(
     @Nullable String key,
     @Nullable String value) {
 
-  /** Stands for a key in entries that change the members. */
+  /** The pseudo-key of entries that change the membership. */
   public static final String MEMBERS = "members";
 
-  /** Likewise in those that have the store forget its past. */
+  /** The pseudo-key of entries that compact the store's history. */
   public static final String OLDEST_REVISION = "oldest revision";
 
   private static final int MOST_LETTERS = 300;
@@ -60,24 +60,24 @@ public record LogEntry(
         write == null ? null : write.value());
   }
 
-  /** Says what the entry does to the data, if it does anything. */
+  /** Describes the entry's effect on the data, or returns empty if it has none. */
   public Optional<String> effect() {
     return Optional.ofNullable(key).map(name -> new Write(name, value).toString());
   }
 
-  /** Says what a command does. */
+  /** Returns a short description of a command. */
   static String words(byte[] command) {
     Write write = Write.of(command);
     return write == null ? Command.decode(command).getClass().getSimpleName() : write.toString();
   }
 
-  /** Says all that a command asks for, as far as a few lines hold it. */
+  /** Returns the full text of a command, truncated to a few lines. */
   static String inFull(byte[] command) {
     String all = Command.decode(command).toString().replaceAll("\\s+", " ");
     return Ascii.truncate(all, MOST_LETTERS, "…");
   }
 
-  /** Names members, and says who of them has no vote. */
+  /** Returns the members' names, with non-voters marked. */
   static String words(Collection<Configuration.Member> members) {
     return members.stream()
         .map(member ->
@@ -85,7 +85,7 @@ public record LogEntry(
         .collect(joining(", "));
   }
 
-  /** What a command does first to the data: it sets a key, or deletes a key or a lease. */
+  /** A command's first change to the data: setting a key, or deleting a key or a lease. */
   private record Write(String key, @Nullable String value) {
 
     static @Nullable Write of(byte[] command) {

@@ -20,14 +20,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of a Paxos cluster have promised and accepted through all their lives, and what is
- * chosen by that, whichever nodes know of it. The maps are only ever asked for one thing.
+ * A global view of what the nodes of a Paxos cluster have promised and accepted across restarts,
+ * and therefore of which values are chosen, whether or not any node knows it. The unordered maps
+ * are never iterated.
  */
 final class PaxosCluster {
 
   private record Place(long slot, long number) {}
 
-  /** A value, by the term of its first proposer and the client's proposal; null for nothing. */
+  /**
+   * Identifies a value by the number under which it was first proposed and by the client's
+   * proposal, which is null for a no-op.
+   */
   private record Value(long term, @Nullable ProposalId proposal) {
     static Value of(Entry entry) {
       return new Value(
@@ -48,18 +52,23 @@ final class PaxosCluster {
   private final Map<Place, Set<String>> acceptors = new HashMap<>();
   private final Map<Long, Chosen> chosen = new HashMap<>();
 
-  /** The last slot that each number was proposed for. */
+  /** The highest slot proposed under each proposal number. */
   private final Map<Long, Long> lastProposed = new HashMap<>();
 
   private final Map<String, Long> promised = new HashMap<>();
 
-  /** By which message each node has promised each number first; its proposer, by asking. */
+  /**
+   * For each proposal number, the message in which each node first promised it. A proposer's own
+   * prepare request counts as its promise.
+   */
   private final Map<Long, SortedMap<String, NodeEvent>> promisers = new LinkedHashMap<>();
 
-  /** What the last life of each node had on its disk. */
+  /** The last durable state of each node. */
   final Map<String, PaxosPromises.Written> disks = new HashMap<>();
 
-  /** A node has told others, by {@code promise}, that it accepts nothing below {@code number}. */
+  /**
+   * Records that a node has sent {@code promise}, and so must accept nothing below {@code number}.
+   */
   void promised(long number, NodeEvent promise) {
     promised.merge(promise.node(), number, Math::max);
     promisers
@@ -67,7 +76,7 @@ final class PaxosCluster {
         .putIfAbsent(promise.node(), promise);
   }
 
-  /** Returns how these numbers were promised. */
+  /** Returns the recorded promises for the given proposal numbers. */
   List<NodeEvent> promises(long... numbers) {
     return Arrays.stream(numbers)
         .distinct()
@@ -77,7 +86,10 @@ final class PaxosCluster {
         .toList();
   }
 
-  /** {@code node} begins to propose under {@code number}, or goes on with it. */
+  /**
+   * Checks that a majority has promised {@code number}, under which {@code node} is sending accept
+   * requests.
+   */
   void leads(String node, long number, int majority) {
     Set<String> by = promisers.getOrDefault(number, new TreeMap<>()).keySet();
     if (by.size() < majority) {
@@ -86,7 +98,7 @@ final class PaxosCluster {
           "%s proposes under %d, which only %s has promised"
               .formatted(node, number, String.join(" and ", by)),
           About.NOTHING.withNodes(node).withTerms(number),
-          // It may have counted those for another number of its own.
+          // Evidence: it may have counted promises for another of its own numbers.
           promisers.values().stream()
               .filter(ofNumber -> ofNumber.get(node) instanceof PaxosEvent.Asked)
               .flatMap(ofNumber -> ofNumber.values().stream())
@@ -94,7 +106,10 @@ final class PaxosCluster {
     }
   }
 
-  /** {@code node} tells that it accepts what {@code number} proposes. */
+  /**
+   * Checks that {@code node} has not promised a number higher than {@code number}, under which it
+   * is accepting.
+   */
   void accepts(String node, long number) {
     long least = promised.getOrDefault(node, 0L);
     if (number < least) {
@@ -106,7 +121,10 @@ final class PaxosCluster {
     }
   }
 
-  /** {@code node} asks others to accept {@code entry}. */
+  /**
+   * Records that {@code node} proposes {@code entry}. Checks that this neither contradicts a chosen
+   * value nor skips a slot.
+   */
   void proposes(String node, long number, Entry entry) {
     Chosen already = chosen.get(entry.index());
     if (already != null && number > already.number() && !already.value().equals(Value.of(entry))) {
@@ -133,7 +151,10 @@ final class PaxosCluster {
     lastProposed.merge(number, entry.index(), Math::max);
   }
 
-  /** {@code node} has {@code proposal} on its disk as accepted. */
+  /**
+   * Records that {@code node} has durably accepted {@code proposal}, which is chosen once a
+   * majority has.
+   */
   void accepted(String node, Proposal<Entry> proposal, int majority) {
     long slot = proposal.value().index();
     Set<String> all =
@@ -156,12 +177,12 @@ final class PaxosCluster {
     }
   }
 
-  /** Tells whether anything is chosen for {@code slot}. */
+  /** Returns whether a value has been chosen for {@code slot}. */
   boolean isChosen(long slot) {
     return chosen.containsKey(slot);
   }
 
-  /** {@code node} takes {@code entry} for chosen. */
+  /** Checks that {@code entry}, which {@code node} has learned, really is chosen. */
   void learns(String node, Entry entry) {
     Chosen known = chosen.get(entry.index());
     if (known == null || !known.value().equals(Value.of(entry))) {

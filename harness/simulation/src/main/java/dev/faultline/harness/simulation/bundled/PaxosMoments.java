@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the moments of one life of a Paxos node that some bug needs, and that not every run brings
- * about.
+ * Detects coverage points in one incarnation of a Paxos node: situations that some bug requires,
+ * and that not every run produces.
  */
 final class PaxosMoments {
 
-  /** What can be reached. */
+  /** The coverage points. */
   enum Moment {
     PROMISE_WANTED_BY_TWO(
         "two proposers asked a node for promises, the second with a higher number"),
@@ -42,7 +42,7 @@ final class PaxosMoments {
     CHOSEN_TWICE("a client's proposal was chosen twice"),
     SNAPSHOT_TAKEN("a node took a snapshot in place of slots that it had missed");
 
-    /** What it is called where people read of it. */
+    /** The description shown to users. */
     final String text;
 
     Moment(String text) {
@@ -52,13 +52,16 @@ final class PaxosMoments {
 
   private final Consumer<Moment> reached;
 
-  /** The highest number that an earlier life knew. */
+  /** The highest proposal number that an earlier incarnation knew. */
   private final long firstTerm;
 
   private MultiPaxosMessage.@Nullable Prepare latestPrepare;
   private @Nullable NodeId latestProposer;
 
-  /** What acceptors have told of the slots that this node asks about under its latest number. */
+  /**
+   * The accepted proposals, by slot, that acceptors have reported in response to this node's latest
+   * prepare request.
+   */
   private final Map<Long, Proposal<Entry>> found = new HashMap<>();
 
   private long askedNumber;
@@ -68,7 +71,7 @@ final class PaxosMoments {
     this.reached = reached;
   }
 
-  /** Takes what the node is about to be stepped with. */
+  /** Observes the inputs of the node's next step. */
   void takes(List<Input> inputs, ConsensusStatus status) {
     for (Input input : inputs) {
       if (input instanceof Input.Receive(NodeId from, Message message)) {
@@ -77,7 +80,7 @@ final class PaxosMoments {
     }
   }
 
-  /** Takes a step that the node has made. */
+  /** Observes a completed step. */
   void stepped(Step step) {
     changed(step.before(), step.after());
     step.effects().forEach(effect -> done(effect, step.after().commitIndex()));
@@ -154,7 +157,7 @@ final class PaxosMoments {
               accept.entries().stream()
                   .anyMatch(entry ->
                       entry.payload() instanceof Payload.NoOp
-                          && entry.index() > 1 // The first one opens a new cluster's log.
+                          && entry.index() > 1 // The first no-op only opens a new cluster's log.
                           && entry.term() == accept.number()));
       case MultiPaxosMessage.ReadResponse response ->
           tell(Moment.READ_OF_UNFINISHED, response.slot() > commitIndex);

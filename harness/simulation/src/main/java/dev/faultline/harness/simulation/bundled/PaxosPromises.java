@@ -17,12 +17,12 @@ import dev.faultline.raft.paxos.PaxosRules.Proposal;
 import java.util.List;
 
 /**
- * Holds what a life of a Paxos node does against the properties that Lamport's paper proves, with
- * an eye that sees all disks.
+ * Checks one incarnation of a Paxos node against the safety properties in Lamport's "Paxos Made
+ * Simple", using a global view of all nodes' disks.
  */
 final class PaxosPromises extends WatchedLife {
 
-  /** What a node has on its disk: its state, and how far its log goes. */
+  /** A node's persistent state: its acceptor state and the last slot of its log. */
   record Written(PaxosState state, long lastSlot) {}
 
   private final int majority;
@@ -76,7 +76,10 @@ final class PaxosPromises extends WatchedLife {
     return has(proposal.value().index(), proposal.number());
   }
 
-  /** Tells whether the disk vouches for what was accepted in a slot under a number or later. */
+  /**
+   * Returns whether the durable state has {@code slot} as learned, or as accepted under {@code
+   * number} or a higher one.
+   */
   private boolean has(long slot, long number) {
     if (slot <= durable.lastSlot()) {
       return true;
@@ -137,7 +140,7 @@ final class PaxosPromises extends WatchedLife {
             new PaxosEvent.Asked(machine.worldNanos(), node, prepare.number(), prepare.firstSlot());
         machine.tell(() -> asks);
         proposes(prepare.number());
-        promises(prepare.number(), asks); // It has promised the number to itself.
+        promises(prepare.number(), asks); // A prepare request is also a promise by its sender.
       }
       case MultiPaxosMessage.Promise promise -> {
         PaxosEvent.Promised promises =
@@ -193,7 +196,7 @@ final class PaxosPromises extends WatchedLife {
     }
     cluster.accepts(node, answer.number());
     for (long slot : answer.slots()) {
-      // Where something is chosen for good, an acceptance adds nothing that could be forgotten.
+      // Once a value is chosen, a further acceptance need not be durable.
       if (!cluster.isChosen(slot) && !has(slot, answer.number())) {
         throw new BrokenPromiseException(
             ServerPromise.STABLE_STORAGE,
@@ -213,7 +216,7 @@ final class PaxosPromises extends WatchedLife {
     return lastTerm;
   }
 
-  /** Each node has numbers of its own. */
+  /** Returns false, because each node has its own set of proposal numbers. */
   @Override
   boolean takesNextTerm() {
     return false;

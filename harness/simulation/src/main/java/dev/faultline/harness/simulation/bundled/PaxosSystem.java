@@ -2,10 +2,10 @@ package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.raft.server.ServerProtocol;
 
-/** The bundled server with Multi-Paxos in place of Raft; all the rest of it is the same. */
+/** The bundled server with Multi-Paxos instead of Raft. Everything else is the same. */
 public final class PaxosSystem extends BundledSystem {
 
-  /** Makes it. */
+  /** Creates the system without TLS. */
   public PaxosSystem() {
     super(ServerProtocol.PAXOS, null);
   }

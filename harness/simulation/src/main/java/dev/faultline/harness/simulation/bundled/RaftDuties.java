@@ -16,47 +16,62 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * What one life of a Raft node must do as a leader, and not only may. A node that keeps still
- * breaks none of the paper's safety rules, and clients seldom notice while others serve them.
+ * Liveness checks for one incarnation of a Raft node while it is leader. A leader that does nothing
+ * violates none of the paper's safety invariants, and clients rarely notice while other nodes serve
+ * them.
  *
- * <p>A leader is looked at once in each election timeout of its own clock. What it could do at one
- * look it must have done by the next, so that no write under way and no queue counts against it. A
- * node that was paused in between, or whose clock has leapt, has until one more timeout is over.
+ * <p>A leader is checked once per election timeout on its own clock. Whatever it could do at one
+ * check, it must have done by the next, so writes in progress and queues do not count against it.
+ * If the node was paused or its clock jumped, the next check is postponed by a full timeout.
  */
 final class RaftDuties {
 
   /**
-   * A leader takes a step with each heartbeat, and five at least go into an election timeout. If
-   * more than this share of one has passed, it was paused, or its clock has leapt.
+   * A gap between steps longer than the election timeout divided by this means that the leader was
+   * paused or its clock jumped. A leader steps at each heartbeat, and there are at least five per
+   * election timeout.
    */
   private static final int GAP_SHARE = 4;
 
-  /** How many election timeouts may pass without an answer; a sound leader waits for one. */
+  /**
+   * The number of election timeouts for which a leader may go without hearing from a majority. A
+   * correct leader steps down after one.
+   */
   private static final int UNHEARD = 2;
 
   /**
-   * For how many looks a follower that answers may learn nothing; mostly it does with each answer.
+   * The number of checks for which a responsive follower may make no progress. Normally it
+   * progresses with each response.
    */
   private static final int LOOKS_WITHOUT_NEWS = 20;
 
-  /** For how many looks a leader may leave a proposal alone; to hand over takes it one at most. */
+  /**
+   * The number of checks for which a leader may ignore a pending proposal. A leadership transfer
+   * lasts at most one.
+   */
   private static final int IDLE_LOOKS = 2;
 
-  /** What has passed between a leader and one member, in the leader's term. */
+  /** The state of the exchange between the leader and one member in the current term. */
   private static final class Follower {
-    /** A node that was removed and has come back is another member. */
+    /**
+     * The log index at which it was added. A node that was removed and re-added is a different
+     * member.
+     */
     final long since;
 
-    /** When it was heard last; long ago if it never was. */
+    /** The time of its last response, or the distant past if there was none. */
     long heardNanos = Long.MIN_VALUE / 2;
 
     long matchIndex;
 
-    /** Whether the leader has spoken to it since the last look, if there was one. */
+    /**
+     * Whether the leader has sent it a message since the last check. True before the first check.
+     */
     boolean told = true;
 
     /**
-     * How much of the leader's log it had at the last look, and how much the leader had committed.
+     * The length of its common log prefix with the leader at the last check and, below, the
+     * leader's commit index at that time.
      */
     long entries = -1;
 
@@ -72,22 +87,28 @@ final class RaftDuties {
   private final long timeoutNanos;
   private final ClusterLogs cluster;
   private final ReadWitnesses reads;
-  private final Map<NodeId, Follower> followers = new HashMap<>(); // Only ever asked for one.
+  private final Map<NodeId, Follower> followers = new HashMap<>(); // Never iterated.
 
   private long term;
 
-  /** Until when enough followers were heard, as far as that was worked out. */
+  /** The deadline, as last computed, by which the leader must hear from a majority again. */
   private long heardUntilNanos;
 
   private long steppedNanos;
   private long lookNanos;
 
-  /** For how many looks it has had a proposal and nothing else to do, and how long its log was. */
+  /**
+   * The number of consecutive checks at which the leader was idle despite a pending proposal and,
+   * below, its last log index at the last check.
+   */
   private int idleLooks;
 
   private long lastIndex;
 
-  /** What the leader could commit at the last look, by the members of this entry. */
+  /**
+   * The index that the leader could commit at the last check and, below, the index of the
+   * configuration at that time.
+   */
   private long committableIndex;
 
   private long membersIndex;
@@ -99,12 +120,12 @@ final class RaftDuties {
     this.cluster = cluster;
   }
 
-  /** Returns the term that the node leads, or led last. */
+  /** Returns the term in which the node is, or last was, leader. */
   long ledTerm() {
     return term;
   }
 
-  /** Takes that the node sends {@code to} what only a leader sends. */
+  /** Records that the leader has sent an append request to {@code to}. */
   void tells(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
@@ -112,7 +133,10 @@ final class RaftDuties {
     }
   }
 
-  /** Takes that the node sends {@code to} a part of a snapshot, which stands for entries. */
+  /**
+   * Records that the leader has sent a snapshot chunk to {@code to}, which counts as replication
+   * progress.
+   */
   void tellsSnapshot(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
@@ -121,17 +145,18 @@ final class RaftDuties {
   }
 
   /**
-   * Takes a step after which the node leads.
+   * Checks a step after which the node is leader.
    *
-   * @param log what the node has in its log now
-   * @param members those that the step began with
+   * @param log the node's log after the step
+   * @param members the configuration at the start of the step
    */
   void leads(Step step, LogCopy log, Configuration members) {
     long nowNanos = step.nowNanos();
     if (step.after().term() != term) {
       term = step.after().term();
       followers.clear();
-      heardUntilNanos = nowNanos + UNHEARD * timeoutNanos; // Its first moment counts as one.
+      // Being elected counts as hearing from a majority.
+      heardUntilNanos = nowNanos + UNHEARD * timeoutNanos;
       committableIndex = 0;
       idleLooks = 0;
       lookNanos = nowNanos + timeoutNanos;
@@ -175,7 +200,10 @@ final class RaftDuties {
     return known;
   }
 
-  /** A leader that no majority answers must not keep clients waiting (thesis, section 6.2). */
+  /**
+   * Checks that a leader steps down when no majority responds, so that clients are not kept waiting
+   * (Raft thesis, section 6.2).
+   */
   private void makesWay(long nowNanos, Configuration members) {
     long heardNanos = ofMajority(members, nowNanos, follower -> follower.heardNanos);
     heardUntilNanos = Math.max(heardUntilNanos, heardNanos + UNHEARD * timeoutNanos);
@@ -189,7 +217,10 @@ final class RaftDuties {
     }
   }
 
-  /** A leader commits an entry of its term that a majority has told it to have (section 5.3). */
+  /**
+   * Checks that the leader commits an entry of its term once a majority has acknowledged it (Raft
+   * paper, section 5.3).
+   */
   private void commits(ConsensusStatus now, LogCopy log, Configuration members) {
     if (now.commitIndex() < committableIndex && membersIndex == members.index()) {
       throw new BrokenPromiseException(
@@ -214,7 +245,10 @@ final class RaftDuties {
     membersIndex = members.index();
   }
 
-  /** A client that has asked the leader itself waits for nothing but the leader. */
+  /**
+   * Checks that an otherwise idle leader appends its own clients' proposals, which depend on no
+   * other node.
+   */
   private void takesProposals(ConsensusStatus now) {
     boolean isIdle =
         now.pendingProposals() > 0
@@ -243,7 +277,10 @@ final class RaftDuties {
     }
   }
 
-  /** Returns the value that a majority has reached, the leader with its {@code own}. */
+  /**
+   * Returns the highest value that a majority of voters has reached, using {@code own} for the
+   * leader.
+   */
   private long ofMajority(Configuration members, long own, ToLongFunction<Follower> value) {
     long[] values =
         members.voters().stream()
@@ -254,7 +291,10 @@ final class RaftDuties {
     return values[values.length - members.quorum()];
   }
 
-  /** A leader tries until each member has all entries (section 5.3), also one that has no vote. */
+  /**
+   * Checks that the leader keeps replicating to a member, even a non-voter, until it has all
+   * entries (Raft paper, section 5.3).
+   */
   private void speaksTo(NodeId name, Follower follower, Step step, LogCopy log) {
     if (!follower.told) {
       throw new BrokenPromiseException(
@@ -266,7 +306,7 @@ final class RaftDuties {
     follower.told = false;
     LogCopy copy = cluster.logOf(name);
     if (copy == null) {
-      return; // It was added before it is started.
+      return; // It has been added but not yet started.
     }
     long entries = copy.entries.agreement(log.entries, Long.MAX_VALUE);
     boolean lacksEntries = entries == follower.entries && entries < step.after().commitIndex();

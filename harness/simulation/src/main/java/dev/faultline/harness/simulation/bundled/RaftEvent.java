@@ -5,23 +5,26 @@ import dev.faultline.raft.core.RaftMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something that a simulated node does because it speaks Raft. */
+/** A trace event of the Raft protocol on a simulated node. */
 public sealed interface RaftEvent extends NodeEvent {
 
   /**
-   * The last place in a log, by which votes are given.
+   * The position of the last entry in a log, which voters compare.
    *
    * @param term the term of the last entry
-   * @param index its index
+   * @param index the index of the last entry
    */
   record LogEnd(long term, long index) implements Comparable<LogEnd> {
 
-    /** Returns what a candidate says that its log ends with. */
+    /** Returns the last log position that a candidate reports in its vote request. */
     static LogEnd of(RaftMessage.VoteRequest candidate) {
       return new LogEnd(candidate.lastLogTerm(), candidate.lastLogIndex());
     }
 
-    /** Compares as section 5.4.1 of Raft's paper does: the larger one is more up to date. */
+    /**
+     * Compares as in section 5.4.1 of the Raft paper: the greater position is the more up-to-date
+     * one.
+     */
     @Override
     public int compareTo(LogEnd other) {
       return term == other.term ? Long.compare(index, other.index) : Long.compare(term, other.term);
@@ -34,63 +37,64 @@ public sealed interface RaftEvent extends NodeEvent {
   }
 
   /**
-   * The node told a candidate, or itself, that it votes for it.
+   * The node voted for a candidate, which may be itself.
    *
-   * @param own the end of its log when it decided so
-   * @param candidates the end of the candidate's log, when it asked
+   * @param own the end of its log when it decided
+   * @param candidates the end of the candidate's log when it requested the vote
    */
   record Voted(long nanos, String node, long term, String candidate, LogEnd own, LogEnd candidates)
       implements RaftEvent {}
 
-  /** The node told a candidate that it would vote for it in {@code term}. */
+  /** The node granted a candidate its pre-vote for {@code term}. */
   record PreVoted(long nanos, String node, long term, String candidate) implements RaftEvent {}
 
-  /** The node began to lead a term, by the votes of {@code voters}. */
+  /** The node became leader of a term with the votes of {@code voters}. */
   record Led(long nanos, String node, long term, List<String> voters) implements RaftEvent {}
 
-  /** The node put an entry into its log. */
+  /** The node appended an entry to its log. */
   record Appended(long nanos, String node, LogEntry entry) implements RaftEvent {}
 
   /**
-   * The node threw the end of its log away, to take other entries in place of those.
+   * The node truncated its log to replace conflicting entries.
    *
-   * @param leader the leader that it follows; null if it knows none
+   * @param leader the leader that it follows, or null if it knows none
    */
   record Cut(long nanos, String node, List<LogEntry> lost, @Nullable String leader)
       implements RaftEvent {}
 
   /**
-   * The node, as a leader, committed entries.
+   * The node committed entries as leader.
    *
-   * @param holders the nodes that have them on their disks
+   * @param holders the nodes that have stored them durably
    */
   record Committed(long nanos, String node, List<LogEntry> entries, List<String> holders)
       implements RaftEvent {}
 
   /**
-   * The node's log has come to name other members.
+   * The latest membership configuration in the node's log changed.
    *
-   * @param index the entry that has brought them; 0 for those that the cluster began with
-   * @param members their names, and who of them has no vote
+   * @param index the entry that introduced it, or 0 for the initial configuration
+   * @param members the members' names, with non-voters marked
    */
   record HasMembers(long nanos, String node, long index, String members) implements RaftEvent {}
 
-  /** The node, as a leader, was asked to remove itself. */
+  /** The node, as leader, received a request to remove itself. */
   record AskedToLeave(long nanos, String node) implements RaftEvent {}
 
-  /** The node asked {@code leader} up to where it has to apply before it answers a read. */
+  /** The node asked {@code leader} for a read index. */
   record AskedRead(long nanos, String node, String leader, long token) implements RaftEvent {}
 
-  /** The node told a client that a command is done which it has not applied. */
+  /** The node acknowledged a command to a client before applying it. */
   record AnsweredEarly(long nanos, String node, LogEntry entry) implements RaftEvent {}
 
   /**
-   * The node, as a leader, let another one answer a read.
+   * The node, as leader, sent a read index that allows another node to serve a read.
    *
-   * @param reader the other one
-   * @param token the number that the other one has for the read
-   * @param index up to where that has to have applied the log first
-   * @param confirmed whether a majority has followed it in a round that began after it was asked
+   * @param reader the node that serves the read
+   * @param token the reader's ID for the read
+   * @param index the index up to which the reader must apply the log first
+   * @param confirmed whether a majority has acknowledged a heartbeat round that began after the
+   *     request
    */
   record AllowedRead(
       long nanos, String node, String reader, long token, long index, boolean confirmed)

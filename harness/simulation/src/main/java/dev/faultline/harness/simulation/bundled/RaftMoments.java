@@ -22,12 +22,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Counts the moments of one life of a Raft node that some bug needs, and that not every run brings
- * about. What the node's log was like before a step it asks the node's {@link LogCopy}.
+ * Detects coverage points in one incarnation of a Raft node: situations that some bug requires, and
+ * that not every run produces. The node's {@link LogCopy} supplies the state of its log before each
+ * step.
  */
 final class RaftMoments {
 
-  /** What can be reached. */
+  /** The coverage points. */
   enum Moment {
     VOTE_WANTED_TWICE("two candidates of one term asked a node for its vote"),
     VOTE_WANTED_AFTER_RESTART("a node was asked for its vote in the term that it came back with"),
@@ -55,7 +56,7 @@ final class RaftMoments {
     SNAPSHOT_LATE("a snapshot came when its follower had caught up"),
     OVERWRITTEN_AFTER_SNAPSHOT("entries that followed a snapshot were overwritten");
 
-    /** What it is called where people read of it. */
+    /** The description shown to users. */
     final String text;
 
     Moment(String text) {
@@ -68,24 +69,24 @@ final class RaftMoments {
   private final boolean cameBack;
   private final long firstTerm;
 
-  /** The requests for votes that were heard last, by the candidate. */
+  /** The latest vote request from each candidate. */
   private final Map<NodeId, RaftMessage.VoteRequest> candidates = new HashMap<>();
 
-  /** The leaders that this node's proposals were sent to last, by the proposal's sequence. */
+  /** The leader to which each of this node's proposals was last forwarded, by sequence number. */
   private final TreeMap<Long, NodeId> askedLeaders = new TreeMap<>();
 
   private long readsUnderWay;
 
-  /** The index of the first entry of the term that this node leads or led last. */
+  /** The index of the first entry of the term in which this node is, or last was, leader. */
   private long termBegins;
 
   private boolean hasSnapshot;
 
   /**
-   * Begins with a life.
+   * Starts observing a new incarnation.
    *
-   * @param log the node's log, always as it was before a step
-   * @param before the log of the life before
+   * @param log the node's log, which must reflect the state before each observed step
+   * @param before the previous incarnation's log
    */
   RaftMoments(BootState boot, LogCopy log, LogCopy before, Consumer<Moment> reached) {
     this.reached = reached;
@@ -104,7 +105,7 @@ final class RaftMoments {
     }
   }
 
-  /** Takes what the node is about to be stepped with. */
+  /** Observes the inputs of the node's next step. */
   void takes(List<Input> inputs, ConsensusStatus status) {
     for (Input input : inputs) {
       switch (input) {
@@ -161,7 +162,7 @@ final class RaftMoments {
         status.role() == Role.LEADER && status.commitIndex() < termBegins);
   }
 
-  /** Takes a step that the node has made, of which its log does not know yet. */
+  /** Observes a completed step that has not yet been applied to the log model. */
   void stepped(Step step) {
     changed(step.before(), step.after());
     for (Effect effect : step.effects()) {
@@ -169,7 +170,7 @@ final class RaftMoments {
     }
   }
 
-  /** Compares how the node stands with how it stood. */
+  /** Detects role changes by comparing the status before and after a step. */
   private void changed(ConsensusStatus before, ConsensusStatus after) {
     boolean sameTerm = after.term() == before.term();
     if (before.role() == Role.CANDIDATE && sameTerm) {
@@ -206,7 +207,7 @@ final class RaftMoments {
     }
   }
 
-  /** A leader gives new members their vote by itself: no client proposes that. */
+  /** Returns whether the leader itself proposed the entry, as it does to promote a new member. */
   private static boolean isLeadersOwn(Entry entry) {
     return entry.payload() instanceof Payload.Command(var id, var unused) && id.sequence() == 0;
   }

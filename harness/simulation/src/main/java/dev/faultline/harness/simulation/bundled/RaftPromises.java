@@ -30,15 +30,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what a life of a Raft node does against Raft's promises, as the paper names them. The
- * node's log, term and vote are kept in a {@link LogCopy}, and what the cluster has in common in
- * {@link ClusterLogs} and {@link Ballots}: all lives, moments and stories ask these.
+ * Checks one incarnation of a Raft node against the safety invariants of the Raft paper. A {@link
+ * LogCopy} models the node's log, term and vote, and {@link ClusterLogs} and {@link Ballots} hold
+ * the cluster-wide state. Invariant checks, coverage points and traces all use these models.
  */
 final class RaftPromises extends WatchedLife {
 
   private final Configuration firstMembers;
 
-  /** The members that this life knows of before its log names any. */
+  /** The configuration that this incarnation knows before its log contains one. */
   private Configuration toldMembers;
 
   private final ClusterLogs cluster;
@@ -51,15 +51,15 @@ final class RaftPromises extends WatchedLife {
   private final RaftDuties duties;
   private final FollowerDuties asFollower;
 
-  /** The term that this life has told others to lead. */
+  /** The last term in which this incarnation sent append requests as leader. */
   private long toldTerm;
 
-  /** The end of the log when the node made up its mind about its last vote. */
+  /** The end of the log when the node decided on its last vote. */
   private LogEnd votedWith = new LogEnd(0, 0);
 
   private boolean sendsSnapshot;
 
-  /** The entry whose members stories have heard of last. */
+  /** The index of the configuration that was last reported as a trace event. */
   private long toldMembersIndex = -1;
 
   RaftPromises(SimulatedMachine machine, Duration electionTimeout) {
@@ -96,7 +96,7 @@ final class RaftPromises extends WatchedLife {
     return log.lastTerm();
   }
 
-  /** What the node finds on its disk is at least what was there before. */
+  /** Checks that the recovered state includes everything that was durable before the restart. */
   @Override
   void begins(BootState boot) {
     toldMembers = boot.isNewcomer() ? Configuration.UNKNOWN : firstMembers;
@@ -149,7 +149,7 @@ final class RaftPromises extends WatchedLife {
     return cluster.committed(node, snapshot == null ? 0 : snapshot.index());
   }
 
-  /** Tells whether a vote, and the term it was given in, are not forgotten. */
+  /** Returns whether {@code now} preserves the vote in {@code given}, or has a later term. */
   private static boolean stands(HardState given, HardState now) {
     return now.term() > given.term()
         || (now.term() == given.term()
@@ -170,8 +170,9 @@ final class RaftPromises extends WatchedLife {
   }
 
   /**
-   * What a leader's step commits it commits by the members that it began with; it may bring others
-   * then. A follower has taken new ones before.
+   * Updates the model with a step and checks it. A leader's commits are checked against the
+   * configuration at the start of the step, which the step may change. A follower's are checked
+   * against the new one, which it adopts first.
    */
   @Override
   void stepped(Step step) {
@@ -239,7 +240,10 @@ final class RaftPromises extends WatchedLife {
     }
   }
 
-  /** Clients notice a read without witnesses themselves, if anything has changed meanwhile. */
+  /**
+   * Checks that a confirmed read includes all earlier commits. Clients detect an unconfirmed read
+   * themselves if it is stale.
+   */
   private void isCurrent(ReadWitnesses.Served read, long index) {
     if (read.confirmed() && index < read.committedIndex()) {
       throw new BrokenPromiseException(
@@ -251,7 +255,10 @@ final class RaftPromises extends WatchedLife {
     }
   }
 
-  /** The members that a node tells of are those of the last entry that it has applied. */
+  /**
+   * Checks that the membership that a node reports matches the last configuration that it has
+   * applied.
+   */
   private void knows(ConsensusStatus status, boolean areNews) {
     Configuration members = log.entries.membersAt(status.appliedIndex(), toldMembers);
     if (status.members().index() != members.index()
@@ -305,7 +312,10 @@ final class RaftPromises extends WatchedLife {
     }
   }
 
-  /** A snapshot that no other node wants is for the node's own disk. */
+  /**
+   * Checks the term and membership of a new snapshot. Unless it is for a peer, the snapshot is
+   * being written to the node's own disk.
+   */
   @Override
   void made(Snapshot snapshot) {
     if (!sendsSnapshot) {
@@ -334,8 +344,9 @@ final class RaftPromises extends WatchedLife {
   }
 
   /**
-   * Takes what is committed now: by the node itself if it led (it may have handed over since), or
-   * if it is the first to know, as a follower that makes a majority with the leader is.
+   * Checks an advance of the commit index. The node counts as the committer if it was leader, even
+   * if it has since stepped down. It also does if it is the first to know, like a follower that
+   * forms a majority with the leader.
    */
   private void commits(ConsensusStatus status, boolean led, Configuration members) {
     long before = log.committedIndex();
@@ -441,7 +452,8 @@ final class RaftPromises extends WatchedLife {
       case RaftMessage.AppendRequest request -> {
         reads.leads(request, log.lastIndex());
         duties.tells(to);
-        if (request.term() != toldTerm) { // Once is enough, and these are most of all messages.
+        // Once per term is enough, and these are the most common messages.
+        if (request.term() != toldTerm) {
           toldTerm = request.term();
           machine.hold(ServerPromise.ELECTION_SAFETY, new Numbered("term", toldTerm), node);
         }

@@ -5,7 +5,7 @@ import dev.faultline.raft.server.ServerProtocol;
 /** The bundled server with Raft. */
 public final class RaftSystem extends BundledSystem {
 
-  /** Makes it. */
+  /** Creates the system without TLS. */
   public RaftSystem() {
     super(ServerProtocol.RAFT, null);
   }

@@ -14,51 +14,57 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows whether a Raft node may answer a read: whether a majority has followed it, or a leader has
- * told it a read index, since the client asked (thesis, section 6.4). Knows also whether a leader
- * must answer by now.
+ * Tracks the ReadIndex protocol for one Raft node (Raft thesis, section 6.4). A node may serve a
+ * read only if, since the client's request, a majority has confirmed its leadership or a leader has
+ * sent it a read index. This class also detects reads that a leader should have answered by now.
  */
 final class ReadWitnesses {
 
   /**
-   * How the node stood when a client asked it.
+   * The node's state when a client requested a read.
    *
-   * @param term the last term that it had led
-   * @param round the last round of heartbeats that it had begun there
-   * @param leaderAnswers how often a leader had told it a read index
-   * @param committedIndex what any node had committed by then
+   * @param term the last term in which it had been leader
+   * @param round the last heartbeat round that it had started in that term
+   * @param leaderAnswers the number of read index responses that it had received
+   * @param committedIndex the highest index that any node had committed
    */
   private record Asked(long term, long round, long leaderAnswers, long committedIndex) {}
 
-  /** A read that is answered, and what it has to see if it has witnesses. */
+  /**
+   * A served read: whether leadership was confirmed for it, and the commit index that it must
+   * reflect if so.
+   */
   record Served(boolean confirmed, long committedIndex) {}
 
-  /** What a leader is asked, by a client of its own or by a follower. */
+  /** A read request to the leader, from one of its clients or from a follower. */
   private record Question(NodeId from, long token) {}
 
   private final NodeId self;
-  private final Map<Long, Asked> reads = new HashMap<>(); // Only ever asked for one.
+  private final Map<Long, Asked> reads = new HashMap<>(); // Never iterated.
 
-  /** The last round that each follower has answered in this term. */
+  /** The last heartbeat round that each follower has acknowledged in this term. */
   private final Map<NodeId, Long> followed = new HashMap<>();
 
   private long term;
   private long round;
   private long leaderAnswers;
 
-  /** What this leader has yet to answer, with the last round that it had begun before. */
+  /**
+   * The requests that this leader has not answered, each with the last round started before it
+   * arrived.
+   */
   private final SequencedMap<Question, Long> open = new LinkedHashMap<>();
 
-  /** What it has to have answered once a majority has followed it in a round, and why not yet. */
+  /** The requests that must be answered once a majority has acknowledged {@code dueRound}. */
   private final Set<Question> due = new LinkedHashSet<>();
 
-  /** The last one that waited on when a later one was answered that waited for the same round. */
+  /** The last request that was left waiting when a later one for the same round was answered. */
   private @Nullable Question passedOver;
 
   private long dueRound;
   private long dueMembers;
 
-  /** How long the log was when that round began; 0 before. */
+  /** The last log index when {@code dueRound} began, or 0 until then. */
   private long dueIndex;
 
   ReadWitnesses(NodeId self) {
@@ -66,9 +72,9 @@ final class ReadWitnesses {
   }
 
   /**
-   * Takes a request that the node sends as a leader.
+   * Records an append request that the node sends as leader.
    *
-   * @param lastIndex how long its log is
+   * @param lastIndex the node's last log index
    */
   void leads(RaftMessage.AppendRequest request, long lastIndex) {
     if (request.term() != term) {
@@ -85,10 +91,10 @@ final class ReadWitnesses {
   }
 
   /**
-   * Takes what comes to the node.
+   * Records an input to the node.
    *
-   * @param leads whether it leads before and after
-   * @param committedIndex what any node has committed by now
+   * @param leads whether the node is leader both before and after the step
+   * @param committedIndex the highest index that any node has committed
    */
   void takes(Input input, boolean leads, long committedIndex) {
     switch (input) {
@@ -109,7 +115,7 @@ final class ReadWitnesses {
     }
   }
 
-  /** Takes that the read {@code token} is answered now. */
+  /** Records that the read {@code token} is being served, and returns whether it was confirmed. */
   Served serve(long token, Configuration members) {
     answers(self, token);
     Asked asked = reads.remove(token);
@@ -118,14 +124,14 @@ final class ReadWitnesses {
     }
     boolean confirmed =
         leaderAnswers > asked.leaderAnswers()
-            // All of a later term came after.
+            // Every round of a later term began after the request.
             || isFollowed(asked.term() == term ? asked.round() + 1 : 0, members);
     return new Served(confirmed, asked.committedIndex());
   }
 
   /**
-   * Takes that the node answers a follower, or gives up a read of its own. The network may bring
-   * the same question once more.
+   * Records that the node has answered or dropped a read request. The network may deliver a
+   * duplicate of the request later.
    */
   void answers(NodeId to, long token) {
     Question answered = new Question(to, token);
@@ -137,8 +143,8 @@ final class ReadWitnesses {
   }
 
   /**
-   * Tells whether a majority has followed it in a round that began after {@code from} asked, or the
-   * two are a majority by themselves.
+   * Returns whether a majority has acknowledged a round that began after the request, or the leader
+   * and {@code from} form a majority by themselves.
    */
   boolean isConfirmed(NodeId from, long token, Configuration members) {
     Long since = open.get(new Question(from, token));
@@ -147,7 +153,10 @@ final class ReadWitnesses {
         || (members.quorum() <= 2 && members.voters().contains(from));
   }
 
-  /** Tells whether a majority, with this node, has answered a round from {@code least} on. */
+  /**
+   * Returns whether a majority, including this node, has acknowledged round {@code least} or a
+   * later one.
+   */
   private boolean isFollowed(long least, Configuration members) {
     long followers =
         followed.entrySet().stream()
@@ -157,10 +166,12 @@ final class ReadWitnesses {
   }
 
   /**
-   * Looks at a leader. Tells of reads that it has not answered though it could: those that it knew
-   * at the last look, if a majority has followed it in a round that has begun since.
+   * Runs the periodic liveness check on a leader. Returns a description if a read that was pending
+   * at the last check is still unanswered, although a majority has acknowledged a round that began
+   * since then.
    *
-   * @param maySettle whether it has committed an entry of its term, without which it knows no index
+   * @param maySettle whether the leader has committed an entry in its term, without which it has no
+   *     read index
    */
   Optional<String> unanswered(Configuration members, boolean maySettle, long appliedIndex) {
     boolean isSilent =

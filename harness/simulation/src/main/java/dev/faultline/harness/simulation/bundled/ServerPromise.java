@@ -3,8 +3,9 @@ package dev.faultline.harness.simulation.bundled;
 import dev.faultline.harness.system.Promise;
 
 /**
- * What the nodes of the bundled server are held to by a judge who sees all disks and messages. The
- * constants' names are stored with findings, so they stay.
+ * The invariants and liveness properties of the bundled server, which are checked with a global
+ * view of all disks and messages. The constants' names are stored in findings, so they must not
+ * change.
  */
 public enum ServerPromise implements Promise {
   // Raft: elections.
@@ -63,7 +64,7 @@ public enum ServerPromise implements Promise {
   SAME_SNAPSHOT("a snapshot holds what its entries have led to (Raft, section 7)"),
   REGULAR_SNAPSHOTS("a node makes a snapshot when its log has grown (Raft, section 7)"),
 
-  // What is applied, under any protocol.
+  // The state machine, under any protocol.
   STATE_MACHINE_SAFETY(
       "all nodes apply the same entry at an index (state machine safety; Raft, figure 3)"),
   SAME_CONTENTS(

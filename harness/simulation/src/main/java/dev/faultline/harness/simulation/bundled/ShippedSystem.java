@@ -7,12 +7,13 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bundled server as it is shipped, also in a simulation: with its own threads, connections and
- * files. {@link RaftSystem} is its core alone there, which is faster and tells what it does.
+ * The bundled server, simulated as an unmodified Java server with its own threads, connections and
+ * files. In contrast, {@link RaftSystem} simulates only its core, which is faster and reports
+ * internal events.
  */
 public final class ShippedSystem extends BundledServer {
 
-  /** Makes it. */
+  /** Creates the system without TLS. */
   public ShippedSystem() {
     this(null);
   }

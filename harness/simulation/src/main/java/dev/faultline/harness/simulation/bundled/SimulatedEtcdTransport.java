@@ -36,8 +36,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls of etcd's API to a node of this JVM: the same messages as over gRPC, handed over as
- * objects.
+ * An etcd transport to an in-process simulated node. It uses the same messages as gRPC, but passes
+ * them as objects.
  */
 final class SimulatedEtcdTransport implements EtcdTransport {
 
@@ -96,14 +96,17 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     };
   }
 
-  /** Makes a call whose answer waits for no other client. */
+  /** Makes a call whose response does not wait for other clients. */
   static CompletionStage<Message> ask(
       SimulatedConnection connection, Message request, Duration timeout) {
     return connection.call(
         node -> answer(etcd(node), request).thenApply(Message.class::cast), timeout);
   }
 
-  /** Makes a call that the node may let wait, and tells it when the client waits no more. */
+  /**
+   * Makes a call that may block on the node, such as acquiring a lock. Cancels it on the node if
+   * the client times out.
+   */
   private <A> CompletionStage<A> await(Function<EtcdService, CompletableFuture<A>> request) {
     var waiting = new Waiting<>(request);
     return connection
@@ -131,7 +134,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     };
   }
 
-  /** A call that waits in one life of a node, and in no later one. */
+  /** A blocking call, which belongs to the incarnation of the node that received it. */
   private static final class Waiting<A> {
 
     private final Function<EtcdService, CompletableFuture<A>> request;

@@ -35,23 +35,26 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The bundled server in a simulation: everything of it but threads, sockets and gRPC. */
+/**
+ * Assembles the bundled server for in-process simulation, with everything except threads, sockets
+ * and gRPC.
+ */
 final class SimulatedServer {
 
   /**
-   * When a node cuts its log unless a scenario says otherwise. Minutes in a simulation have the
-   * entries of seconds elsewhere, and nodes that begin anew every few seconds: small logs and a
-   * short past keep each event of a long run as cheap as those of a short one.
+   * The default log compaction settings, which a scenario can override. Simulated minutes produce
+   * as many entries as real seconds, and nodes restart every few seconds. Short logs and a short
+   * history keep each event of a long run as cheap as in a short run.
    */
   private static final SnapshotConfig SNAPSHOTS =
       new SnapshotConfig(300, 100, SnapshotConfig.ANY_SIZE);
 
-  /** When it forgets old revisions, likewise. */
+  /** The default compaction of old revisions, which is aggressive for the same reason. */
   private static final AutoCompaction COMPACTION = AutoCompaction.olderThan(Duration.ofSeconds(10));
 
   private SimulatedServer() {}
 
-  /** Returns a URL that names a node, where no node is dialled. */
+  /** Returns a placeholder peer URL that identifies a node. Nothing connects to it. */
   private static String peerUrl(String node) {
     return "http://" + node + ":1";
   }
@@ -123,7 +126,7 @@ final class SimulatedServer {
     return arguments.stream().anyMatch(word -> word.startsWith(beginning));
   }
 
-  /** Returns URLs at which {@code nodes} may be reached by their peers, by their names. */
+  /** Returns the peer URLs of {@code nodes}, by node name. */
   static Map<String, List<String>> peerUrls(Collection<String> nodes) {
     Map<String, List<String>> urls = new TreeMap<>();
     nodes.forEach(node -> urls.put(node, List.of(peerUrl(node))));
@@ -134,7 +137,7 @@ final class SimulatedServer {
       Map<String, SimulatedConnection> connections, Duration timeout) {
     return new EtcdMembership.Caller() {
       @Override
-      @SuppressWarnings("unchecked") // The method says what its request is answered with.
+      @SuppressWarnings("unchecked") // The method descriptor determines the response type.
       public <Q extends com.google.protobuf.Message, A> CompletionStage<A> call(
           String through, MethodDescriptor<Q, A> method, Q request) {
         return SimulatedEtcdTransport.ask(
@@ -148,10 +151,10 @@ final class SimulatedServer {
   }
 
   /**
-   * A life of a node.
+   * One incarnation of a node.
    *
-   * @param life knows the node's log
-   * @param etcd what clients speak to
+   * @param life the observer that models the node's log
+   * @param etcd the service that handles client requests
    */
   record Node(
       HostedNode<CommandResult> hosted, WatchedLife life, JudgedStore store, EtcdService etcd)

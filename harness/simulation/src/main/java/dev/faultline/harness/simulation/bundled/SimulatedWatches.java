@@ -27,18 +27,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches on a simulated node, as jetcd's client has them, of all keys with a prefix. A client
- * takes one response after the other: as long as one with events is on its way, the node finds it
- * slow.
+ * Implements jetcd's prefix watches against a simulated node. The client fetches one response at a
+ * time, and the node treats it as a slow watcher while a response with events is waiting.
  *
- * @param timeout how long a watch lasts at most
+ * @param timeout the maximum lifetime of a watch
  */
 record SimulatedWatches(SimulatedConnection connection, Duration timeout) implements Watch {
 
-  /** {@code WatchCreateRequest.fragment} in etcd's protocol, which jetcd's stubs lack. */
+  /**
+   * The field number of {@code WatchCreateRequest.fragment} in etcd's protocol, which jetcd's stubs
+   * lack.
+   */
   private static final int MAY_FRAGMENT = 8;
 
-  /** {@code WatchResponse.fragment}, likewise: the rest of its events is still to come. */
+  /**
+   * The field number of {@code WatchResponse.fragment}, which the stubs also lack. It means that
+   * more events follow.
+   */
   private static final int FRAGMENT = 7;
 
   @Override
@@ -60,7 +65,7 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
     private final Listener listener;
     private boolean closed;
 
-    /** The events of a response whose rest is still to come. */
+    /** The events received so far for a fragmented response. */
     private final List<Event> begun = new ArrayList<>();
 
     ClientSide(NodeSide nodeSide, Listener listener) {
@@ -124,7 +129,7 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
     }
   }
 
-  /** What a node keeps of the watch. It is gone with the life of the node that it began in. */
+  /** The server-side state of a watch. It is lost when the node restarts. */
   private static final class NodeSide implements WatchClient {
 
     private final ByteSequence prefix;
@@ -164,7 +169,10 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
       return next(at);
     }
 
-    /** To look after a watch does nothing at a node that has told it all there is. */
+    /**
+     * Advances the watch, and returns whether that sent anything. It sends nothing if the node had
+     * kept the watch up to date.
+     */
     private boolean wasOverdue(WatchStream opened) {
       long before = sent;
       opened.advance();

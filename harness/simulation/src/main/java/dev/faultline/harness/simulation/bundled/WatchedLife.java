@@ -29,15 +29,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between one life of a node and its machine. All that the node finds on its disk, takes,
- * does and sends passes here, before it has an effect on others. From that one stream a protocol's
- * class keeps account of the node, throws a {@link BrokenPromiseException} where a promise is
- * broken, counts moments, and tells events to stories. None of these returns anything to the node:
- * watching changes nothing.
+ * An observer between one incarnation of a node and its machine. Everything that the node recovers
+ * from disk, receives, does and sends passes through it before it affects other nodes. From that
+ * stream, a protocol-specific subclass models the node, throws a {@link BrokenPromiseException} if
+ * an invariant is violated, counts coverage points and emits trace events. It returns nothing to
+ * the node, so observing does not change the node's behaviour.
  */
 abstract class WatchedLife implements HostedNode.Host {
 
-  /** A step of the node: what came in, what it leads to, and how the node stood and stands. */
+  /**
+   * One step of the consensus state machine: its inputs, its effects, and the node's status before
+   * and after.
+   */
   record Step(
       List<Input> inputs,
       List<Effect> effects,
@@ -45,7 +48,9 @@ abstract class WatchedLife implements HostedNode.Host {
       ConsensusStatus after,
       long nowNanos) {}
 
-  /** What a promise is held about, as a finding names it: {@code entry 7}, {@code term 2}. */
+  /**
+   * The subject of an invariant as a finding names it, such as {@code entry 7} or {@code term 2}.
+   */
   record Numbered(String what, long number) implements Promise.Matter {
     @Override
     public About about() {
@@ -67,7 +72,10 @@ abstract class WatchedLife implements HostedNode.Host {
   final SimulatedMachine machine;
   final String node;
 
-  /** Whether this is a new member's first life: no earlier one counts for it. */
+  /**
+   * Whether this is the first incarnation of a new member, so that the node's earlier state does
+   * not apply.
+   */
   final boolean hasNewDisk;
 
   private final ClusterEffort.Tally effort;
@@ -80,39 +88,41 @@ abstract class WatchedLife implements HostedNode.Host {
     this.effort = machine.shared(ClusterEffort.Tally.class, ClusterEffort.Tally::new);
   }
 
-  /** Takes what the node finds on its disk. */
+  /** Observes the state that the node has recovered from disk. */
   abstract void begins(BootState boot);
 
-  /** Takes what the node is about to be stepped with. */
+  /** Observes the inputs of the node's next step. */
   abstract void takes(List<Input> inputs, ConsensusStatus status);
 
-  /** Takes a step that the node has made, before its effects are carried out. */
+  /** Observes a completed step, before its effects are carried out. */
   abstract void stepped(Step step);
 
-  /** Takes a message that the node sends. */
+  /** Observes a message that the node sends. */
   abstract void sent(NodeId to, Message message);
 
   /**
-   * All that the node has written until now is on its way to the disk. Returns what notes that it
-   * has arrived.
+   * Observes the start of a sync of everything that the node has written. Returns a task to run
+   * when the sync completes.
    */
   abstract Runnable syncs();
 
   /** Returns the term of the last entry of the node's log. */
   abstract long lastLogTerm();
 
-  /** Tells whether a node that stands for election takes the next term, and passes none over. */
+  /**
+   * Returns whether terms are consecutive, that is, whether a candidate always uses the next term.
+   */
   boolean takesNextTerm() {
     return true;
   }
 
-  /** Takes a snapshot that the node has made of its store. */
+  /** Observes a snapshot that the node has taken of its store. */
   void made(Snapshot snapshot) {}
 
-  /** A client is about to be told of a command that is not applied yet. */
+  /** Observes that a command is about to be acknowledged to a client before it has been applied. */
   void answeredEarly(byte[] command) {}
 
-  /** Tells an event, which is only made if a story wants it. */
+  /** Emits a trace event. The event is created only if the run is being traced. */
   final void tell(EventMaker event) {
     machine.tell(() -> event.make(machine.worldNanos(), node));
   }
@@ -127,7 +137,10 @@ abstract class WatchedLife implements HostedNode.Host {
     effort.synced();
   }
 
-  /** A write that has synced no file has made nothing durable. */
+  /**
+   * Runs {@code task} when the disk has finished. A write counts as durable only if the node has
+   * actually synced a file.
+   */
   @Override
   public final void onceDurable(Runnable task) {
     if (!synced) {
@@ -184,12 +197,12 @@ abstract class WatchedLife implements HostedNode.Host {
     return new Watched(consensus.get());
   }
 
-  /** The node's part in the protocol, each step of which is seen. */
+  /** Wraps the node's consensus module, and observes each of its steps. */
   private final class Watched implements Consensus {
     private final Consensus consensus;
     private ConsensusStatus status;
 
-    /** Since when it has not followed. */
+    /** The time at which the node last stopped being a follower. */
     private long standsSinceNanos;
 
     Watched(Consensus consensus) {
@@ -295,7 +308,7 @@ abstract class WatchedLife implements HostedNode.Host {
     }
   }
 
-  /** Tells that a client's {@code command} goes on to {@code leader}. */
+  /** Emits an event for a client's {@code command} that is forwarded to {@code leader}. */
   final void forwards(NodeId leader, long term, Payload.Command command) {
     tell((nanos, self) ->
         new LifeEvent.Forwarded(

@@ -1,16 +1,18 @@
 /**
- * Runs the bundled server on simulated machines, and sees whether it keeps the promises of Raft or
- * Paxos from the inside. Everything that the simulation knows of that server is here.
+ * Runs the bundled server on simulated machines, and checks the internal invariants of Raft or
+ * Paxos. All of the simulator's knowledge of that server is in this package.
  *
- * <p>All that a node finds on its disk, takes, does and sends passes one {@link
- * dev.faultline.harness.simulation.bundled.WatchedLife}, before it has an effect on others. From
- * that stream a protocol's subclass keeps account of what each node holds, once:
+ * <p>Everything that a node recovers from disk, receives, does and sends passes through one {@link
+ * dev.faultline.harness.simulation.bundled.WatchedLife} before it affects other nodes. From that
+ * stream, a protocol-specific subclass maintains a single model of each node's state, and uses it
+ * to:
  *
  * <ul>
- *   <li>it <em>judges</em>, and ends a node that breaks a promise ({@code RaftPromisesTest}, {@code
- *       PaxosPromisesTest});
- *   <li>it counts <em>moments</em> that bugs need, which guide hunts ({@code RaftMomentsTest});
- *   <li>it tells <em>events</em>, of which stories are made ({@code StoriesTest}).
+ *   <li>check <em>invariants</em>, and stop a node that violates one ({@code RaftPromisesTest},
+ *       {@code PaxosPromisesTest});
+ *   <li>count <em>coverage points</em>, which guide hunts ({@code RaftMomentsTest});
+ *   <li>emit <em>events</em>, from which stories, the annotated traces, are built ({@code
+ *       StoriesTest}).
  * </ul>
  */
 @NullMarked

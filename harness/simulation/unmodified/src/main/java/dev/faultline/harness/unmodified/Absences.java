@@ -4,26 +4,27 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides which threads of servers stay away for a while at what they share, and for how long.
+ * Injects thread stalls: decides when a server thread is suspended at an access to shared state,
+ * and for how long.
  *
- * <p>A check and the act that follows it are a few steps apart, and two requests are milliseconds
- * apart. Another request only comes between the two steps if the thread is away for as long as that
- * takes. How often that happens goes by time, not by steps: a large server takes thousands of them
- * for a request, and would do nothing but wait.
+ * <p>The two halves of a check-then-act race are a few steps apart, whereas requests are
+ * milliseconds apart. Another request can therefore interleave only if the thread stalls for that
+ * long. The frequency of stalls is based on time rather than on steps, because a large server
+ * executes thousands of steps per request and would otherwise be stalled constantly.
  */
 final class Absences {
 
   private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
 
-  /** Clients wait for a second or more. */
+  /** The upper bound of a stall, which is below the client timeouts of a second or more. */
   private static final long LONGEST_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** The time between two absences is about as long as this at least. */
+  /** The lower bound of the mean interval between stalls. */
   private static final long OFTEN_NANOS = Duration.ofMillis(30).toNanos();
 
   private static final long SELDOM_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** How soon a thread stays away once that is due: at any of the steps that this takes. */
+  /** Once a stall is due, it begins at a random step within roughly this much time. */
   private static final long SOON_NANOS = Duration.ofMillis(20).toNanos();
 
   private final RandomGenerator random;
@@ -33,13 +34,13 @@ final class Absences {
   private long begunNanos;
   private long nextNanos;
 
-  /** How many steps servers have taken since the last absence began. */
+  /** The number of steps that servers have executed since the last stall began. */
   private long steps;
 
-  /** After how many of these the next one begins; 0 if it is not time yet. */
+  /** The step count at which the next stall begins, or 0 if none is due yet. */
   private long due;
 
-  /** How many the running thread takes at most. */
+  /** The step budget of the running thread. */
   private int given;
 
   Absences(RandomGenerator random) {
@@ -48,17 +49,20 @@ final class Absences {
     this.betweenNanos = between(OFTEN_NANOS, SELDOM_NANOS);
   }
 
-  /** Draws a number, each order of magnitude as often as the others. */
+  /** Returns a random number from a log-uniform distribution between the bounds. */
   private long between(long least, long most) {
     return (long) (least * Math.pow((double) most / least, random.nextDouble()));
   }
 
-  /** Lets threads stay away, or not any more. */
+  /** Enables or disables stalls. */
   void become(boolean present) {
     areThere = present;
   }
 
-  /** Returns how many of {@code most} steps a thread takes before it is looked at again. */
+  /**
+   * Begins a time slice, and returns its step budget: {@code most}, or less if a stall is due
+   * sooner.
+   */
   int begin(int most, long nowNanos) {
     if (!areThere) {
       return most;
@@ -71,18 +75,21 @@ final class Absences {
     return given;
   }
 
-  /** Takes how many of the steps from {@link #begin} a thread has not taken. */
+  /**
+   * Ends a time slice in which {@code left} steps of the budget from {@link #begin} were not used.
+   */
   void end(int left) {
     steps += given - Math.clamp(left, 0, given);
     given = 0;
     if (due > 0) {
-      steps = Math.min(steps, due - 1); // It could not leave at the last of them.
+      // The thread could not yield at the step at which the stall was due.
+      steps = Math.min(steps, due - 1);
     }
   }
 
   /**
-   * Returns for how long the thread stays away that has taken all of its steps: 0 if it only gives
-   * way to those that are ready.
+   * Returns the duration of the stall for a thread that has used up its step budget, or 0 if it
+   * should merely yield to other runnable threads.
    */
   long nanos(long nowNanos) {
     if (due == 0 || steps + given < due) {

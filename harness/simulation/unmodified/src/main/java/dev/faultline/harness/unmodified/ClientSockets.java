@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** The simulated network for clients that need no threads. */
+/**
+ * Gives event-driven clients, which need no threads, sockets and timers on the simulated network.
+ */
 record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop {
 
   private static final int MOST_BYTES = 1 << 16;

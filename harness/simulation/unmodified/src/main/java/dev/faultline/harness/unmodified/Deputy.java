@@ -1,14 +1,16 @@
 package dev.faultline.harness.unmodified;
 
 /**
- * Runs tasks of a run's loop on a thread of its own. The loop's thread waits for it meanwhile, and
- * names it as what it {@linkplain java.util.concurrent.locks.LockSupport#park(Object) waits for}.
+ * A helper thread to which the run's event loop delegates tasks. The loop's thread waits for it in
+ * the meantime, and passes it as the {@linkplain
+ * java.util.concurrent.locks.LockSupport#park(Object) blocker} when it parks.
  */
 public interface Deputy {
 
   /**
-   * Returns the processor time in nanoseconds that was used for these tasks, also by programs that
-   * it waits for itself; it changes as long as they get on. Any thread may ask.
+   * Returns the CPU time in nanoseconds used for delegated tasks, including that of programs for
+   * which the helper is itself waiting. The value changes as long as the tasks make progress. May
+   * be called from any thread.
    */
   long usedNanos();
 }

@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Clients of nodes that speak etcd's API, which belong to the loop and need no threads. */
+/**
+ * Creates clients for nodes that implement etcd's API. These clients run directly on the event loop
+ * and need no threads.
+ */
 record DirectClients(ClientLoop loop, Map<String, InetSocketAddress> nodes, Duration timeout)
     implements ClientFactory {
 
@@ -42,13 +45,13 @@ record DirectClients(ClientLoop loop, Map<String, InetSocketAddress> nodes, Dura
   @Override
   public void close() {}
 
-  /** Returns what speaks to {@code system} if that is etcd's API. */
+  /** Returns the driver of {@code system} if it is an etcd driver, or else empty. */
   static Optional<EtcdDriver> etcd(SystemUnderTest system) {
     SystemDriver driver = system instanceof DrivenSystem driven ? driven.driver() : system;
     return driver instanceof EtcdDriver etcd ? Optional.of(etcd) : Optional.empty();
   }
 
-  /** Questions to the nodes, each over a connection of its own that is kept. */
+  /** Makes etcd RPCs to the nodes over one persistent connection per node. */
   static final class Calls implements EtcdCalls {
 
     private final Map<String, GrpcTransport> nodes = new LinkedHashMap<>();

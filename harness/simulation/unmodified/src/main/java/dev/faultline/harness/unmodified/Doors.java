@@ -13,8 +13,9 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Ways for hooks to members of java.base that are private: those are opened, and the native methods
- * of {@link dev.faultline.harness.unmodified.hooks.Jdk} get bodies that use them.
+ * Generates accessors through which hooks reach private members of java.base. The members are made
+ * public, and the native stub methods of {@link dev.faultline.harness.unmodified.hooks.Jdk} get
+ * bodies that access them.
  */
 final class Doors {
 
@@ -22,7 +23,7 @@ final class Doors {
   private static final String VIRTUAL = "java/lang/VirtualThread";
   private static final String MEMBER = "java/lang/invoke/MemberName";
 
-  /** The methods of Jdk, and the members that they stand for, which are made public. */
+  /** Maps each method of Jdk to the JDK member that it accesses, which is made public. */
   private static final Map<String, String> TABLE =
       Rewriter.table(
           """
@@ -82,20 +83,21 @@ final class Doors {
           nanoTimeAdjustment jdk.internal.misc.VM.getNanoTimeAdjustment(long)
           """);
 
-  /** A member that was opened. */
+  /** A JDK member that has been made public. */
   private record Member(int access, String owner, String name, String descriptor) {}
 
   private final Map<String, Member> found = new HashMap<>();
 
-  /** Tells whether members are meant whose names begin so, with that of their class. */
+  /** Returns whether the table has a member whose qualified name starts with {@code beginning}. */
   static boolean areIn(String beginning) {
     return TABLE.values().stream().anyMatch(door -> door.startsWith(beginning));
   }
 
   /**
-   * Returns the access that a member gets: everybody's, if the table has it.
+   * Returns the new access flags of a member. A member in the table becomes public, and non-final
+   * if it is a field. Others are unchanged.
    *
-   * @param whole what the table would call it
+   * @param whole the member's qualified name in the table's format
    */
   int open(int access, String whole, String owner, String member, String descriptor) {
     if (!TABLE.containsValue(whole)) {
@@ -107,12 +109,12 @@ final class Doors {
     return (access & ~(isField ? hidden | Opcodes.ACC_FINAL : hidden)) | Opcodes.ACC_PUBLIC;
   }
 
-  /** Returns the members that this JDK lacks. */
+  /** Returns the members in the table that were not found in this JDK. */
   Stream<String> missing() {
     return TABLE.values().stream().filter(door -> !found.containsKey(door));
   }
 
-  /** Gives the native methods of Jdk their bodies. */
+  /** Returns the class file of Jdk with a generated body for each native method. */
   byte[] written(byte[] bytes) {
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
     new ClassReader(bytes)
@@ -142,7 +144,10 @@ final class Doors {
     return writer.toByteArray();
   }
 
-  /** Has a method with {@code descriptor} hand its arguments on to {@code member}. */
+  /**
+   * Emits the body of an accessor with the given {@code descriptor}, which passes its arguments to
+   * {@code member}.
+   */
   private static void use(Member member, String descriptor, MethodVisitor method) {
     String owner = member.owner();
     boolean isMade = member.name().equals("<init>");
@@ -175,7 +180,7 @@ final class Doors {
     }
     boolean isSet = Type.getReturnType(descriptor).equals(Type.VOID_TYPE);
     if (isSet && types.length == 1) {
-      method.visitInsn(Opcodes.ACONST_NULL); // It drops what is there.
+      method.visitInsn(Opcodes.ACONST_NULL); // A setter without a value parameter clears the field.
     }
     method.visitFieldInsn(
         isSet ? Opcodes.PUTFIELD : Opcodes.GETFIELD, owner, member.name(), member.descriptor());

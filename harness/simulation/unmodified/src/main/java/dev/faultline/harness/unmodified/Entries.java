@@ -10,13 +10,15 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
-/** What some methods of java.base do before their own code: they ask a hook. */
+/**
+ * Inserts calls of hooks at the entry, or in some cases the exit, of selected methods of java.base.
+ */
 final class Entries {
 
   /**
-   * What methods do before their own code. Each line says what becomes of the hook's answer, names
-   * the method and the hook, and tells which variables the hook is given: 0 is the object, if the
-   * method has one, and a long takes two.
+   * The hooked methods. Each line gives the way in which the hook's result is used, the method, the
+   * hook, and the local variable slots to pass to the hook. Slot 0 is {@code this} in an instance
+   * method, and a long occupies two slots.
    */
   private static final List<Entry> TABLE =
       Entry.read(
@@ -93,34 +95,49 @@ final class Entries {
   }
 
   private enum How {
-    /** The method goes on. */
+    /** The hook is only notified, and the method continues. */
     TELLS,
-    /** The hook is called when the method returns; it is given what the variables are by then. */
+    /**
+     * The hook is called when the method returns, with the values that the variables have at that
+     * point.
+     */
     THEN,
-    /** The method returns, with false if it has to answer, if the hook says that this is all. */
+    /** If the hook returns true, the method returns immediately, with false if it has a result. */
     REPLACES,
-    /** The method returns what the hook returns, unless that is null. */
+    /** If the hook's result is not null, the method returns it immediately. */
     ANSWERS,
-    /** The method goes on with the answer in place of the first variable. */
+    /** The hook's result replaces the first listed variable, and the method continues. */
     CHANGES,
-    /** The method goes on with the answer, an array, in place of a part of one. */
+    /**
+     * The hook's result, an array, replaces the method's array, offset and length arguments, and
+     * the method continues.
+     */
     CHANGES_PART,
-    /** A thread that a virtual one runs asks the hook instead. */
+    /**
+     * The hook replaces the method if the receiver is a platform thread that is backed by a virtual
+     * thread.
+     */
     IF_BACKED,
-    /** The loop's threads, and those that it runs, ask the hook instead. */
+    /**
+     * The hook replaces the method on the event loop's threads and on the simulated threads that
+     * they run.
+     */
     ON_LOOP,
-    /** Threads of simulated processes ask the hook instead. */
+    /** The hook replaces the method on threads of simulated processes. */
     SIMULATED
   }
 
   private final Set<String> found = new HashSet<>();
 
-  /** Tells whether methods are meant whose names begin so, with that of their class. */
+  /** Returns whether the table has a method whose qualified name starts with {@code beginning}. */
   static boolean areIn(String beginning) {
     return TABLE.stream().anyMatch(entry -> entry.method().startsWith(beginning));
   }
 
-  /** Returns a visitor that puts before {@code method} what the table says of it, if anything. */
+  /**
+   * Returns a visitor that inserts the table's hook calls into {@code method}, or {@code next} if
+   * it has none.
+   */
   MethodVisitor before(MethodVisitor next, String method, String descriptor) {
     List<Entry> first = TABLE.stream().filter(entry -> entry.method().equals(method)).toList();
     if (first.isEmpty()) {
@@ -130,12 +147,12 @@ final class Entries {
     return new Prologue(next, first, Type.getReturnType(descriptor));
   }
 
-  /** Returns the methods that this JDK lacks. */
+  /** Returns the methods in the table that were not found in this JDK. */
   Stream<String> missing() {
     return TABLE.stream().map(Entry::method).filter(method -> !found.contains(method));
   }
 
-  /** Calls hooks before a method's own code. */
+  /** Emits the hook calls before a method's original code. */
   private static final class Prologue extends MethodVisitor {
 
     private final List<Entry> entries;
@@ -216,7 +233,8 @@ final class Entries {
     private void goOn(Label on) {
       super.visitLabel(on);
       super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
-      super.visitInsn(Opcodes.NOP); // The method's own first frame needs a place of its own.
+      // The method's original first stack map frame needs a distinct bytecode offset.
+      super.visitInsn(Opcodes.NOP);
     }
 
     private void call(Entry entry) {

@@ -4,7 +4,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a simulated process does at its end, unless it is killed; as ApplicationShutdownHooks. */
+/**
+ * The shutdown hooks of one simulated process, which run when it exits but not when it is killed.
+ * Mirrors the JDK's ApplicationShutdownHooks.
+ */
 final class ExitHooks {
 
   private final List<Thread> hooks = new ArrayList<>();
@@ -32,7 +35,10 @@ final class ExitHooks {
     }
   }
 
-  /** Runs all side by side, and waits for them; false if another thread does so, or has. */
+  /**
+   * Runs all hooks concurrently and waits for them. Returns false without running them if shutdown
+   * has already begun.
+   */
   boolean run() {
     if (hasBegun) {
       return false;

@@ -1,6 +1,6 @@
 package dev.faultline.harness.unmodified;
 
-/** What the JDK's methods for files do first: a part of the table of {@link Entries}. */
+/** The part of the hook table in {@link Entries} that covers the JDK's file operations. */
 final class FilePatch {
 
   static final String ENTRIES =

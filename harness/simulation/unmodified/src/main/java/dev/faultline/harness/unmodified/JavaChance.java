@@ -17,7 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the JDK's own sources of chance, and its counters, begin as a seed has it. */
+/**
+ * Seeds the JDK's random number generators and resets its counters, so that runs are deterministic.
+ */
 final class JavaChance {
 
   private static final List<String> SECURE = List.of("NativePRNG", "SHA1PRNG", "DRBG");
@@ -25,17 +27,20 @@ final class JavaChance {
   private JavaChance() {}
 
   /**
-   * Has all secure random numbers come from here: the JDK keeps some of their sources for ever, and
-   * makes them for the first thread that asks, simulated or not.
+   * Installs a provider for all SecureRandom instances. It has to be JVM-wide because the JDK
+   * caches some instances forever, and creates them on the first thread that needs one, whether or
+   * not that thread is simulated.
    */
   static void install() {
-    Secure.random = new Random(0); // Before that, it makes the source for all other threads.
+    // Initializes Secure now, so that its generator for other threads comes from a real provider.
+    Secure.random = new Random(0);
     Security.insertProviderAt(new SimulatedProvider(), 1);
   }
 
   static void begin(long seed) {
     try {
-      for (Class<?> math : List.of(Math.class, StrictMath.class)) { // They keep one for the JVM.
+      // Each has one generator per JVM.
+      for (Class<?> math : List.of(Math.class, StrictMath.class)) {
         Field kept =
             Class.forName(math.getName() + "$RandomNumberGeneratorHolder")
                 .getDeclaredField("randomNumberGenerator");
@@ -45,11 +50,12 @@ final class JavaChance {
       set(Random.class, "seedUniquifier", seed | 1);
       set(ThreadLocalRandom.class, "seeder", seed);
       set(SplittableRandom.class, "defaultGen", seed);
-      set(Class.forName("jdk.internal.random.L32X64MixRandom"), "defaultGen", seed); // The default.
+      // The default algorithm.
+      set(Class.forName("jdk.internal.random.L32X64MixRandom"), "defaultGen", seed);
       Field shuffling = Collections.class.getDeclaredField("r");
       shuffling.setAccessible(true);
       shuffling.set(null, new Random(seed));
-      // Numbers in the names of threads, by which logs and hash tables may go.
+      // Counters that appear in thread names, on which logs and hash table order may depend.
       set(Class.forName("java.util.concurrent.Executors$DefaultThreadFactory"), "poolNumber", 1);
       set(Timer.class, "nextSerialNumber", 0);
       set(Class.forName("java.lang.Thread$ThreadNumbering"), "next", 0);
@@ -60,7 +66,10 @@ final class JavaChance {
     Secure.random = new Random(seed);
   }
 
-  /** Has pools count from the start, whatever the JDK has made of them to begin with. */
+  /**
+   * Resets the ForkJoinPool ID counter, so that IDs do not depend on how many pools the JDK has
+   * already created.
+   */
   static void beginPools() {
     try {
       set(ForkJoinPool.class, "poolIds", 1);
@@ -100,7 +109,10 @@ final class JavaChance {
     }
   }
 
-  /** Bytes that follow from the seed; threads that are not simulated have others. */
+  /**
+   * A SecureRandom that returns seeded bytes to simulated threads, and real random bytes to all
+   * other threads.
+   */
   private static final class Secure extends SecureRandomSpi {
 
     private static final long serialVersionUID = 1;

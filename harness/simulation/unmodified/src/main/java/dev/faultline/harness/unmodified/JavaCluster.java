@@ -62,23 +62,24 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of unmodified servers. Those that are written in Java run in this JVM, and so do the
- * system's own clients and probes: a process too, which no fault touches. All of it belongs to the
- * thread that lets the scheduler's time pass.
+ * A simulated cluster of unmodified servers, which are either Java or Linux programs. Java servers
+ * run in this JVM. So do the system's client library and probes, in a separate simulated process
+ * into which no faults are injected. This class is confined to the thread that runs the scheduler.
  */
 final class JavaCluster implements UnmodifiedServers.Cluster {
 
   private static final String HARNESS = "harness";
   private static final int FIRST_PORT = 20_000;
 
-  /** What the name of a program's directory for output ends in; the one for data has none. */
+  /** The suffix of a program's output directory. Its data directory has no suffix. */
   private static final String OUTPUT = ".output";
 
-  /** After which time members are asked again that have not agreed. */
+  /** The delay before a membership change that the members have not accepted is retried. */
   private static final Duration MOMENT = Duration.ofMillis(200);
 
   /**
-   * How likely it is that another node loses its power with the first one: half of them, or all.
+   * The probability that each other node loses power together with the first one. One value is
+   * chosen at random per power failure.
    */
   private static final double[] POWER_OF_OTHERS = {0, 0, 0.5, 1};
 
@@ -96,7 +97,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
   private final JavaProcess harness;
   private final NodeProbes probes;
 
-  /** Asks how nodes stand without a thread; null if the system's own probe has to do it. */
+  /** A status probe that needs no thread, or null if the system's own probe must be used. */
   private final SystemUnderTest.@Nullable StatusProbe direct;
 
   private final ProgramChoice choice;
@@ -104,28 +105,31 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
   private final @Nullable MemberChanges members;
   private WorldSettings settings;
 
-  /** How often nodes that were replaced had synced. */
+  /** The number of fsyncs by machines that have since been replaced. */
   private long earlierSyncs;
 
-  /** The machines of what is no Java program; null as long as there is none. */
+  /** The factory of machines for Linux programs, or null until one is needed. */
   private NodePrograms.@Nullable Machines others;
 
-  /** A node through all its lives. */
+  /** The state of a node that persists across restarts. */
   private static final class Node {
 
     final NodeAddresses addresses;
     final SimulatedClock clock;
     NodeMachine machine;
 
-    /** Whether it has been replaced by a new one, which joins the others. */
+    /** Whether the node has been wiped, and must join the cluster as a new member. */
     boolean isReplaced;
 
     NodeCondition condition = NodeCondition.DOWN;
 
-    /** The faults by which it may end just now. */
+    /** The active faults that may legitimately make the node exit. */
     final Set<String> excuses = new LinkedHashSet<>();
 
-    /** Whether it has lost its power: what is missing on its disk may show lives later. */
+    /**
+     * Whether the node has ever lost power. The lost data may cause a failure several restarts
+     * later.
+     */
     boolean hadNoPower;
 
     Node(NodeAddresses addresses, SimulatedClock clock, NodeMachine machine) {
@@ -139,7 +143,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     }
   }
 
-  @SuppressWarnings("StaticAssignmentInConstructor") // There is one world in a JVM.
+  @SuppressWarnings("StaticAssignmentInConstructor") // A JVM has only one simulation at a time.
   private JavaCluster(
       SystemUnderTest system,
       SystemOptions options,
@@ -155,7 +159,8 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     this.around = around;
     this.scratch = scratch;
     Seed seed = around.seed();
-    Scheduler anyThread = around.scheduler().forAnyThread(); // What arrives runs no program.
+    // Network deliveries run no program code.
+    Scheduler anyThread = around.scheduler().forAnyThread();
     this.links =
         new SimulatedNetwork(anyThread, around.chance("network"), around.settings().calm());
     this.network = new LoopbackNetwork(anyThread, links, () -> JavaWorld.current().now());
@@ -171,7 +176,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     Map<String, InetSocketAddress> peers = addresses(names, 1);
     Map<String, InetSocketAddress> metrics = addresses(names, 2);
     List<String> ports = List.copyOf(system.morePorts().keySet());
-    Map<String, Map<String, Integer>> more = // After that for metrics.
+    Map<String, Map<String, Integer>> more = // These follow the metrics port.
         FirstStart.morePorts(
             system,
             names,
@@ -193,7 +198,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     remarks.forEach(around.events()::progress);
     JavaChance.begin(seed.fork("chance").value());
     Hooks.world = world;
-    Statics.countPlain = false; // Whatever the last world had.
+    Statics.countPlain = false; // Resets the setting of the previous simulation.
     this.harness =
         new JavaProcess(
             HARNESS,
@@ -203,7 +208,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
             log(HARNESS),
             new SimulatedClock(WorldSettings.CALM, seed.fork("clock").random()),
             unused -> {});
-    harness.began(); // Faultline itself goes on, however many threads of clients end.
+    harness.began(); // Keeps the harness process alive even when all client threads have exited.
     JavaChance.beginPools();
     this.direct =
         DirectClients.etcd(system)
@@ -215,7 +220,8 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
         world.askNow(
             harness,
             () -> {
-              Objects.requireNonNull(harness.commonPool()); // Else it may be made at any time.
+              // Otherwise it would be created lazily, at an unpredictable time.
+              Objects.requireNonNull(harness.commonPool());
               SystemUnderTest own = OwnClients.of(system);
               Map<String, InetSocketAddress> served = system.servesMetrics() ? metrics : Map.of();
               return direct == null
@@ -223,7 +229,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
                   : new NodeProbes(own, clients, served, direct);
             });
     this.members = capabilities().contains(Capability.MEMBERS) ? memberChanges(clients) : null;
-    JavaChance.beginPools(); // The first run of a JVM has made more by now.
+    JavaChance.beginPools(); // The first run in a JVM has created additional pools by now.
   }
 
   private MemberChanges memberChanges(Map<String, InetSocketAddress> clients) {
@@ -239,7 +245,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
         task -> around.scheduler().after(MOMENT.toNanos(), task));
   }
 
-  /** Returns a machine for a program of the cluster's kind. */
+  /** Creates the machine for a node: a Java or a Linux one, depending on the kind of program. */
   private NodeMachine machine(NodeAddresses node, SimulatedClock clock)
       throws EnvironmentException, IOException {
     String name = node.node();
@@ -276,7 +282,10 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
         Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)));
   }
 
-  /** Makes the directory in which a program tells what it saw; no power cut touches it. */
+  /**
+   * Creates the directory to which a program reports its observations, and returns the environment
+   * variables that point to it. Power failures do not affect this directory.
+   */
   private Map<String, String> output(String program) throws IOException {
     Path directory = folder.resolve(program + OUTPUT);
     Files.createDirectories(directory);
@@ -306,7 +315,10 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     }
   }
 
-  /** Returns an address for each node; every tenth port begins another node. */
+  /**
+   * Returns an address for each node. Each node has a block of ten ports, in which {@code use} is
+   * the offset.
+   */
   private static Map<String, InetSocketAddress> addresses(List<String> names, int use) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     for (String name : names) {
@@ -346,7 +358,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     return CompletableFuture.completedFuture(null);
   }
 
-  // The life of a node.
+  // Node lifecycle.
 
   @Override
   public CompletionStage<Void> startAll() {
@@ -389,7 +401,10 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
       }
     }
 
-    /** A replaced node is told anew each time whom it joins, until it has found them. */
+    /**
+     * Starts a node. A replaced node is reconfigured with the current members before each start,
+     * until it has joined.
+     */
     @Override
     public CompletionStage<Void> startJoining(String name, List<String> all) {
       Node node = node(name);
@@ -418,11 +433,15 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     return members == null ? UnmodifiedServers.Cluster.super.join(name) : members.join(name);
   }
 
-  /** An end that may be the simulation's doing says nothing of the system. */
+  /**
+   * Handles a node's exit. An exit that the simulator may have caused is not reported as a crash of
+   * the system.
+   */
   private void exited(String name, int code) {
     Node node = node(name);
     if (node.machine.hasDiskRefused() || !node.excuses.isEmpty()) {
-      end(node, NodeCondition.DOWN); // It is started again once the disk works, or the fault ends.
+      // The node is restarted when the disk recovers or the fault ends.
+      end(node, NodeCondition.DOWN);
       return;
     }
     end(node, NodeCondition.EXITED);
@@ -502,7 +521,10 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
             .thenApply(votes -> votes ? node(name).condition : NodeCondition.ABSENT);
   }
 
-  /** The power fails for a moment: a node begins anew, with what was durable, or several do. */
+  /**
+   * Injects a brief power failure. The node, and possibly others too, may lose unsynced writes and
+   * restarts immediately.
+   */
   private void flicker(String name) {
     if (node(name).condition != NodeCondition.RUNNING) {
       return;
@@ -563,7 +585,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     nodes.values().forEach(node -> node.machine.become(next));
   }
 
-  // Its surroundings.
+  // Network, clock and disk faults.
 
   @Override
   public CompletionStage<Void> unplug(String name) {
@@ -615,7 +637,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
     return CompletableFuture.completedFuture(node(name).machine.disk());
   }
 
-  // What is asked of it.
+  // Queries and clients.
 
   @Override
   public List<String> nodes() {
@@ -629,7 +651,7 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
 
   @Override
   public CompletionStage<NodeStatus> status(String name) {
-    if (members != null && !members.isSettled(name)) { // It may end when it is asked.
+    if (members != null && !members.isSettled(name)) { // A request could make it exit.
       return CompletableFuture.failedFuture(new IOException(name + " is no member"));
     }
     return direct == null ? world.ask(harness, () -> probes.status(name)) : probes.status(name);
@@ -669,7 +691,10 @@ final class JavaCluster implements UnmodifiedServers.Cluster {
         world.askNow(harness, () -> OwnClients.of(of).clientsOf(clientEndpoints(), timeout)));
   }
 
-  /** The system's own clients, each of whose methods is called on a thread of the simulation. */
+  /**
+   * Wraps the system's client factory so that its methods, and those of its clients, run on
+   * simulated threads.
+   */
   private final class Clients implements ClientFactory {
 
     private final ClientFactory own;

@@ -24,14 +24,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that starts a Java program, taken apart: {@code java [options] -cp PLACES Main args} or
- * {@code java [options] -jar FILE args}. In place of the class there may be a source file.
+ * A parsed command line of a Java program: {@code java [options] -cp PLACES Main args} or {@code
+ * java [options] -jar FILE args}. A source file may be given instead of the main class.
  *
- * @param classPath folders and jars, in order
- * @param properties what {@code -D} sets
- * @param environment what is in the environment
- * @param options what else is told to the JVM, each with its value after an equals sign
- * @param release the release of the Java that the command names, if that is not this one
+ * @param classPath the directories and jars on the class path, in order
+ * @param properties the system properties set with {@code -D}
+ * @param environment the environment variables
+ * @param options the remaining JVM options, each joined to its value with an equals sign
+ * @param release the version of the JDK that the command names, if its feature release differs from
+ *     this JVM's
  */
 record JavaCommand(
     List<String> classPath,
@@ -42,10 +43,10 @@ record JavaCommand(
     List<String> options,
     Optional<String> release) {
 
-  /** Options that open a package; to export one is less. */
+  /** Options that grant access to a package. Exporting is treated as opening, which grants more. */
   private static final List<String> OPENING = List.of("--add-opens", "--add-exports");
 
-  /** Options whose value is the next word. */
+  /** Options whose value is the next argument. */
   private static final List<String> WITH_VALUE =
       List.of(
           "--add-opens",
@@ -61,11 +62,16 @@ record JavaCommand(
 
   private static final String PREVIEW = "--enable-preview";
 
-  /** Options that switch assertions on and off, as they may go on after a colon. */
+  /**
+   * Matches the options that enable or disable assertions, with an optional scope after a colon.
+   */
   private static final Pattern ASSERTIONS =
       Pattern.compile("-(ea|enableassertions|da|disableassertions)(:.*)?");
 
-  /** Options that a simulated process has not, and that could change what a program does. */
+  /**
+   * Matches the options that the simulator ignores although they could change a program's
+   * behaviour.
+   */
   private static final Pattern PASSED_OVER =
       Pattern.compile(
           "(--add-modules|--limit-modules|--patch-module|--upgrade-module-path"
@@ -73,16 +79,21 @@ record JavaCommand(
 
   private static final Pattern RELEASE = Pattern.compile("(?m)^JAVA_VERSION=\"(.+)\"$");
 
-  /** Tells a node of the bundled server that it need not ask the kernel to end it. */
+  /**
+   * The environment variable that tells the bundled server that it need not set up a parent-death
+   * signal.
+   */
   private static final String ENDS_WITH_PARENT = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
-  /** Makes a process that is started with nothing but a class path and an environment. */
+  /** Returns a command that has only a class path and an environment. */
   static JavaCommand ofClassPath(String places, Map<String, String> environment) {
     return new JavaCommand(
         placesIn(places), Map.of(), environment, "", List.of(), List.of(), Optional.empty());
   }
 
-  /** Tells whether {@code launch} calls Java itself, and no script that may do so later. */
+  /**
+   * Returns whether {@code launch} runs the java executable directly, rather than through a script.
+   */
   static boolean isJava(Launch launch) {
     return List.of("java", "java.exe").contains(program(launch));
   }
@@ -92,9 +103,10 @@ record JavaCommand(
   }
 
   /**
-   * Takes {@code launch} apart.
+   * Parses {@code launch}.
    *
-   * @throws EnvironmentException if it starts no Java program, or one in a way that is not known
+   * @throws EnvironmentException if it does not start a Java program, or does so in an unsupported
+   *     way
    */
   static JavaCommand of(Launch launch) throws EnvironmentException {
     List<String> words = launch.words();
@@ -164,16 +176,19 @@ record JavaCommand(
         release);
   }
 
-  /** Returns the packages of the JDK that the program may look into, each after its module. */
+  /**
+   * Returns the JDK packages that are opened or exported to the program, each as {@code
+   * module/package}.
+   */
   List<String> opened() {
     return options.stream()
-        .map(option -> option.split("=", -1)) // The last part names who may look; here all may.
+        .map(option -> option.split("=", -1)) // The last part, the target module, is ignored.
         .filter(parts -> parts.length > 1 && OPENING.contains(parts[0]))
         .map(parts -> parts[1])
         .toList();
   }
 
-  /** Returns the options that switch assertions on and off, in order. */
+  /** Returns the options that enable or disable assertions, in order. */
   List<String> assertions() {
     return options.stream().filter(ASSERTIONS.asMatchPredicate()).toList();
   }
@@ -182,7 +197,10 @@ record JavaCommand(
     return options.contains(PREVIEW);
   }
 
-  /** Returns what people should know who compare the node with a process of its own. */
+  /**
+   * Returns warnings about how the simulated node differs from a real process started with this
+   * command.
+   */
   List<String> differences() {
     List<String> differences = new ArrayList<>();
     release.ifPresent(other ->
@@ -195,7 +213,10 @@ record JavaCommand(
     return differences;
   }
 
-  /** Reads the release of {@code java} where each JDK has it; empty if it is as good as this. */
+  /**
+   * Reads the version of {@code java} from its JDK's {@code release} file. Returns empty if the
+   * version is unknown or has the same feature release as this JVM.
+   */
   private static Optional<String> otherRelease(String java) {
     try {
       Path program = new Program(java, "").onPath().orElse(Path.of(java)).toRealPath();
@@ -206,11 +227,11 @@ record JavaCommand(
               .filter(other -> !other.split("\\D", 2)[0].equals("" + Runtime.version().feature()))
           : Optional.empty();
     } catch (IOException unused) {
-      return Optional.empty(); // It is not there, or does not tell.
+      return Optional.empty(); // The executable or its release file is missing.
     }
   }
 
-  /** Compiles a program that is started from its source, as {@code java File.java} does it. */
+  /** Compiles a source-file program, as {@code java File.java} does. */
   private static CompiledSource compiled(Path source, String classPath, boolean hasPreview)
       throws EnvironmentException {
     try {
@@ -261,7 +282,10 @@ record JavaCommand(
         .map(place -> "--add-opens=" + place);
   }
 
-  /** A process has nothing of this JVM's environment: it would differ from machine to machine. */
+  /**
+   * Returns the process's environment. It inherits nothing from this JVM's, which varies between
+   * machines.
+   */
   private static Map<String, String> environment(Map<String, String> added) {
     Map<String, String> environment = new LinkedHashMap<>(added);
     environment.put(ENDS_WITH_PARENT, "KILL");
@@ -275,7 +299,7 @@ record JavaCommand(
     return words.get(index);
   }
 
-  /** A command that may well start nodes, but is none that this JVM can take for a Java program. */
+  /** Thrown for a command that may be valid but cannot be run as a Java program inside this JVM. */
   static final class OtherProgramException extends EnvironmentException {
 
     private static final long serialVersionUID = 1;
@@ -289,7 +313,10 @@ record JavaCommand(
     return new EnvironmentException(why, REMEDY);
   }
 
-  /** A place that ends in a star stands for all jars of a folder. */
+  /**
+   * Splits a class path into its entries. An entry that ends in an asterisk expands to all jars in
+   * that directory.
+   */
   private static List<String> placesIn(String classPath) {
     List<String> places = new ArrayList<>();
     for (String place : classPath.split(File.pathSeparator, -1)) {
@@ -309,7 +336,7 @@ record JavaCommand(
     try (Stream<Path> files = Files.list(folder)) {
       return files.map(Path::toString).filter(name -> name.endsWith(".jar")).sorted().toList();
     } catch (IOException unused) {
-      return List.of(); // A class is missing then, and the node says so.
+      return List.of(); // The node will then report a missing class.
     }
   }
 }

@@ -24,46 +24,53 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of a simulated machine. Files are real ones; of what is written to them and not synced
- * it is known how to take it back, which happens when the power fails: the youngest writes of each
- * file are lost, as many as chance has it, and perhaps a part of one.
+ * The disk of a simulated Java node, backed by real files. It keeps an undo log of unsynced writes.
+ * In a simulated power failure, each file loses a random number of its most recent unsynced writes,
+ * and one write may be torn.
  *
- * <p>Names of files are durable at once, and so is what is written through mapped memory.
+ * <p>Directory changes and writes through memory-mapped files are durable immediately.
  */
 final class JavaDisk {
 
   private static final long LONGEST_STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** Where Linux says which files this JVM has open. */
+  /** The directory in which Linux lists this JVM's file descriptors. See proc(5). */
   static final Path OPEN_FILES = Path.of("/proc/self/fd");
 
   static final boolean HAS_OPEN_FILES = Files.isDirectory(OPEN_FILES);
 
   private static final String NUMBER = "unix:ino";
 
-  /** What Linux tells of each of them. */
+  /** The directory in which Linux shows the flags of each file descriptor. */
   private static final Path FLAGS = Path.of("/proc/self/fdinfo");
 
   private static final String FLAG = "flags:";
 
-  /** O_DSYNC, which O_SYNC holds too; see open(2). */
+  /** O_DSYNC, whose bit is also set in O_SYNC. See open(2). */
   private static final int SYNCHRONOUS = 0x1000;
 
-  /** After how many writes without a sync the power may fail at the next write, too. */
+  /** After this many writes without an fsync, power may also fail during a write. */
   private static final int MOST_UNSYNCED = 16;
 
-  /** How long a thread waits that is about to lose its power; by then it has. */
+  /**
+   * How long a thread sleeps after it has triggered a power failure. The failure takes effect
+   * within this time.
+   */
   private static final long MOMENT_NANOS = Duration.ofMillis(1).toNanos();
 
-  /** After how many changes of files of one kind the power fails half as often. */
+  /**
+   * The number of changes to files of one kind after which the probability of a power failure is
+   * halved.
+   */
   private static final double FEW = 10;
 
   /**
-   * A file that the machine has open, if it is one of its own, as Linux shows it to this JVM.
+   * A file that the node has open, as shown by the /proc file system.
    *
-   * @param reader another way to read it
-   * @param name its name when it was opened
-   * @param isSynchronous whether each write is durable when it returns
+   * @param name the file's path when it was opened
+   * @param reader a separate handle for reading the file, or null if it is not a regular file on
+   *     this disk
+   * @param isSynchronous whether each write is durable when it returns (O_DSYNC)
    */
   private record OpenFile(
       FileDescriptor descriptor,
@@ -87,7 +94,10 @@ final class JavaDisk {
   private final Map<Object, List<UnsyncedWrite>> unsynced = new LinkedHashMap<>();
   private final Map<Integer, OpenFile> open = new LinkedHashMap<>();
 
-  /** How often files of each kind were written, renamed or removed. */
+  /**
+   * The number of writes, renames and deletions per kind of file. A kind is a file name with its
+   * numbers masked.
+   */
   private final Map<String, Integer> changes = new LinkedHashMap<>();
 
   private int writesSinceSync;
@@ -95,11 +105,11 @@ final class JavaDisk {
   private WorldSettings world;
 
   /**
-   * Makes one.
+   * Creates a disk for the files below {@code folder}.
    *
-   * @param torn decides how much is left of a write that was cut short
-   * @param blackouts decides after which change of a file the power fails
-   * @param powerFails called by a thread of the machine when its power is about to fail
+   * @param torn decides how much of a torn write survives
+   * @param blackouts decides after which file change the power fails
+   * @param powerFails called on one of the node's threads to trigger a power failure
    */
   JavaDisk(
       Path folder,
@@ -116,7 +126,7 @@ final class JavaDisk {
     this.powerFails = powerFails;
   }
 
-  /** Makes the disk as bad as {@code settings} say. What was written by now is durable. */
+  /** Applies the disk fault rates in {@code settings}. All earlier writes become durable. */
   void become(WorldSettings settings) {
     world = settings;
     unsynced.clear();
@@ -126,16 +136,19 @@ final class JavaDisk {
     return HAS_OPEN_FILES && world.share(WorldFault.FLICKER) + world.share(WorldFault.BLACKOUT) > 0;
   }
 
-  /** Returns the file that {@code descriptor} has open; null if it is not in the folder. */
+  /**
+   * Returns the open file behind {@code descriptor}, or null if it is not a regular file on this
+   * disk.
+   */
   private @Nullable OpenFile open(FileDescriptor descriptor) throws IOException {
     int number = Jdk.number(descriptor);
-    if (number < 0 || !HAS_OPEN_FILES) { // It is closed, as the JDK is about to say.
+    if (number < 0 || !HAS_OPEN_FILES) { // The file is closed, which the JDK is about to report.
       return null;
     }
     OpenFile known = open.get(number);
-    if (known == null || known.descriptor != descriptor) { // The system gives numbers again.
+    if (known == null || known.descriptor != descriptor) { // The kernel reuses descriptor numbers.
       Path path = OPEN_FILES.resolve(Integer.toString(number));
-      // Servers also open directories, to sync the names in them.
+      // Servers also open directories, to fsync their entries.
       boolean isMine =
           Files.readSymbolicLink(path).startsWith(folder.toRealPath()) && Files.isRegularFile(path);
       RandomAccessFile reader = isMine ? new RandomAccessFile(path.toFile(), "r") : null;
@@ -163,7 +176,7 @@ final class JavaDisk {
     return false;
   }
 
-  /** Takes notice that the machine has no files open any more. */
+  /** Releases all tracked open files, after the node's process has ended. */
   void closeAll() throws IOException {
     for (OpenFile file : open.values()) {
       file.close();
@@ -171,7 +184,10 @@ final class JavaDisk {
     open.clear();
   }
 
-  /** Notes what is about to be written over; a negative position stands for the file's own. */
+  /**
+   * Records the bytes that a write is about to overwrite. A negative position means the file's
+   * current position.
+   */
   void writing(FileDescriptor descriptor, long position, long length) throws IOException {
     OpenFile open = canForget() ? open(descriptor) : null;
     if (open == null) {
@@ -188,7 +204,9 @@ final class JavaDisk {
     note(open.number, UnsyncedWrite.of(from, before, size));
   }
 
-  /** Notes that an empty file is about to be filled, by native code that has a number for it. */
+  /**
+   * Records that native code is about to fill the empty file that is open as {@code descriptor}.
+   */
   void filling(int descriptor) throws IOException {
     Path path = OPEN_FILES.resolve(Integer.toString(descriptor));
     if (canForget() && Files.readSymbolicLink(path).startsWith(folder.toRealPath())) {
@@ -201,10 +219,11 @@ final class JavaDisk {
   }
 
   /**
-   * Takes notice that something was written. If the file was opened so that this is durable by now,
-   * the machine syncs it first: all of the file, though Linux promises only what was written.
+   * Handles a completed write. If the file was opened with O_DSYNC, the whole file is synced,
+   * although Linux guarantees durability only for the written range.
    *
-   * <p>Power fails while something is synced. A machine that does not sync loses it too.
+   * <p>Power failures are normally injected during an fsync. This method also injects them after
+   * many unsynced writes, so that nodes that never sync are affected too.
    */
   void written(FileDescriptor descriptor) throws IOException {
     OpenFile open = open(descriptor);
@@ -221,9 +240,9 @@ final class JavaDisk {
   }
 
   /**
-   * Takes notice that a file was written, or has got or lost its name. The power may fail before
-   * the program does anything else: the likelier the fewer files of this kind were changed, since
-   * servers write their logs all the time, and what they recover by but seldom.
+   * Possibly injects a power failure immediately after a file was written, renamed or deleted. The
+   * probability falls with the number of earlier changes to files of this kind, because servers
+   * write their logs constantly, but rarely write the files that recovery depends on.
    */
   void changed(String path) {
     double share = world.share(WorldFault.BLACKOUT);
@@ -245,12 +264,15 @@ final class JavaDisk {
     }
   }
 
-  /** Returns how often something was synced. */
+  /** Returns the number of fsyncs so far. */
   long syncs() {
     return syncs;
   }
 
-  /** Takes the time of a sync; what was written before it began is durable at its end. */
+  /**
+   * Simulates an fsync, including its latency. Writes made before it began are durable when it
+   * returns.
+   */
   void sync(FileDescriptor descriptor) throws IOException {
     syncs++;
     writesSinceSync = 0;
@@ -273,8 +295,8 @@ final class JavaDisk {
   }
 
   /**
-   * Lets go of what a dead process had locked: the JVM keeps a lock until the object that holds it
-   * is collected.
+   * Releases a dead process's locks on a file. The JVM would otherwise keep each lock until its
+   * object is garbage collected.
    */
   static void releaseLocks(FileChannel file) {
     try {
@@ -297,7 +319,7 @@ final class JavaDisk {
     }
   }
 
-  /** Takes back what chance wants of that was not synced. */
+  /** Simulates a power failure by undoing a random suffix of each file's unsynced writes. */
   void loseUnsynced() throws IOException {
     for (Path file : files()) {
       List<UnsyncedWrite> writes =
@@ -312,7 +334,7 @@ final class JavaDisk {
     unsynced.clear();
   }
 
-  /** A part of the oldest one may be on the disk. */
+  /** Undoes the writes, newest first. The oldest is torn, so part of it may survive. */
   private void lose(Path path, List<UnsyncedWrite> writes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       for (UnsyncedWrite write : writes.subList(1, writes.size()).reversed()) {

@@ -9,15 +9,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What simulated Java programs have open beside files, by the numbers that the JDK knows. */
+/**
+ * The file descriptor table for the emulated sockets, pipes and selectors of simulated Java
+ * programs.
+ */
 final class JavaFiles {
 
-  /** Numbers that no file of this JVM has. */
+  /**
+   * Emulated descriptors are numbered above this, so that they do not collide with the JVM's real
+   * ones.
+   */
   private static final int FIRST_NUMBER = 1 << 24;
 
   private final Map<Integer, Descriptor> open = new LinkedHashMap<>();
 
-  /** What serves asynchronous channels, by the name of the process. */
+  /** The default group of asynchronous channels, by process name. */
   private final Map<String, Object> defaultGroups = new LinkedHashMap<>();
 
   private int numbers = FIRST_NUMBER;
@@ -26,7 +32,7 @@ final class JavaFiles {
     return defaultGroups;
   }
 
-  /** Returns the number that stands for {@code made} from now on. */
+  /** Adds {@code made} to the table, and returns its new file descriptor number. */
   int open(Descriptor made) {
     open.put(++numbers, made);
     return numbers;
@@ -51,7 +57,7 @@ final class JavaFiles {
     }
   }
 
-  /** Closes all that a process has open, as its operating system does at its end. */
+  /** Closes all descriptors of a process, as the kernel does when the process exits. */
   void forget(JavaProcess process) {
     List<Descriptor> own = open.values().stream().filter(each -> each.owner() == process).toList();
     open.values().removeIf(each -> each.owner() == process);
@@ -64,7 +70,7 @@ final class JavaFiles {
     defaultGroups.remove(process.name());
   }
 
-  /** Breaks the connections of a process whose machine knows nothing of them any more. */
+  /** Aborts the connections of a process whose machine has lost power. */
   void losePower(JavaProcess process) {
     for (Descriptor each : List.copyOf(open.values())) {
       if (each.owner() == process && each instanceof StreamSocket socket) {

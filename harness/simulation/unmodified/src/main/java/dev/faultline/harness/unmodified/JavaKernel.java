@@ -28,18 +28,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds for the JDK's sockets, channels and selectors what their numbers stand for, and makes the
- * exceptions that they expect of what Linux answers.
+ * Implements the native methods of the JDK's sockets, channels and selectors. It resolves file
+ * descriptor numbers to emulated descriptors, and converts Linux error codes to the exceptions that
+ * the JDK expects.
  */
 final class JavaKernel implements Kernel {
 
-  /** Beginnings of the names of native methods that get or set an option. */
+  /** The length of the "get" or "set" prefix in the name of a native method for a socket option. */
   private static final int VERB = "get".length();
 
-  /** The parts of an entry in a list of buffers. */
+  /** The size in bytes of each of the two fields of a {@code struct iovec}. */
   private static final int WORD = 8;
 
-  /** Options of which the JDK asks by methods of their own: the level and the name of each. */
+  /**
+   * The level and option number of each socket option that has dedicated native methods in the JDK.
+   */
   private static final Map<String, int[]> LINUX_OPTIONS = new LinkedHashMap<>();
 
   static {
@@ -86,7 +89,7 @@ final class JavaKernel implements Kernel {
     return new SocketException(Errno.text(error));
   }
 
-  /** Throws an exception if {@code answer} is an error. */
+  /** Throws a SocketException if {@code answer} is a negative errno. */
   private static void check(int answer) throws SocketException {
     if (answer < 0) {
       throw socketException(answer);
@@ -99,7 +102,10 @@ final class JavaKernel implements Kernel {
     }
   }
 
-  /** As {@link #check}, of what was to reach {@code host}. */
+  /**
+   * Like {@link #check}, but reports EHOSTUNREACH as a NoRouteToHostException that names {@code
+   * host}.
+   */
   private static void checkReached(int answer, @Nullable InetAddress host) throws SocketException {
     if (answer == -Errno.EHOSTUNREACH && host != null) {
       throw new NoRouteToHostException(
@@ -188,7 +194,7 @@ final class JavaKernel implements Kernel {
   @Override
   public void shutdown(FileDescriptor file, int how) throws IOException {
     int answer = stream(file).shutdown(how != 1, how != 0);
-    if (answer != -Errno.ENOTCONN) { // The peer may have ended it just before.
+    if (answer != -Errno.ENOTCONN) { // The peer may have just closed the connection.
       check(answer);
     }
   }
@@ -259,7 +265,7 @@ final class JavaKernel implements Kernel {
     setLinuxOption(file, value ? 1 : 0, name);
   }
 
-  // Sockets that have a path: below, it stands for a port that no other socket can have.
+  // Unix domain sockets. Internally, each path maps to a port in a separate table.
 
   @Override
   public int localSocket() {
@@ -297,7 +303,7 @@ final class JavaKernel implements Kernel {
     return network.paths().of(stream(file).local());
   }
 
-  // What goes through them.
+  // Data transfer.
 
   @Override
   public int read(FileDescriptor file, long address, int length) throws IOException {
@@ -341,7 +347,10 @@ final class JavaKernel implements Kernel {
     int of(long address, int length) throws IOException;
   }
 
-  /** Goes through a list of buffers as long as they are filled. */
+  /**
+   * Transfers the buffers of an iovec array in order, and stops at the first short transfer. See
+   * readv(2).
+   */
   private static long transfer(long list, int count, Transfer transfer) throws IOException {
     long sum = 0;
     for (int i = 0; i < count; i++) {
@@ -426,7 +435,7 @@ final class JavaKernel implements Kernel {
     return count;
   }
 
-  /** Throws an exception if the other port has answered that it is free. */
+  /** Throws a PortUnreachableException if the result is ECONNREFUSED. */
   private static void checkHeard(int answer) throws PortUnreachableException {
     if (answer == -Errno.ECONNREFUSED) {
       throw new PortUnreachableException();
@@ -492,7 +501,7 @@ final class JavaKernel implements Kernel {
     return socket(file).get(NetworkSocket.IPV6, MULTICAST_INDEX);
   }
 
-  // Pipes and counters.
+  // Pipes and eventfd.
 
   @Override
   public long pipe(boolean blocking) {
@@ -533,7 +542,7 @@ final class JavaKernel implements Kernel {
     return WORD;
   }
 
-  // Waiting.
+  // Polling and epoll.
 
   @Override
   public int poll(FileDescriptor file, int events, long timeoutMillis) throws IOException {
@@ -587,7 +596,7 @@ final class JavaKernel implements Kernel {
     files.defaultGroups().put(here().name(), group);
   }
 
-  // The end.
+  // Closing.
 
   @Override
   public void preClose(FileDescriptor file) throws IOException {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A machine whose program is written in Java, and runs in this JVM. */
+/** A simulated machine whose node is a Java program that runs inside this JVM. */
 final class JavaMachine implements NodeMachine {
 
   private final Setup setup;
@@ -25,9 +25,9 @@ final class JavaMachine implements NodeMachine {
   private @Nullable String missed;
 
   /**
-   * Makes one.
+   * Creates a machine without starting its program.
    *
-   * @throws EnvironmentException if the program is none that can run here
+   * @throws EnvironmentException if the program cannot run inside this JVM
    */
   JavaMachine(Setup setup, Surroundings around, JavaFiles files, JavaWorld world)
       throws EnvironmentException {
@@ -67,7 +67,7 @@ final class JavaMachine implements NodeMachine {
   }
 
   private void exited(int code) {
-    if (process != null && process.isDead()) { // Else it was killed meanwhile.
+    if (process != null && process.isDead()) { // Otherwise it was killed in the meantime.
       setup.exited().accept(code);
     }
   }
@@ -139,7 +139,7 @@ final class JavaMachine implements NodeMachine {
     return hadNoMemory() ? "memory; raise the heap size with FAULTLINE_HEAP" : missed;
   }
 
-  /** All nodes share what this JVM has. */
+  /** Returns whether the node's log shows an OutOfMemoryError. All nodes share this JVM's heap. */
   private boolean hadNoMemory() {
     try (Stream<String> lines = Files.lines(setup.log(), StandardCharsets.ISO_8859_1)) {
       return lines.anyMatch(line -> line.contains("java.lang.OutOfMemoryError"));

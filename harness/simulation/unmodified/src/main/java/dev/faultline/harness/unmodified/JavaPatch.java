@@ -42,16 +42,16 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Classes of this JDK, rewritten so that a simulation decides what they do. They are written once
- * for a JDK, and take the place of its own by {@code --patch-module}.
+ * Generates patched JDK classes that put the simulator in control of their behaviour. They are
+ * generated once per JDK, and replace the originals through {@code --patch-module}.
  *
- * <p>Three things are rewritten in java.base: calls for time and threads ({@link Rewriter}), what
- * methods do first ({@link Entries}), and who may use members that are private ({@link Doors}).
- * Each line of both tables has to find its method: a JDK in which one is missing is refused.
+ * <p>In java.base, the patch redirects uses of time and threads ({@link Rewriter}), inserts hooks
+ * at method entry ({@link Entries}), and exposes private members ({@link Doors}). Every line of the
+ * latter two tables must match a member. A JDK that lacks one is rejected.
  */
 final class JavaPatch {
 
-  /** Says that this JDK has not what a simulation rewrites. */
+  /** Thrown if this JDK lacks a member that the patch relies on. */
   static final class UnknownJavaException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -60,7 +60,7 @@ final class JavaPatch {
     }
   }
 
-  /** The modules beside java.base whose threads and clocks a server may use. */
+  /** The modules other than java.base whose threads and clocks a server may use. */
   private static final List<String> OTHERS =
       List.of(
           "java.logging",
@@ -71,14 +71,17 @@ final class JavaPatch {
           "jdk.httpserver",
           "jdk.management");
 
-  /** Classes in these that keep what a program has told them, also by the classes within them. */
+  /**
+   * Classes in those modules whose static state is specific to a program, and so must be per
+   * process. This includes their nested classes.
+   */
   private static final List<String> OF_PROGRAMS =
       List.of("java/sql/DriverManager", "java/util/logging/LogManager");
 
-  /** Classes that have to stay as they are: the JVM binds their native methods by itself. */
+  /** Classes that must not be patched, because the JVM binds their native methods itself. */
   private static final List<String> BOUND = List.of("java/lang/System", "jdk/internal/misc/VM");
 
-  /** The classes that rewritten ones call, which are put beside them. */
+  /** The hook classes that patched code calls, which are added to java.base. */
   private static final List<String> HOOKS =
       all(
           Hooks.class,
@@ -96,10 +99,12 @@ final class JavaPatch {
 
   private static final String JDK = Type.getInternalName(Jdk.class);
 
-  /** A file beside the modules, in which nodes look names up: there are no others. */
+  /**
+   * The name of the hosts file in the patch directory. It is the nodes' only source of host names.
+   */
   static final String HOSTS = "hosts";
 
-  /** Names a member as the tables do. */
+  /** Returns the name of a member in the format that the tables use. */
   private static String name(String owner, String member, String descriptor) {
     String name = Type.getObjectType(owner).getClassName() + "." + member;
     return descriptor.charAt(0) == '('
@@ -119,11 +124,11 @@ final class JavaPatch {
   }
 
   /**
-   * Returns the folder with the rewritten classes of this JVM's JDK, a folder in it for each
-   * module; writes them unless they are there.
+   * Returns the directory of patched classes for this JVM's JDK, which has one subdirectory per
+   * module. Generates the classes unless they are cached.
    *
-   * @param cache where they are kept
-   * @throws UnknownJavaException if this JDK lacks what has to be rewritten
+   * @param cache the directory in which patches are cached
+   * @throws UnknownJavaException if this JDK lacks a member that must be patched
    */
   static Path in(Path cache) throws IOException, UnknownJavaException {
     Path folder = cache.resolve("java-" + Runtime.version() + "-" + Long.toHexString(checksum()));
@@ -136,7 +141,7 @@ final class JavaPatch {
       new JavaPatch(made).write();
       Files.move(made, folder, StandardCopyOption.ATOMIC_MOVE);
     } catch (FileSystemException e) {
-      if (!Files.isDirectory(folder)) { // Else another JVM was quicker.
+      if (!Files.isDirectory(folder)) { // Otherwise another JVM has created it first.
         throw e;
       }
     } finally {
@@ -145,7 +150,10 @@ final class JavaPatch {
     return folder;
   }
 
-  /** Changes with the classes that write the patch, or are in it. */
+  /**
+   * Returns a checksum of the classes that generate the patch or are part of it, for use in the
+   * cache key.
+   */
   private static long checksum() throws IOException {
     CRC32 sum = new CRC32();
     for (String name :
@@ -168,7 +176,7 @@ final class JavaPatch {
     return sum.getValue();
   }
 
-  /** Returns the internal names of {@code types}, and of the classes within them. */
+  /** Returns the internal names of {@code types} and their nested classes. */
   private static List<String> all(Class<?>... types) {
     return Arrays.stream(types)
         .flatMap(type -> Arrays.stream(type.getNestMembers()))
@@ -217,7 +225,10 @@ final class JavaPatch {
     return OF_PROGRAMS.contains(name.split("\\$", 2)[0]);
   }
 
-  /** Returns what others have to know of a class that each process finds as its own, or null. */
+  /**
+   * Returns the metadata of a JDK class whose static state is per process, or null for any other
+   * class.
+   */
   private @Nullable Outline outline(String name) {
     if (!isOfPrograms(name)) {
       return null;
@@ -273,7 +284,7 @@ final class JavaPatch {
     return base.changed.get() && !BOUND.contains(base.name) ? writer.toByteArray() : bytes;
   }
 
-  /** Opens members, and puts what is in the table before methods. */
+  /** Makes the listed members public, and inserts the listed hook calls into methods. */
   private final class Base extends ClassVisitor {
     private final String name;
     private final boolean isOpened;
@@ -343,7 +354,7 @@ final class JavaPatch {
     public void visitEnd() {
       int access = Opcodes.ACC_PUBLIC | Opcodes.ACC_VOLATILE | Opcodes.ACC_TRANSIENT;
       if (name.equals("java/lang/Thread")) {
-        // The virtual thread that runs it.
+        // The virtual thread that backs this thread.
         visitField(access, "faultlineBacking", "Ljava/lang/Thread;", null, null);
       } else if (name.equals("java/lang/Class")) {
         visitField(access, "faultlineHashes", Type.getDescriptor(Hashes.class), null, null);

@@ -39,8 +39,9 @@ import javax.management.MBeanServerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a simulated process: what it has for itself, such as properties, environment, clock
- * and standard output. It shares the JVM and its classes with the others.
+ * One incarnation of a simulated Java process. It holds the per-process state, such as system
+ * properties, environment, clock and standard output. The JVM and its loaded classes are shared
+ * with other processes.
  */
 final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
@@ -54,14 +55,14 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   private static final int POOL_THREADS = 2;
 
-  /** The places of processes that are alive; the first is that of what is not simulated. */
+  /** The slots in use by live processes. Slot 0 is reserved for code outside the simulation. */
   private static final BitSet PLACES = BitSet.valueOf(new long[] {1});
 
   private final String name;
   private final SharedLoader loader;
   private final boolean hasPreview;
 
-  /** Where shared classes keep what they have for this process. */
+  /** This process's slot: its index into the per-process static state of shared classes. */
   private final int place;
 
   private final Properties properties;
@@ -76,7 +77,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private final ExitHooks exitHooks = new ExitHooks();
   private final Set<String> told = new LinkedHashSet<>();
 
-  /** The files that have been locked, by all that the process has of them. */
+  /** The channels through which this process has locked files. */
   private final Set<FileChannel> locked = new LinkedHashSet<>();
 
   private @Nullable ForkJoinPool commonPool;
@@ -89,14 +90,14 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private @Nullable String missed;
 
   /**
-   * Makes a process without threads.
+   * Creates a process that has no threads yet.
    *
    * @param name the name of its node
-   * @param command what it was started with
-   * @param folder where it may write, and nowhere else
-   * @param disk what it writes to; null for one that never fails
-   * @param log the file that takes what it prints
-   * @param exited told of its exit code if it ends by itself
+   * @param command the command line that started it
+   * @param folder the directory to which its writes are confined
+   * @param disk its simulated disk, or null if it is not subject to disk faults
+   * @param log the file that receives its standard output and error
+   * @param exited receives the exit code if the process exits on its own
    */
   JavaProcess(
       String name,
@@ -121,7 +122,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     this.clock = clock;
     this.exited = exited;
     this.properties = (Properties) System.getProperties().clone();
-    if (disk != null) { // What differs with the user, or with the way to start, changes a run.
+    // Properties that vary with the user or the launcher would make runs differ.
+    if (disk != null) {
       properties.keySet().removeIf(key -> key.toString().startsWith("faultline."));
       properties.setProperty("user.name", "faultline");
       properties.setProperty("user.home", this.folder.toString());
@@ -163,7 +165,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return loader;
   }
 
-  /** Tells whether it may load classes that use what a release of Java only previews. */
+  /** Returns whether the process may load classes that use preview features. */
   boolean hasPreview() {
     return hasPreview;
   }
@@ -191,7 +193,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return settings;
   }
 
-  /** Returns the pool for what has none of its own; made by a thread of this process. */
+  /**
+   * Returns this process's replacement for the common ForkJoinPool. Must be called on one of its
+   * threads, since it creates the pool lazily.
+   */
   @Override
   public ForkJoinPool commonPool() {
     ForkJoinPool present = commonPool;
@@ -202,7 +207,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return present;
   }
 
-  /** Returns the server of beans; made by a thread of this process. */
+  /**
+   * Returns this process's platform MBean server. Must be called on one of its threads, since it
+   * creates the server lazily.
+   */
   @Override
   public MBeanServer beans() {
     MBeanServer present = beans;
@@ -229,7 +237,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return output;
   }
 
-  /** Calls {@code main} of a class of this process, on its first thread. */
+  /**
+   * Invokes the {@code main} method of the command's main class. Called on the process's first
+   * thread.
+   */
   void main(JavaCommand command) {
     command.differences().forEach(this::tell);
     try {
@@ -250,19 +261,23 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     throw (T) any;
   }
 
-  // Its end.
+  // Termination.
 
   void began() {
     aliveThreads++;
   }
 
-  /** A thread that keeps the process alive has ended, with {@code failure} if it threw any. */
+  /**
+   * Records that a non-daemon thread has terminated. {@code failure} is its uncaught exception, if
+   * any.
+   */
   void ended(@Nullable Throwable failure) {
     aliveThreads--;
     if (failure instanceof LinkageError) {
       missed = Throwables.getRootCause(failure).toString(); // It is in the log already.
     }
-    if (aliveThreads == 0) { // What other threads throw does not matter to a JVM.
+    // As in a real JVM, only the main thread's outcome determines the exit code.
+    if (aliveThreads == 0) {
       exit(hasMainReturned ? 0 : 1);
     }
   }
@@ -277,7 +292,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return exitHooks.remove(hook);
   }
 
-  /** Ends the process by itself, when its hooks have ended. One of its threads calls this. */
+  /**
+   * Runs the shutdown hooks and then terminates the process, like System.exit. Called on one of its
+   * threads.
+   */
   void exit(int status) {
     checkEnd(status);
     if (exitHooks.run()) {
@@ -295,7 +313,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     }
   }
 
-  /** Ends the process by itself. Whoever is told of it cleans up, on the loop. */
+  /**
+   * Terminates the process without running shutdown hooks, like Runtime.halt. The exit listener
+   * cleans up later, on the event loop.
+   */
   void halt(int status) {
     checkEnd(status);
     if (!isDead) {
@@ -309,7 +330,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return isDead;
   }
 
-  /** Ends the process, and takes away what the JVM holds for it: none of its threads runs again. */
+  /**
+   * Kills the process and releases the resources that the JVM holds for it. None of its threads
+   * runs again.
+   */
   void kill() {
     isDead = true;
     if (!isForgotten) {
@@ -414,7 +438,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
         : entry;
   }
 
-  /** Returns the directory in which it may tell what it saw. */
+  /** Returns the directory to which the process may write its assertion reports. */
   private Path reports() {
     String assertions = environment.get(ProgramOutput.ASSERTIONS_VARIABLE);
     return assertions == null
@@ -435,13 +459,16 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     }
   }
 
-  /** Writes into the log what the process wanted and cannot have. */
+  /** Records and logs that the process requested something that the simulator does not provide. */
   void lacks(String what) {
     missed = what;
     output.println("[simulation: the simulator does not provide " + what + "]");
   }
 
-  /** Returns what the process wanted last and could not have; null if it got all. */
+  /**
+   * Returns the most recent request that the simulator could not satisfy, or null if there was
+   * none.
+   */
   @Nullable String missed() {
     return missed;
   }

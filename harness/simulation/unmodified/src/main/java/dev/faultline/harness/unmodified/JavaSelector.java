@@ -6,17 +6,23 @@ import dev.faultline.harness.unmodified.hooks.Jdk;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** What a selector of the JDK stands on; it hands over what is ready in native memory. */
+/**
+ * The emulated epoll instance behind a JDK selector, which returns ready events in native memory.
+ * See epoll(7).
+ */
 final class JavaSelector extends EventChoice {
 
-  /** The selector's native memory; 0 until it is known. */
+  /** The address of the selector's native event array, or 0 until it is known. */
   private long memory;
 
   JavaSelector(Owner owner) {
     super(owner);
   }
 
-  /** Writes what is ready to native memory, and returns how many sockets that are. */
+  /**
+   * Writes up to {@code most} ready events to the {@code epoll_event} array at {@code address}, and
+   * returns their number.
+   */
   int list(long address, int most) {
     memory = address;
     int[] count = {0};
@@ -34,7 +40,7 @@ final class JavaSelector extends EventChoice {
     NativeMemory.write(address, data, 0, data.length);
   }
 
-  /** Gives back the memory of a selector that its process did not close. */
+  /** Frees the event array of a selector that its process did not close. */
   void free() {
     if (memory != 0) {
       Jdk.freeEvents(memory);

@@ -30,10 +30,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Starts JVMs that can simulate unmodified servers, and simulates them there. */
+/**
+ * The simulator for unmodified servers. It builds the command line of a patched JVM, and creates
+ * simulated clusters inside that JVM.
+ */
 public final class JavaServers implements UnmodifiedServers {
 
-  /** The JDK whose private members are known; a later one may have others. */
+  /**
+   * The JDK feature release whose private members the patch relies on. Later releases may differ.
+   */
   static final int FEATURE = 25;
 
   private static final List<String> OPENED =
@@ -45,11 +50,11 @@ public final class JavaServers implements UnmodifiedServers {
           "java.base/sun.nio.ch",
           "java.net.http/jdk.internal.net.http");
 
-  /** What the other JVM is told as this one was: its memory, and how much it compiles. */
+  /** Prefixes of the heap and JIT options that the child JVM inherits from this one. */
   private static final List<String> HANDED_ON =
       List.of("-Xm", "-XX:TieredStopAtLevel=", "-XX:CompileThresholdScaling=");
 
-  /** For ServiceLoader. */
+  /** Creates an instance. Called by ServiceLoader. */
   public JavaServers() {}
 
   @Override
@@ -116,26 +121,29 @@ public final class JavaServers implements UnmodifiedServers {
             "-Djdk.trackAllThreads=false",
             "-Dfaultline.keeps-classes=true",
             "-Djdk.console=java.base",
-            "-Djfr.unsupported.vm=true", // It would record all processes as one.
-            // HttpURLConnection would keep connections for all processes, and for the next run.
+            "-Djfr.unsupported.vm=true", // JFR would record all processes as one.
+            // HttpURLConnection would share keep-alive connections between processes and runs.
             "-Dhttp.keepAlive=false",
             "-XX:ActiveProcessorCount=2",
             "-XX:+UseSerialGC",
-            // The second compiler would take the words from exceptions, whenever it gets to that.
+            // C2 would otherwise drop the messages and stack traces of exceptions, at an
+            // unpredictable time.
             "-XX:-OmitStackTraceInFastThrow",
-            // When an object is finalized is not for the simulation to decide.
+            // The simulator cannot control when finalizers run.
             "--finalization=disabled",
-            // Nor when soft references end: by the JVM's rule, some time after their last use.
+            // Nor can it control when soft references are cleared, which depends on the time since
+            // their last use.
             "-XX:SoftRefLRUPolicyMSPerMB=" + Integer.MAX_VALUE));
     if (compilers == Compilers.FIRST) {
       command.add("-XX:TieredStopAtLevel=1");
-      // Until a thread's own loop is compiled, each change to and from it is slow.
+      // Switching to and from a thread is slow until its main loop has been compiled.
       command.add("-XX:CompileThresholdScaling=0.1");
     }
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(own -> HANDED_ON.stream().anyMatch(own::startsWith))
         .forEach(command::add);
-    System.getProperties().stringPropertyNames().stream() // Build tools set them without options.
+    // Build tools set these without command-line options.
+    System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.startsWith("faultline."))
         .sorted()
         .map(name -> "-D" + name + "=" + System.getProperty(name))
@@ -188,7 +196,10 @@ public final class JavaServers implements UnmodifiedServers {
         e);
   }
 
-  /** Makes this JVM one that simulates, and starts the class that the first argument names. */
+  /**
+   * Prepares this JVM for simulation, then runs the main class named by the first argument with the
+   * remaining arguments.
+   */
   public static void main(String[] arguments) throws Throwable {
     Hooks.prepare();
     JavaChance.install();
@@ -205,7 +216,7 @@ public final class JavaServers implements UnmodifiedServers {
     }
   }
 
-  /** An input that stays empty, and never ends; this JVM itself reads none. */
+  /** A standard input on which reads block forever. This JVM itself reads no input. */
   private static final class Input extends InputStream {
 
     @Override
@@ -224,7 +235,10 @@ public final class JavaServers implements UnmodifiedServers {
     }
   }
 
-  /** Gives each process what it prints, and this JVM what it prints itself. */
+  /**
+   * Routes output to the log of the current simulated process, or to the real stream outside the
+   * simulation.
+   */
   private static final class Output extends OutputStream {
 
     private final PrintStream own;

@@ -4,17 +4,17 @@ import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Has threads of simulated Java programs wait for what their files stand for. */
+/** Blocks threads of simulated Java programs until an emulated file descriptor is ready. */
 final class JavaWaits {
 
   private JavaWaits() {}
 
   /**
-   * Waits for one of {@code events} as a platform thread does within its operating system: no
-   * interrupt wakes it.
+   * Waits for one of {@code events}, like poll(2). As for a platform thread in a system call, an
+   * interrupt does not end the wait.
    *
-   * @param timeoutMillis negative for no end
-   * @return those that are there
+   * @param timeoutMillis the timeout, or a negative value to wait indefinitely
+   * @return the ready events, or 0 on timeout
    */
   static int await(Descriptor on, int events, long timeoutMillis) {
     int ready = on.ready(events);
@@ -50,7 +50,10 @@ final class JavaWaits {
     }
   }
 
-  /** Waits until an event is there, something wakes the thread, or the time is over. */
+  /**
+   * Parks until one of {@code events} is ready, the thread is woken, or {@code nanos} have elapsed.
+   * Zero means no timeout.
+   */
   static void park(Descriptor on, int events, long nanos) {
     if (on.ready(events) != 0) {
       return;

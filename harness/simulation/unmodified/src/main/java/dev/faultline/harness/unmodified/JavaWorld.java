@@ -25,30 +25,38 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the threads of simulated processes one at a time, as tasks of the run's own loop. Which of
- * those that are ready goes on is drawn; time passes as the loop has it.
+ * The thread scheduler of the Java simulator. It runs the threads of simulated processes one at a
+ * time, as tasks on the run's event loop. The next thread is chosen at random among the runnable
+ * ones, and time is the loop's virtual time.
  *
- * <p>Every thread is a virtual one. It gives way when it waits, yields or ends; what it does until
- * then is a slice. There is one world in a JVM at a time.
+ * <p>Every simulated thread is a virtual thread. It runs for one time slice, which lasts until it
+ * blocks, yields or terminates. A JVM has only one instance at a time.
  */
 final class JavaWorld implements Hooks.World {
 
-  /** How long a slice takes, and a look at a clock within it. */
+  /**
+   * The virtual time that a slice takes. Each clock read within a slice adds at least LOOK_NANOS.
+   */
   private static final long SLICE_NANOS = 2_000;
 
   private static final long LOOK_NANOS = 50;
 
-  /** After how many steps a thread gives way that has not waited: each takes a nanosecond. */
+  /**
+   * The number of steps after which a thread that has not blocked is preempted. Each step counts as
+   * one nanosecond.
+   */
   private static final int MOST_STEPS = 100_000;
 
   private static final long FIRST_THREAD_ID = 1_000_000;
 
-  /** States of virtual threads that wait for a monitor; see VirtualThread. */
+  /**
+   * The range of VirtualThread states in which a thread is blocked on a monitor or waiting on one.
+   */
   private static final int FIRST_MONITOR_STATE = 12;
 
   private static final int LAST_MONITOR_STATE = 18;
 
-  /** The state of one that waits to enter it. */
+  /** The VirtualThread state of a thread that is blocked entering a monitor. */
   private static final int BLOCKED_STATE = 13;
 
   private final Scheduler scheduler;
@@ -58,43 +66,49 @@ final class JavaWorld implements Hooks.World {
   private final NodeWatch watch;
   private final Absences absences;
 
-  /** All that have not ended. */
+  /** All threads that have not terminated. */
   private final Set<SimulatedThread> alive = new LinkedHashSet<>();
 
   private final List<SimulatedThread> ready = new ArrayList<>();
 
-  /** Looked through after each slice. */
+  /** The threads that are blocked or waiting on a monitor. Checked after each slice. */
   private final List<SimulatedThread> atMonitors = new ArrayList<>();
 
-  /** Threads that the JVM has let into monitors during the running slice, the last one first. */
+  /**
+   * Threads that the JVM has queued for unblocking from a monitor during the current slice, most
+   * recent first.
+   */
   private final List<Thread> letIn = new ArrayList<>();
 
   private final Set<SimulatedThread> pinned = new LinkedHashSet<>();
 
-  /** The running thread, while it goes on with its slice. */
+  /**
+   * The running thread while it is being resumed within the same slice, so that it is not added to
+   * the run queue.
+   */
   private @Nullable SimulatedThread heldUp;
 
   private volatile @Nullable SimulatedThread running;
   private boolean isTurnDue;
 
-  /** How much of the time of the running slice has passed by looking at clocks. */
+  /** The virtual time that clock reads have consumed in the current slice. */
   private long lookedNanos;
 
   private long busyUntilNanos;
 
-  /** How probable it is that a step lets other threads run. */
+  /** The probability of preemption at each step. */
   private double races;
 
   private int threads;
   private long threadIds = FIRST_THREAD_ID;
 
   /**
-   * Makes a world without processes.
+   * Creates a scheduler with no processes.
    *
-   * @param random decides whose turn it is
-   * @param seed what sources of chance begin with
-   * @param absences which threads of servers stay away
-   * @param watch told of each turn
+   * @param random chooses the next thread to run
+   * @param seed the seed for the threads' random number generators
+   * @param absences decides when server threads stall
+   * @param watch notified of each context switch
    */
   JavaWorld(
       Scheduler scheduler,
@@ -111,7 +125,10 @@ final class JavaWorld implements Hooks.World {
     this.watch = watch;
   }
 
-  /** Returns the world of the running thread, for classes that the JDK makes objects of. */
+  /**
+   * Returns the active instance, for objects that the JDK creates and that cannot be given a
+   * reference.
+   */
   static JavaWorld current() {
     if (Hooks.world instanceof JavaWorld present) {
       return present;
@@ -124,13 +141,19 @@ final class JavaWorld implements Hooks.World {
     return kernel;
   }
 
-  /** A thread of a simulated process. As an executor it takes its own next slice. */
+  /**
+   * A thread of a simulated process. It is also the executor of its virtual thread, and so receives
+   * the continuation for its next slice.
+   */
   private final class SimulatedThread implements Executor {
 
     final int number = ++threads;
     final JavaProcess process;
 
-    /** What the process itself takes for the thread; null if that is the virtual one. */
+    /**
+     * The Thread object that the program sees, or null if the program created a virtual thread
+     * itself.
+     */
     final @Nullable Thread platform;
 
     @Nullable Thread virtual;
@@ -139,21 +162,21 @@ final class JavaWorld implements Hooks.World {
     boolean isOver;
     boolean isAtMonitor;
 
-    /** For how long it stays away that is about to lose its turn. */
+    /** The duration of the stall that begins when this thread yields, or 0 for none. */
     long awayNanos;
 
-    /** {@link Statics#loading} as long as it does not run. */
+    /** The saved value of {@link Statics#loading} while this thread is not running. */
     int loading;
 
-    /** {@link Statics#loaders} likewise. */
+    /** The saved value of {@link Statics#loaders} while this thread is not running. */
     int loaders;
 
-    /** The thread of the loop that it waits on and cannot leave. */
+    /** The carrier thread to which this thread is pinned while it is parked, or null. */
     Hooks.@Nullable Carrier pinnedTo;
 
     private volatile boolean isReleased;
 
-    /** What wakes it, or has done so: it waits for one time at once. */
+    /** The thread's most recent wakeup timer. A thread has at most one pending timeout. */
     Scheduler.@Nullable Timer alarm;
 
     SimulatedThread(JavaProcess process, @Nullable Thread platform) {
@@ -163,7 +186,7 @@ final class JavaWorld implements Hooks.World {
 
     @Override
     public void execute(Runnable continuation) {
-      if (Hooks.carrier() == null) { // Such as the thread that cleans up after collected objects.
+      if (Hooks.carrier() == null) { // For example, the JDK's Cleaner thread.
         scheduler.post(() -> execute(continuation));
         return;
       }
@@ -176,8 +199,8 @@ final class JavaWorld implements Hooks.World {
       }
     }
 
-    /** Runs what a platform thread was made for. */
-    @SuppressWarnings({"CatchThrowable", "DoNotCall"}) // As a JVM does it.
+    /** Runs the body of the program's platform thread, and then handles its termination. */
+    @SuppressWarnings({"CatchThrowable", "DoNotCall"}) // Mirrors what the JVM does.
     void runPlatform() {
       Thread thread = Objects.requireNonNull(platform);
       Throwable end = null;
@@ -207,7 +230,8 @@ final class JavaWorld implements Hooks.World {
     }
 
     /**
-     * Outside of processes those of a class are all the same, and sets of threads would be lists.
+     * Returns the thread number. Outside simulated processes, all instances of a class have the
+     * same identity hash code, which would make hash sets of threads as slow as lists.
      */
     @Override
     public int hashCode() {
@@ -232,7 +256,7 @@ final class JavaWorld implements Hooks.World {
     return mixed ^ (mixed >>> 31);
   }
 
-  // The loop.
+  // Scheduling.
 
   private void beReady(SimulatedThread thread) {
     ready.add(thread);
@@ -246,14 +270,14 @@ final class JavaWorld implements Hooks.World {
     }
   }
 
-  /** Makes threads give way as often as {@code settings} say. */
+  /** Applies the preemption and stall rates in {@code settings}. */
   void become(WorldSettings settings) {
     races = settings.share(WorldFault.RACE);
     Statics.countPlain = settings.share(WorldFault.STATICS) > 0;
     absences.become(settings.share(WorldFault.ABSENCE) > 0 || Statics.countPlain);
   }
 
-  /** Returns how many steps the next slice has at most; clients are left alone. */
+  /** Returns the step budget of the next slice. Client threads are never preempted. */
   private int steps(JavaProcess process) {
     if (process.disk() == null) {
       return Integer.MAX_VALUE;
@@ -263,14 +287,14 @@ final class JavaWorld implements Hooks.World {
   }
 
   @Override
-  @SuppressWarnings("ThreadPriorityCheck") // That is all it is for.
+  @SuppressWarnings("ThreadPriorityCheck") // Yielding is the purpose of this method.
   public void giveWay() {
     long awayNanos = Statics.loading == 0 ? absences.nanos(now()) : 0;
     absences.end(0);
     if (races == 0 && awayNanos == 0) {
-      lookedNanos += MOST_STEPS; // A thread that waits in a loop sees that time passes.
+      lookedNanos += MOST_STEPS; // Lets time advance for a thread that busy-waits.
     }
-    Statics.countSteps(steps(process())); // In case that native code is in the way.
+    Statics.countSteps(steps(process())); // In case a native frame prevents the yield.
     if (Statics.loading == 0) {
       if (!watch.equals(NodeWatch.NONE)) {
         String place = Loop.place(new Throwable().getStackTrace());
@@ -279,7 +303,7 @@ final class JavaWorld implements Hooks.World {
       }
       running().awayNanos = awayNanos;
       Thread.yield();
-      running().awayNanos = 0; // If it could not leave.
+      running().awayNanos = 0; // In case the thread could not yield.
     }
   }
 
@@ -292,7 +316,10 @@ final class JavaWorld implements Hooks.World {
     Statics.countSteps(steps(next.process));
   }
 
-  /** Ends a slice: the next one begins after all that it has seen of the time. */
+  /**
+   * Ends the current slice. The next one starts no earlier than the last time that this one
+   * observed.
+   */
   private void endSlice() {
     busyUntilNanos = now();
     lookedNanos = 0;
@@ -303,10 +330,10 @@ final class JavaWorld implements Hooks.World {
     Statics.process = 0;
   }
 
-  /** Lets one of the threads that are ready run until it waits. */
+  /** Picks a runnable thread at random and runs it for one slice. */
   private void turn() {
     isTurnDue = false;
-    if (!pinned.isEmpty()) { // Else the last slice has seen to it.
+    if (!pinned.isEmpty()) { // Otherwise this was already done after the last slice.
       letIntoMonitors();
       letPinnedGo();
     }
@@ -361,10 +388,12 @@ final class JavaWorld implements Hooks.World {
   }
 
   /**
-   * Tells whether the slice has to go on, because it ended at a monitor that a thread outside of
-   * the simulation had, such as one that loads a class too. That must not decide whose turn it is.
+   * Returns whether the slice must continue because it blocked on a monitor held by a thread
+   * outside the simulation, such as one that is also loading a class. If so, waits until the
+   * monitor is released. Such contention must not affect the schedule.
    */
-  @SuppressWarnings("ThreadPriorityCheck") // It takes microseconds, or the other's next turn.
+  // The wait lasts microseconds, or until the other thread is next scheduled.
+  @SuppressWarnings("ThreadPriorityCheck")
   private boolean wasHeldUpOutside(SimulatedThread thread) {
     Thread virtual = Objects.requireNonNull(thread.virtual);
     if (Jdk.state(virtual) != BLOCKED_STATE) {
@@ -375,7 +404,8 @@ final class JavaWorld implements Hooks.World {
       if (!isHeldOutside) {
         return false;
       }
-      isHeldOutside = Loop.isMonitorHeldOutside(); // If not any more, it is on the list by now.
+      // If it has been released, the thread is on the list by now.
+      isHeldOutside = Loop.isMonitorHeldOutside();
       Thread.yield();
     }
     letIn.addAll(0, Hooks.takeWaitingList());
@@ -392,7 +422,10 @@ final class JavaWorld implements Hooks.World {
     }
   }
 
-  /** The JVM has a thread of its own for this, which would come at any time. */
+  /**
+   * Unblocks the threads whose monitors have become available. The JVM's own unblocker thread would
+   * do this at unpredictable times.
+   */
   private void letIntoMonitors() {
     for (int i = 0; i < atMonitors.size(); i++) {
       if (Jdk.isOnWaitingList(Objects.requireNonNull(atMonitors.get(i).virtual))) {
@@ -417,7 +450,10 @@ final class JavaWorld implements Hooks.World {
     }
   }
 
-  /** Leaves the loop to the platform thread on which {@code next} waits: this one is done. */
+  /**
+   * Resumes the pinned thread {@code next} by handing the event loop over to its carrier. The
+   * current carrier then exits.
+   */
   private void goOnElsewhere(SimulatedThread next, Hooks.Carrier carrier) {
     beginSlice(next);
     next.pinnedTo = null;
@@ -458,10 +494,11 @@ final class JavaWorld implements Hooks.World {
     Hooks.takeParkPermit(virtual);
   }
 
-  /** Drops the threads of a process that has ended. */
+  /** Discards the threads of a process that has terminated. */
   void forget(JavaProcess process) {
     for (SimulatedThread thread : List.copyOf(alive)) {
-      if (thread.process == process && thread.alarm != null) { // It would keep all of the process.
+      // The timer would keep the whole process reachable.
+      if (thread.process == process && thread.alarm != null) {
         thread.alarm.cancel();
       }
       if (thread.process == process && thread.pinnedTo == null) {
@@ -476,7 +513,7 @@ final class JavaWorld implements Hooks.World {
 
   // Time.
 
-  /** Returns the time of the loop, and what has passed of the running slice. */
+  /** Returns the event loop's time plus the elapsed part of the current slice, in nanoseconds. */
   long now() {
     return scheduler.nowNanos() + lookedNanos;
   }
@@ -493,14 +530,17 @@ final class JavaWorld implements Hooks.World {
   }
 
   /**
-   * A thread that does nothing but look waits for the time: the longer it does, the more passes.
+   * Advances time for a clock read. The increment grows within a slice, because a thread that keeps
+   * reading the clock is busy-waiting.
    */
   @Override
   public void look() {
     lookedNanos += LOOK_NANOS + lookedNanos / 1_024;
   }
 
-  /** Has {@code task} run when {@code nanos} have passed on the clock of {@code process}. */
+  /**
+   * Schedules {@code task} to run when {@code nanos} have elapsed on the clock of {@code process}.
+   */
   private Scheduler.Timer at(long nanos, JavaProcess process, Runnable task) {
     long due = process.clock().at(now()) + nanos;
     return scheduler.at(Math.max(now(), process.clock().whenItShows(due)), task);
@@ -523,7 +563,10 @@ final class JavaWorld implements Hooks.World {
     return new Alarm(timer);
   }
 
-  /** What a virtual thread holds of its own timer: it only ever cancels it. */
+  /**
+   * The Future that a virtual thread holds for its timeout. Only cancellation is implemented, since
+   * the JDK uses nothing else.
+   */
   private static final class Alarm extends CompletableFuture<@Nullable Void> {
     private final Scheduler.Timer timer;
 
@@ -540,7 +583,7 @@ final class JavaWorld implements Hooks.World {
 
   // Threads.
 
-  /** Names the thread that runs, for people; called by any thread. */
+  /** Describes the running thread for error messages. May be called from any thread. */
   static String nameOfRunning() {
     return Hooks.world instanceof JavaWorld present && present.running != null
         ? "the thread " + present.running
@@ -619,12 +662,12 @@ final class JavaWorld implements Hooks.World {
     return present == null ? mix(seed) : present.seed();
   }
 
-  /** Runs {@code task} on a thread of {@code process} as soon as possible. */
+  /** Runs {@code task} on a new thread of {@code process} as soon as possible. */
   void spawn(JavaProcess process, String name, Runnable task) {
     begin(process, thread(process, name, task));
   }
 
-  /** A thread that does not keep its process alive: who asks is no part of it. */
+  /** Creates a daemon thread, so that work for the harness does not keep the process alive. */
   private static Thread thread(JavaProcess process, String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setContextClassLoader(process.loader());
@@ -632,7 +675,7 @@ final class JavaWorld implements Hooks.World {
     return thread;
   }
 
-  /** Runs {@code main} as the first thread of {@code process}. */
+  /** Runs {@code main} as the main thread of {@code process}. */
   void start(JavaProcess process, Runnable main) {
     Thread thread = thread(process, "main", main);
     thread.setDaemon(false);
@@ -640,10 +683,10 @@ final class JavaWorld implements Hooks.World {
   }
 
   /**
-   * Runs {@code task} on a thread of {@code process}, and completes as its answer does: on the
-   * loop, for those who are not part of the simulation.
+   * Runs {@code task} on a new thread of {@code process}. The returned stage completes with the
+   * task's result on the event loop, so that code outside the simulated processes can use it.
    */
-  @SuppressWarnings("CatchThrowable") // Whoever asks gets it.
+  @SuppressWarnings("CatchThrowable") // It is passed to the caller.
   <T> CompletionStage<T> ask(JavaProcess process, Callable<CompletionStage<T>> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     spawn(
@@ -668,12 +711,12 @@ final class JavaWorld implements Hooks.World {
   }
 
   /**
-   * Runs {@code task} on a thread of {@code process} at this very moment, for a task of the loop
-   * that needs the answer at once.
+   * Runs {@code task} on a new thread of {@code process} synchronously, for an event loop task that
+   * needs the result immediately.
    *
-   * @throws IllegalStateException if the thread had to wait for something
+   * @throws IllegalStateException if the task blocks
    */
-  @SuppressWarnings("CatchThrowable") // It is thrown again here.
+  @SuppressWarnings("CatchThrowable") // It is rethrown to the caller.
   <T> T askNow(JavaProcess process, Callable<T> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     SimulatedThread thread =

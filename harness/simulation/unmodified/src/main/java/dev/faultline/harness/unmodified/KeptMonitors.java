@@ -14,11 +14,12 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * The variables in which a method keeps the monitors that it has taken, until it gives them back.
+ * Allocates extra local variables in which a rewritten method keeps the monitors that it has
+ * entered until it exits them.
  *
- * <p>A method asks for the monitor of an object, since that of a class is another one in each
- * process. If it asked again to give the monitor back, the JVM would not see that both are the
- * same, and would never compile the method.
+ * <p>Rewritten code looks up the monitor for an object, because a class has a different monitor in
+ * each process. If the code looked it up again on exit, the JVM could not prove that both are the
+ * same, and would never JIT-compile the method.
  */
 final class KeptMonitors extends MethodVisitor {
 
@@ -26,19 +27,22 @@ final class KeptMonitors extends MethodVisitor {
 
   private static final String MONITOR_TYPE = "java/lang/Object";
 
-  /** The variables of the method itself that hold the objects whose monitors it takes. */
+  /** The method's original local variables that hold the objects on which it synchronizes. */
   private final List<Integer> holders = new ArrayList<>();
 
-  /** For each instruction that takes a monitor or gives it back: its holder's place, or NONE. */
+  /**
+   * For each monitorenter and monitorexit instruction, the index of its variable in {@code
+   * holders}, or NONE.
+   */
   private final List<Integer> places = new ArrayList<>();
 
-  /** Whether the method is a synchronized one, which takes a monitor first. */
+  /** Whether the method is declared synchronized, and so enters a monitor on entry. */
   private final boolean isLocked;
 
   private int first;
   private int passed;
 
-  /** The variable that the instruction before has read or written. */
+  /** The local variable that the previous instruction loaded or stored, or NONE. */
   private int last = NONE;
 
   private KeptMonitors(boolean isLocked) {
@@ -46,7 +50,10 @@ final class KeptMonitors extends MethodVisitor {
     this.isLocked = isLocked;
   }
 
-  /** Returns those of the methods that take monitors, by name and descriptor. */
+  /**
+   * Analyzes a class, and returns an instance for each method that uses monitors, keyed by name and
+   * descriptor.
+   */
   static Map<String, KeptMonitors> of(ClassReader type) {
     Map<String, KeptMonitors> all = new HashMap<>();
     type.accept(
@@ -73,21 +80,21 @@ final class KeptMonitors extends MethodVisitor {
     return holders.size() + (isLocked ? 1 : 0);
   }
 
-  /** Returns the variable of the monitor that a synchronized method takes first. */
+  /** Returns the local variable for the monitor of a synchronized method. */
   int ofMethod() {
     return first + holders.size();
   }
 
   /**
-   * Returns the variable of the next monitor that the method takes or gives back; negative if it is
-   * not known to be the same one.
+   * Returns the local variable for the next monitorenter or monitorexit instruction, or a negative
+   * value if the analysis could not identify its monitor.
    */
   int next() {
     int place = places.get(passed++);
     return place == NONE ? NONE : first + place;
   }
 
-  /** Gives the variables a value, so that they have one wherever code goes on. */
+  /** Initializes the extra variables to null, so that they are assigned on every path. */
   void begin(MethodVisitor method) {
     for (int i = 0; i < count(); i++) {
       method.visitInsn(Opcodes.ACONST_NULL);
@@ -95,7 +102,7 @@ final class KeptMonitors extends MethodVisitor {
     }
   }
 
-  /** Returns what a frame says of variables, and of these. */
+  /** Returns the locals of a stack map frame with the extra variables appended. */
   Object[] frame(int count, Object[] variables) {
     List<Object> all = new ArrayList<>(Arrays.asList(variables).subList(0, count));
     int size = count;
@@ -107,7 +114,7 @@ final class KeptMonitors extends MethodVisitor {
     return all.toArray();
   }
 
-  // The method as it was.
+  // Analysis of the original method.
 
   @Override
   public void visitVarInsn(int opcode, int variable) {

@@ -19,11 +19,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets virtual time pass on platform threads that take turns: a simulated thread that waits inside
- * of native code, as that of a class's initializer, keeps the platform thread that it is on.
+ * Runs the simulation's event loop on platform threads, one at a time. Several are needed because a
+ * simulated thread that blocks with a native frame on its stack, for example in a class
+ * initializer, pins its carrier thread.
  *
- * <p>No thread can be stopped from outside. A run whose loop stands still is given up, with the
- * name of what keeps it.
+ * <p>A thread cannot be stopped from outside. If the loop hangs, the run is abandoned with an error
+ * that names the responsible thread.
  */
 final class Loop implements Runnable {
 
@@ -43,7 +44,10 @@ final class Loop implements Runnable {
     this.isOver = isOver;
   }
 
-  /** Tells whether a thread that is not of the loop has a monitor, and is about to leave it. */
+  /**
+   * Returns whether a thread outside the event loop holds a monitor and is not waiting, so that it
+   * will soon release it.
+   */
   static boolean isMonitorHeldOutside() {
     for (ThreadInfo thread : TIMES.dumpAllThreads(true, false)) {
       boolean waits =
@@ -56,12 +60,12 @@ final class Loop implements Runnable {
     return false;
   }
 
-  /** A platform thread of the loop. */
+  /** A carrier thread that runs the event loop. */
   private static final class Runner extends Hooks.Carrier {
 
     final Loop loop;
 
-    /** Whether another one has taken the loop over. */
+    /** Whether another carrier has taken over the loop. */
     boolean hasLeft;
 
     Runner(Loop loop) {
@@ -71,10 +75,11 @@ final class Loop implements Runnable {
   }
 
   /**
-   * Runs tasks until {@code isOver}, and waits for that. What a task throws comes out of here.
+   * Runs tasks until {@code isOver} returns true, and blocks until then. An exception from a task
+   * is rethrown.
    *
-   * @throws EnvironmentException if a task does not end, or there is no room for files
-   * @throws IllegalStateException if no task is left before
+   * @throws EnvironmentException if a task hangs, or there is no space left for files
+   * @throws IllegalStateException if the scheduler runs out of tasks first
    */
   static void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver)
       throws EnvironmentException {
@@ -97,7 +102,8 @@ final class Loop implements Runnable {
   }
 
   /**
-   * Leaves the loop to the thread that is about to be released; the last thing that a task does.
+   * Hands the loop over to {@code next}, which is about to be released. This must be a task's last
+   * action.
    */
   static void leaveTo(Hooks.Carrier next) {
     Runner self = (Runner) Thread.currentThread();
@@ -105,14 +111,16 @@ final class Loop implements Runnable {
     self.loop.runner = (Runner) next;
   }
 
-  /** Goes on with the loop on another thread, because {@code waiting} is about to wait. */
+  /** Continues the loop on a new carrier thread, because {@code waiting} is about to block. */
   static void goOnWithoutMe(Hooks.Carrier waiting) {
     Loop loop = ((Runner) waiting).loop;
     loop.runner = new Runner(loop);
     loop.runner.start();
   }
 
-  /** Returns the innermost method of a stack trace that is not the JDK's, or ours. */
+  /**
+   * Returns the innermost frame of a stack trace that belongs to neither the JDK nor the simulator.
+   */
   static String place(StackTraceElement[] trace) {
     for (StackTraceElement frame : trace) {
       if (frame.getModuleName() == null
@@ -124,7 +132,7 @@ final class Loop implements Runnable {
   }
 
   @Override
-  @SuppressWarnings("CatchThrowable") // It is thrown again where somebody waits.
+  @SuppressWarnings("CatchThrowable") // It is rethrown on the waiting thread.
   public void run() {
     Runner self = (Runner) Objects.requireNonNull(Thread.currentThread());
     try {
@@ -147,9 +155,9 @@ final class Loop implements Runnable {
   }
 
   /**
-   * Gives the run up if its loop does not get on.
+   * Abandons the run if its loop is not making progress.
    *
-   * @throws EnvironmentException that says what keeps it
+   * @throws EnvironmentException if the loop hangs; the message says where
    */
   private void check(Standstill standstill) throws EnvironmentException {
     Runner now = runner;

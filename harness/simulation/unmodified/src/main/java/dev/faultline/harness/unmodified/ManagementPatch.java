@@ -9,8 +9,9 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Rewrites the JDK's beans, so that all that a simulated process learns of its JVM and machine is
- * the same in each run: by a call, by reflection, or by a server of beans.
+ * Patches the JDK's management beans so that a simulated process sees the same JVM and machine
+ * statistics in every run, whether it reads them directly, by reflection or through an MBean
+ * server.
  */
 final class ManagementPatch extends ClassVisitor {
 
@@ -20,7 +21,10 @@ final class ManagementPatch extends ClassVisitor {
   private static final String USAGE = "java/lang/management/MemoryUsage";
   private static final String RUNTIME = "sun/management/RuntimeImpl";
 
-  /** What a collector tells is native in its superclass. */
+  /**
+   * The garbage collector bean. Its getters are native methods of its superclass, so the patch adds
+   * overrides.
+   */
   private static final String COLLECTOR = "com/sun/management/internal/GarbageCollectorExtImpl";
 
   private final String name;
@@ -30,7 +34,9 @@ final class ManagementPatch extends ClassVisitor {
     this.name = name;
   }
 
-  /** Returns the rewritten class; {@code bytes} if it is no bean. */
+  /**
+   * Returns the patched class file, or {@code bytes} itself if the class is not a management bean.
+   */
   static byte[] of(byte[] bytes) {
     ClassReader reader = new ClassReader(bytes);
     String name = reader.getClassName();
@@ -72,7 +78,7 @@ final class ManagementPatch extends ClassVisitor {
     super.visitEnd();
   }
 
-  /** Hands what a method returns to a hook first. */
+  /** Passes a getter's return value through a hook. */
   private static final class Answer extends MethodVisitor {
 
     private final boolean isOfRuntime;

@@ -11,12 +11,17 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
-/** Has each method of a server's class note in {@link Reached} that it runs. */
+/**
+ * Instruments each method of a server's class to record in {@link Reached} that it has run, for
+ * method coverage.
+ */
 final class MarkedMethods extends ClassVisitor {
 
   private static final String REACHED = Type.getInternalName(Reached.class);
 
-  /** The places of all methods, by their names; overloaded ones share one. */
+  /**
+   * The index of each method in the coverage array, by qualified name. Overloads share an index.
+   */
   private static final Map<String, Integer> PLACES = new LinkedHashMap<>();
 
   private final String owner;
@@ -26,7 +31,7 @@ final class MarkedMethods extends ClassVisitor {
     this.owner = Type.getObjectType(owner).getClassName();
   }
 
-  /** Returns the methods of all classes that were loaded, and whether each has run. */
+  /** Returns the methods of all loaded server classes, each mapped to whether it has run. */
   static SortedMap<String, Boolean> all() {
     SortedMap<String, Boolean> all = new TreeMap<>();
     synchronized (PLACES) {

@@ -6,7 +6,10 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A socket's address in native memory, as Linux has it: its sockaddr_in and sockaddr_in6. */
+/**
+ * Reads and writes Linux's {@code sockaddr_in} and {@code sockaddr_in6} in native memory. See ip(7)
+ * and ipv6(7).
+ */
 final class NativeAddress {
 
   private static final int IPV4 = 2;

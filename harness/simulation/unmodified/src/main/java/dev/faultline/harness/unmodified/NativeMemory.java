@@ -2,7 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.unmodified.hooks.Jdk;
 
-/** Memory outside of the heap, in which the JDK hands its operating system what it writes. */
+/** Copies bytes to and from the off-heap buffers that the JDK passes to its native I/O methods. */
 final class NativeMemory {
 
   private static final long BASE = Jdk.arrayBase(byte[].class);

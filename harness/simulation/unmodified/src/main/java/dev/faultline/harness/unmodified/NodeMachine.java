@@ -11,25 +11,25 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine of one node, through all its lives: it runs one program again and again, and keeps
- * its disk. All methods are called by tasks of the run's loop, and none of them waits.
+ * The simulated machine of one node. It runs the node's program and keeps its disk across restarts.
+ * All methods are called by tasks on the run's event loop, and none of them blocks.
  */
 public interface NodeMachine {
 
   /**
-   * What a machine is made of.
+   * The configuration of a machine.
    *
-   * @param node the name of the node, which its links have too
-   * @param launch how its program is started
-   * @param folder the program's data directory and initial working directory; it exists
-   * @param output an existing directory for assertions and histories, where it may write too
-   * @param log the file that takes what the program prints, after what is in it already; its folder
-   *     is there
-   * @param clock what the program sees of the time
-   * @param exited told by a task of the loop of the exit code of a program that has ended by
-   *     itself; never of one that was {@linkplain #kill killed} before
-   * @param powerFails called by any thread when chance has the power fail: the cluster then calls
-   *     {@link #losePower}
+   * @param node the name of the node, which also identifies it in network links
+   * @param launch the command that starts the program
+   * @param folder the program's data directory and initial working directory, which must exist
+   * @param output an existing directory for assertions and histories, to which the program may also
+   *     write
+   * @param log the file to which the program's output is appended; its directory must exist
+   * @param clock the clock that the program sees
+   * @param exited receives, on the event loop, the exit code of a program that exited on its own;
+   *     never called for one that was already {@linkplain #kill killed}
+   * @param powerFails called from any thread to trigger a random power failure; the cluster then
+   *     calls {@link #losePower}
    */
   record Setup(
       String node,
@@ -41,55 +41,60 @@ public interface NodeMachine {
       IntConsumer exited,
       Runnable powerFails) {}
 
-  /** Returns what people should know who compare the program with a process of its own. */
+  /** Returns warnings about how the simulated program differs from a real process. */
   List<String> differences();
 
-  /** Starts the program, which does not run. */
+  /** Starts the program, which must not be running. */
   void start() throws IOException;
 
   /**
-   * Ends the program at once, if it runs. Its operating system goes on: what was written is kept,
-   * and peers see that connections close. Also called after a program has ended by itself.
+   * Kills the program immediately if it is running. The operating system stays up, so written data
+   * is kept and peers see their connections close. Also called after the program has exited on its
+   * own.
    */
   void kill() throws IOException;
 
   /**
-   * Ends the program with its operating system: peers hear nothing, and unsynced writes are lost.
+   * Simulates a power failure: the program and its operating system stop without a graceful close
+   * of connections, and unsynced writes are lost.
    */
   void losePower() throws IOException;
 
-  /** Lets no thread of the program run, until {@link #resume}; time goes on meanwhile. */
+  /**
+   * Suspends all of the program's threads until {@link #resume} is called. Time continues to pass.
+   */
   void pause();
 
-  /** Lets a paused program go on. */
+  /** Resumes a paused program. */
   void resume();
 
-  /** Makes the machine as bad as {@code settings} say. What was written by now is durable. */
+  /** Applies the background fault rates in {@code settings}. All earlier writes become durable. */
   void become(WorldSettings settings);
 
   /**
-   * Makes the disk as bad as a plan has it.
+   * Applies a disk fault from the fault plan.
    *
-   * @throws UnsupportedOperationException if the plan cannot make it fail
+   * @throws UnsupportedOperationException if this machine does not support planned disk faults
    */
   void setDisk(DiskState state);
 
-  /** Returns what a plan has made of the disk. */
+  /** Returns the disk state that the fault plan has set. */
   DiskState disk();
 
-  /**
-   * Returns how often the program has had something synced, through all its lives; 0 if unknown.
-   */
+  /** Returns the number of fsyncs across all restarts, or 0 if it is unknown. */
   default long syncs() {
     return 0;
   }
 
-  /** Tells whether the disk has refused anything in the program's life, or in its last one. */
+  /**
+   * Returns whether a disk operation has failed during the program's current or most recent
+   * incarnation.
+   */
   boolean hasDiskRefused();
 
   /**
-   * Returns what the program wanted last and the simulation does not have, so that its end may not
-   * be its own fault; null if it got all.
+   * Returns the most recent feature that the program requested and the simulator does not provide,
+   * or null if there was none. If there was one, an exit may not be the program's fault.
    */
   @Nullable String missed();
 }

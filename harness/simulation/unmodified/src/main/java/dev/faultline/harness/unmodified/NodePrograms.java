@@ -9,12 +9,15 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
- * Runs programs that are not written in Java as nodes of simulated clusters. Found by {@link
- * ServiceLoader}; without one, only Java programs can be nodes.
+ * Runs non-Java programs as nodes of simulated clusters. The implementation is found through {@link
+ * ServiceLoader}. Without one, only Java programs can be nodes.
  */
 public interface NodePrograms {
 
-  /** Returns what is on the class path, if there is any; it needs the Java that simulates. */
+  /**
+   * Returns the implementation on the class path, or empty if there is none or this JDK is too old
+   * for simulation.
+   */
   static Optional<NodePrograms> find() {
     if (Runtime.version().feature() < JavaServers.FEATURE) {
       return Optional.empty();
@@ -23,44 +26,45 @@ public interface NodePrograms {
   }
 
   /**
-   * Looks whether {@code launch} can be a node, as far as can be told before it runs.
+   * Checks that {@code launch} can run as a node, as far as that can be determined without running
+   * it.
    *
-   * @throws EnvironmentException if this machine cannot run it; says what to do about it
+   * @throws EnvironmentException if this host cannot run it; the exception suggests a remedy
    */
   void check(Launch launch) throws EnvironmentException;
 
   /**
-   * Looks whether this machine can run any such program.
+   * Checks that this host can run such programs at all.
    *
-   * @throws EnvironmentException if not; says what to do about it
+   * @throws EnvironmentException if it cannot; the exception suggests a remedy
    */
   void checkMachine() throws EnvironmentException;
 
   /**
-   * Begins a cluster, which holds nothing that would have to be freed until a program starts.
+   * Creates the machine factory for a cluster. It holds no resources until a program starts.
    *
-   * @param around the loop that all threads of all nodes are tasks of, and the seed by which chance
-   *     is forked
-   * @param network what the nodes share with each other and with clients
+   * @param around the event loop that runs all threads of all nodes, and the seed from which random
+   *     generators are forked
+   * @param network the network that the nodes share with each other and with clients
    */
   Machines begin(Surroundings around, LoopbackNetwork network) throws EnvironmentException;
 
-  /** The machines of one cluster. */
+  /** Creates the machines of one cluster. */
   interface Machines extends AutoCloseable {
 
-    /** Makes the machine of a node; its program does not run yet. */
+    /** Creates the machine for a node without starting its program. */
     NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException;
 
     /**
-     * Makes the machine of a program that is no node and runs once, such as a test command.
+     * Creates the machine for a one-off program that is not a node, such as a test command.
      *
-     * @param number which one it is of its name, from 1: each has chance of its own, and other
-     *     numbers for its processes
+     * @param number distinguishes programs with the same name, starting at 1; each gets its own
+     *     random generators and process IDs
      */
     NodeMachine beside(NodeMachine.Setup setup, int number)
         throws EnvironmentException, IOException;
 
-    /** Frees what all machines share; their programs have ended. */
+    /** Releases the resources that the machines share. All their programs must have terminated. */
     @Override
     void close();
   }

@@ -12,15 +12,18 @@ import org.objectweb.asm.FieldVisitor;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
-/** What others have to know of a shared class. */
+/**
+ * The metadata of a shared class that is needed to rewrite it and the classes that use it: its
+ * supertypes, static fields and initialization requirements.
+ */
 final class Outline extends ClassVisitor {
 
-  /** Finds what is known of a class by its internal name; null for those that are not shared. */
+  /** Looks up class metadata by internal name. Returns null for a class that is not shared. */
   interface Lookup extends Function<String, @Nullable Outline> {}
 
   private static final String ASSERTIONS = "$assertionsDisabled";
 
-  /** The JDK's loaders. */
+  /** The JDK's class loader base classes. */
   private static final List<String> LOADERS =
       List.of(
           "java/lang/ClassLoader", "java/security/SecureClassLoader", "java/net/URLClassLoader");
@@ -31,13 +34,16 @@ final class Outline extends ClassVisitor {
   @Nullable String parent;
   private List<String> interfaces = List.of();
 
-  /** Static fields, each with its descriptor. */
+  /**
+   * The static constants and, below, the other static fields. Each is stored as its name followed
+   * by its descriptor.
+   */
   final Set<String> constants = new LinkedHashSet<>();
 
   final Set<String> variables = new LinkedHashSet<>();
   private final Set<String> volatiles = new LinkedHashSet<>();
 
-  /** Those variables that can change, and are not made for several threads. */
+  /** The static fields that are neither final nor volatile. */
   final Set<String> plain = new LinkedHashSet<>();
 
   boolean hasInitializer;
@@ -133,7 +139,7 @@ final class Outline extends ClassVisitor {
     return SharedClass.is(access, Opcodes.ACC_INTERFACE);
   }
 
-  /** Tells whether each process has something of the class for itself. */
+  /** Returns whether the class has per-process state, and so needs per-process initialization. */
   boolean isInitialized() {
     if (isInitialized == null) {
       isInitialized =
@@ -145,7 +151,7 @@ final class Outline extends ClassVisitor {
     return isInitialized;
   }
 
-  /** Returns what is initialized before this class. */
+  /** Returns the supertypes that must be initialized before this class. */
   List<Outline> before() {
     List<Outline> before = new ArrayList<>();
     Outline above = isInterface() || parent == null ? null : others.apply(parent);
@@ -168,7 +174,7 @@ final class Outline extends ClassVisitor {
     }
   }
 
-  /** Returns the class that declares a static field, as JVMS 5.4.3.2 looks for it. */
+  /** Returns the class that declares a static field, following field resolution in JVMS 5.4.3.2. */
   @Nullable Outline declaring(String field) {
     if (constants.contains(field) || variables.contains(field)) {
       return this;

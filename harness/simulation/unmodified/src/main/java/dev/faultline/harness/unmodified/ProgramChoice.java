@@ -17,10 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the programs of nodes are taken for. Users decide, or else the system; or else it is a Java
- * program if it can be one, and a Linux program if not.
+ * The choice between simulating nodes as Java programs or as Linux programs. The user's option
+ * takes precedence over the system's preference. Without either, Java is chosen if the command
+ * allows it.
  *
- * @param remark what was chosen, for people
+ * @param remark a message that explains the choice to the user
  */
 record ProgramChoice(ProgramKind kind, String remark) {
 
@@ -28,9 +29,10 @@ record ProgramChoice(ProgramKind kind, String remark) {
       new ProgramChoice(ProgramKind.JAVA, "nodes run as Java programs inside Faultline's JVM");
 
   /**
-   * Chooses.
+   * Chooses the simulator for {@code system}.
    *
-   * @throws EnvironmentException if the program cannot be simulated, at all or as it was asked for
+   * @throws EnvironmentException if the program cannot be simulated at all, or not in the requested
+   *     way
    */
   static ProgramChoice of(SystemUnderTest system, SystemOptions options)
       throws EnvironmentException {
@@ -50,7 +52,7 @@ record ProgramChoice(ProgramKind kind, String remark) {
     }
   }
 
-  /** Returns what can be done to nodes of {@code system} that run so. */
+  /** Returns the capabilities that nodes of {@code system} have in the chosen simulator. */
   Set<Capability> capabilities(SystemUnderTest system) {
     Set<Capability> all =
         EnumSet.copyOf(ClusterKind.SIMULATED.capabilities(LinkBackend.SIMULATED, system));
@@ -63,13 +65,19 @@ record ProgramChoice(ProgramKind kind, String remark) {
     return all;
   }
 
-  /** Checks that it can be a Linux program; {@code why} stands before what is said. */
+  /**
+   * Chooses the Linux simulator after checking that it can run {@code launch}. {@code why} is a
+   * prefix for messages.
+   */
   private static ProgramChoice linux(Launch launch, String why) throws EnvironmentException {
     programs(why).check(launch);
     return new ProgramChoice(ProgramKind.LINUX, why + "nodes run as Linux programs");
   }
 
-  /** Returns what runs Linux programs; {@code why} stands before what is said if nothing does. */
+  /**
+   * Returns the Linux simulator. {@code why} is a prefix for the error message if it is
+   * unavailable.
+   */
   static NodePrograms programs(String why) throws EnvironmentException {
     return NodePrograms.find()
         .orElseThrow(() ->

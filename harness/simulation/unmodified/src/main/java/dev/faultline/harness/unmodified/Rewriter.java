@@ -29,17 +29,23 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Has classes call {@link Hooks} instead of the JDK where they ask for time, threads, chance, and
- * what a process has for itself.
+ * Rewrites classes to call {@link Hooks} instead of the JDK for time, threads, randomness and
+ * per-process state.
  */
 final class Rewriter implements Hooks.Definer {
 
-  /** Where a class file has its minor version, and the one that tells that it uses previews. */
+  /**
+   * The offset of the minor version in a class file and, below, the minor version that marks
+   * preview features.
+   */
   private static final int MINOR_VERSION = 4;
 
   private static final int PREVIEW = 0xffff;
 
-  /** What is called instead, by name; of those that share a name none is called by it alone. */
+  /**
+   * The hook methods by name. An overloaded hook is never called by its name alone, but with an
+   * explicit descriptor.
+   */
   private static final Map<String, Method> CALLED =
       Stream.of(
               Hooks.class,
@@ -54,13 +60,16 @@ final class Rewriter implements Hooks.Definer {
               Collectors.toMap(
                   Method::getName, method -> method, (one, other) -> one, LinkedHashMap::new));
 
-  /** Who extends Thread calls these by the name of its own class. */
+  /**
+   * Static methods of Thread. They are matched regardless of owner, because subclasses call them
+   * through their own class name.
+   */
   private static final List<String> THREADS =
       List.of("currentThread()Ljava/lang/Thread;", "onSpinWait()V");
 
   /**
-   * Pools of the JDK that park their own platform threads. Their spins need not give way: each ends
-   * by itself, and a worker makes some hundred of them whenever it has no more tasks.
+   * JDK thread pool classes that park their own platform threads. Their spin loops need not yield:
+   * each is bounded, and a worker spins hundreds of times whenever it runs out of tasks.
    */
   private static final List<String> POOLS =
       List.of(
@@ -72,14 +81,14 @@ final class Rewriter implements Hooks.Definer {
           "java/util/concurrent/CountedCompleter",
           "java/util/concurrent/DelayScheduler");
 
-  /** Where the JDK has the pool of those that have none. */
+  /** The static fields in which the JDK keeps its default thread pool. */
   private static final List<String> COMMON_POOLS =
       List.of(
           "java/util/concurrent/ForkJoinPool.common",
           "java/util/concurrent/CompletableFuture.ASYNC_POOL",
           "jdk/internal/net/http/HttpClientImpl.ASYNC_POOL");
 
-  /** Methods that give what each process has for itself; their hooks have the same names. */
+  /** Methods that access per-process state. Each has a hook of the same name. */
   private static final List<String> OF_PROCESS =
       List.of(
           "java/lang/Class.desiredAssertionStatus",
@@ -98,13 +107,17 @@ final class Rewriter implements Hooks.Definer {
           "java/lang/Runtime.totalMemory",
           "java/lang/Runtime.maxMemory");
 
-  /** Those of them that the JDK's own classes go on to call: it has native code. */
+  /**
+   * The subset of those methods that is not redirected in the JDK's own classes, since the JDK
+   * needs its native code.
+   */
   private static final List<String> OF_SERVERS =
       List.of("desiredAssertionStatus", "gc", "load", "loadLibrary");
 
   /**
-   * The hooks of calls in classes of java.base, by the method that is called, and by the class that
-   * calls where it matters. After a plus stand hooks that get what the method returns.
+   * The hooks for calls made by classes in java.base. The key is the called method, optionally
+   * prefixed with the calling class. A hook that starts with a plus sign receives the method's
+   * result instead of replacing the call.
    */
   private static final Map<String, String> IN_BASE =
       table(
@@ -137,7 +150,7 @@ final class Rewriter implements Hooks.Definer {
           pool:jdk/internal/misc/Unsafe.unpark unpark
           """);
 
-  /** One of these is in every class that has a call to rewrite. */
+  /** Strings for a quick pre-check: every class with a call to rewrite contains one of them. */
   private static final List<String> SIGNS =
       List.of(
           "currentThread",
@@ -153,14 +166,14 @@ final class Rewriter implements Hooks.Definer {
           "getSystemClassLoader",
           "load");
 
-  /** Rewrites a class that is not the JDK's. */
+  /** Rewrites a class that is not part of the JDK. */
   @Override
   public byte[] define(@Nullable ClassLoader loader, @Nullable String name, byte[] bytes) {
     SharedLoader.Outlines outlines = isOwn(loader) ? null : SharedLoader.outlines(loader);
     if (outlines != null) {
       ClassReader reader = new ClassReader(bytes);
       checkVersion(reader);
-      Statics.enterLoader(); // It is asked for the classes that this one names.
+      Statics.enterLoader(); // The loader is asked for the classes that this one references.
       try {
         return shared(
             reader,
@@ -179,9 +192,9 @@ final class Rewriter implements Hooks.Definer {
   }
 
   /**
-   * Rewrites a class that processes share, of which each has its own static fields.
+   * Rewrites a class that processes share, so that each process has its own static fields.
    *
-   * @param isOfServer whether it is to be known which of its methods run
+   * @param isOfServer whether to record method coverage
    */
   private static byte[] shared(
       ClassReader reader, Outline self, Outline.Lookup others, boolean looks, boolean isOfServer) {
@@ -195,9 +208,9 @@ final class Rewriter implements Hooks.Definer {
   }
 
   /**
-   * As the other method, for a class of the JDK.
+   * Rewrites a JDK class so that each process has its own static fields.
    *
-   * @param others finds those that are rewritten like it
+   * @param others looks up the other classes that are rewritten in this way
    */
   static byte[] shared(byte[] bytes, Outline.Lookup others) {
     ClassReader reader = new ClassReader(bytes);
@@ -210,7 +223,10 @@ final class Rewriter implements Hooks.Definer {
     return !isOwn(loader) && loader instanceof SharedLoader shared ? shared.defined(bytes) : null;
   }
 
-  /** The JVM that simulates takes classes with previews; not each process is to. */
+  /**
+   * Rejects a class with preview features unless the process has enabled them. The host JVM always
+   * accepts such classes.
+   */
   private static void checkVersion(ClassReader reader) {
     if (reader.readUnsignedShort(MINOR_VERSION) == PREVIEW
         && Hooks.isSimulated()
@@ -222,35 +238,38 @@ final class Rewriter implements Hooks.Definer {
     }
   }
 
-  /** Notes that the process that runs cannot have a class as it is. */
+  /** Records that the current process needs something that the simulator does not provide. */
   static void lacks(String what) {
     if (Hooks.isSimulated()) {
       JavaWorld.current().process().lacks(what);
     }
   }
 
-  /** The loader of this class loads what rewriting needs, and nothing of a server. */
+  /**
+   * Returns whether {@code loader} is the simulator's own loader, which loads the rewriter's
+   * dependencies and no server classes.
+   */
   private static boolean isOwn(@Nullable ClassLoader loader) {
     return Rewriter.class.getClassLoader().equals(loader);
   }
 
-  /** Reads two words from each line. */
+  /** Parses a table that has a key and a value on each line. */
   static Map<String, String> table(String lines) {
     Map<String, String> table = new LinkedHashMap<>();
     lines
         .lines()
         .map(line -> line.split(" "))
-        .filter(row -> row.length == 2) // Others are notes.
+        .filter(row -> row.length == 2) // Other lines are comments.
         .forEach(row -> table.put(row[0], row[1]));
     return table;
   }
 
-  /** Returns the method of Hooks or Statics that has a name for itself. */
+  /** Returns the hook method with the given name, which must not be overloaded. */
   static Method called(String name) {
     return Objects.requireNonNull(CALLED.get(name), name);
   }
 
-  /** Has {@code from} call that method. */
+  /** Emits a call of the named hook into {@code from}. */
   static void call(MethodVisitor from, String name) {
     Method called = called(name);
     from.visitMethodInsn(
@@ -263,7 +282,7 @@ final class Rewriter implements Hooks.Definer {
 
   private static boolean hasSign(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    for (String sign : SIGNS) { // A lambda would be a class that comes here too.
+    for (String sign : SIGNS) { // No lambda: its class would be passed to this rewriter too.
       if (text.contains(sign)) {
         return true;
       }
@@ -272,10 +291,11 @@ final class Rewriter implements Hooks.Definer {
   }
 
   /**
-   * Rewrites the calls of a class that is not in java.base; returns {@code bytes} without any.
+   * Redirects the calls in a class outside java.base. Returns {@code bytes} itself if there are
+   * none.
    *
-   * @param looks whether it takes time to look at a clock. Classes of the JDK are initialized for
-   *     all processes at once, and what the first run takes for that no other one does.
+   * @param looks whether reading a clock advances virtual time. This is false for JDK classes,
+   *     which are initialized once per JVM, so that only the first run would spend that time.
    */
   static byte[] outsideOfBase(byte[] bytes, boolean looks) {
     ClassReader reader = new ClassReader(bytes);
@@ -300,7 +320,7 @@ final class Rewriter implements Hooks.Definer {
     };
   }
 
-  /** Rewrites the calls in a method of a class that is not in java.base. */
+  /** Returns a visitor that redirects the calls in a method outside java.base. */
   private static MethodVisitor outer(MethodVisitor next, AtomicBoolean changed, boolean looks) {
     return new HookedMethod(next, changed) {
       @Override
@@ -318,7 +338,7 @@ final class Rewriter implements Hooks.Definer {
         }
       }
 
-      // Methods are also handed on, such as System::nanoTime.
+      // Also redirects method references, such as System::nanoTime.
       @Override
       public void visitInvokeDynamicInsn(
           String name, String descriptor, Handle bootstrap, Object... arguments) {
@@ -343,12 +363,15 @@ final class Rewriter implements Hooks.Definer {
     };
   }
 
-  /** Tells whether an object's own hashCode calls that of its superclass: it has a hook already. */
+  /**
+   * Returns whether this is a {@code super.hashCode()} call, whose enclosing call is already
+   * hooked.
+   */
   private static boolean isOfSuperclass(int opcode, String name) {
     return opcode == Opcodes.INVOKESPECIAL && name.equals("hashCode");
   }
 
-  /** Returns the hook that is called in place of a method; null if there is none. */
+  /** Returns the hook that replaces a method, or null if there is none. */
   private static @Nullable Handle standIn(
       boolean isStatic, String owner, String name, String descriptor, boolean looks) {
     if (!isStatic && (name + descriptor).equals("hashCode()I")) {
@@ -376,12 +399,14 @@ final class Rewriter implements Hooks.Definer {
     return new Handle(Opcodes.H_INVOKESTATIC, owner(hook), hook, descriptor, false);
   }
 
-  /** Returns the class that has a hook, or several of that name. */
+  /** Returns the internal name of the class that declares the named hook and its overloads. */
   private static String owner(String hook) {
     return Type.getInternalName(called(hook).getDeclaringClass());
   }
 
-  /** Rewrites the calls in a method of a class of java.base. */
+  /**
+   * Returns a visitor that redirects the calls in a method of the java.base class {@code within}.
+   */
   static MethodVisitor inner(String within, MethodVisitor next, AtomicBoolean changed) {
     String caller = POOLS.contains(within) ? "pool:" : within + ":";
     return new HookedMethod(next, changed) {
@@ -413,7 +438,7 @@ final class Rewriter implements Hooks.Definer {
     };
   }
 
-  /** A method that gets calls of hooks. */
+  /** A method visitor that can emit hook calls, and records whether it has done so. */
   private static class HookedMethod extends MethodVisitor {
 
     private final AtomicBoolean changed;

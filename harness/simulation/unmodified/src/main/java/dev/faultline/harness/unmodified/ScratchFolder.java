@@ -21,39 +21,47 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder for the files of simulated nodes, in memory where that can be. Its name is in what nodes
- * write and in the order of their tables, and must not make two runs of one seed differ. So nodes
- * that run in this JVM know it by a file that it has open, which is called the same for every user
- * and beside other simulations. Others know its real name, which follows from the seed.
+ * A temporary directory for the files of simulated nodes, in memory if possible.
+ *
+ * <p>Its path appears in the data that nodes write and affects the order of their hash tables, so
+ * it must be the same in all runs with one seed. Java nodes therefore access it through a fixed
+ * file descriptor in {@code /proc/self/fd}, a path that is independent of the user and of
+ * concurrent simulations. Other nodes use its real path, which is derived from the seed.
  */
 final class ScratchFolder implements AutoCloseable {
 
   private static final Path MEMORY = Path.of("/dev/shm");
 
-  /** In a container it has 64 MB, which five nodes that keep logs fill in seconds. */
+  /**
+   * The free space at which /dev/shm is always used. In a container it has 64 MB, which five nodes'
+   * logs fill in seconds.
+   */
   private static final long ENOUGH_BYTES = 1L << 30;
 
-  /** With less than this, a node may have met with a full disk. */
+  /** With less free space than this, a node may have encountered a full disk. */
   private static final long FULL_BYTES = 1L << 20;
 
-  /** A number that no JVM has reached when it begins to simulate. */
+  /**
+   * The fixed path. Its descriptor number is higher than any that a JVM has used when simulation
+   * begins.
+   */
   private static final Path NAME = JavaDisk.OPEN_FILES.resolve("500");
 
-  /** What keeps the folder, and its name, for this JVM until it ends. */
+  /** The channels that hold the directory's lock and its fixed descriptor until this JVM exits. */
   private static final List<FileChannel> HELD = new ArrayList<>();
 
   private static final String PREFIX = "faultline-";
 
   private static final int FIRST = 10;
 
-  /** The numbers of folders that are known by their real names. */
+  /** The lowest number of a directory whose name is derived from a seed. */
   private static final int FIRST_OF_SEEDS = 100;
 
   private static final int SEEDS = 900;
 
   /**
-   * How long those names are, wherever they lie: a program's memory begins after what it was
-   * started with, and what it does with an odd size can depend on that.
+   * The fixed length of seed-derived paths, regardless of their parent directory. The size of a
+   * program's arguments affects its memory layout, which can affect its behaviour.
    */
   private static final int NAME_LENGTH = 48;
 
@@ -61,12 +69,12 @@ final class ScratchFolder implements AutoCloseable {
   private static @Nullable Path latest;
   private static boolean isSwept;
 
-  /** A folder that no other JVM has, and what keeps it. */
+  /** A directory that this JVM holds exclusively, and its lock. */
   private record Kept(Path folder, FileChannel lock) {}
 
   private final Path path;
 
-  /** What is around it if that is for this run alone. */
+  /** The enclosing locked directory if it belongs to this run alone, or else null. */
   private final @Nullable Kept around;
 
   private ScratchFolder(Path path, @Nullable Kept around) {
@@ -86,7 +94,10 @@ final class ScratchFolder implements AutoCloseable {
     return new ScratchFolder(empty(own), null);
   }
 
-  /** Opens one whose real name is the same in each run of {@code seed}, also beside others. */
+  /**
+   * Opens a directory whose real path is derived from {@code seed}, so that it is the same in every
+   * run, even alongside other simulations.
+   */
   static synchronized ScratchFolder open(Seed seed) throws IOException {
     if (!isSwept) {
       sweep(place());
@@ -101,11 +112,14 @@ final class ScratchFolder implements AutoCloseable {
 
   private static Path empty(Path around) throws IOException {
     Path folder = around.resolve("run");
-    FileTree.delete(folder); // A JVM that was killed has left it.
+    FileTree.delete(folder); // A killed JVM may have left it behind.
     return Files.createDirectory(folder);
   }
 
-  /** Returns a place in memory, unless there is more room on the disk, and little there. */
+  /**
+   * Returns /dev/shm, unless it is not writable, or has little space and the system's temporary
+   * directory has more.
+   */
   private static Path place() throws IOException {
     Path disk = Path.of(System.getProperty("java.io.tmpdir"));
     if (!Files.isWritable(MEMORY)) {
@@ -120,9 +134,10 @@ final class ScratchFolder implements AutoCloseable {
   }
 
   /**
-   * Looks whether the nodes have filled the place: they would get the blame for what follows.
+   * Checks that the nodes have not filled the file system, since the resulting failures would be
+   * blamed on them.
    *
-   * @throws EnvironmentException if so
+   * @throws EnvironmentException if the file system is full
    */
   static synchronized void check() throws EnvironmentException {
     try {
@@ -140,7 +155,10 @@ final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  /** Returns a folder in {@code place}. One zero at least tells it from those of others. */
+  /**
+   * Returns the padded path of a seed-derived directory in {@code place}. At least one leading zero
+   * distinguishes it from other scratch directories.
+   */
   static Path ofSeed(Path place, int number) {
     String beginning = place.resolve(PREFIX).toString();
     String digits = Integer.toString(number);
@@ -148,7 +166,7 @@ final class ScratchFolder implements AutoCloseable {
     return Path.of(beginning + "0".repeat(zeros) + digits);
   }
 
-  /** Returns the first folder from a number on that no other JVM has. */
+  /** Locks and returns the first available directory, trying numbers from {@code first} upwards. */
   private static Kept free(IntFunction<Path> folders, int first) throws IOException {
     for (int number = first; ; number++) {
       Path folder = folders.apply(number);
@@ -159,7 +177,10 @@ final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  /** Keeps a folder from other JVMs, unless one has it. That one may remove it at any moment. */
+  /**
+   * Tries to lock a directory, and returns empty if it is unavailable. Another JVM that holds it
+   * may delete it at any time.
+   */
   private static Optional<Kept> keep(Path folder) throws IOException {
     Path name = folder.resolve("lock");
     while (true) {
@@ -171,7 +192,7 @@ final class ScratchFolder implements AutoCloseable {
       try {
         lock = FileChannel.open(name, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       } catch (AccessDeniedException unused) {
-        return Optional.empty(); // It is another user's.
+        return Optional.empty(); // It belongs to another user.
       } catch (NoSuchFileException unused) {
         continue;
       }
@@ -204,7 +225,7 @@ final class ScratchFolder implements AutoCloseable {
     return String.valueOf(folder.getFileName()).matches(PREFIX + "0\\d{3,}");
   }
 
-  /** Removes what was left by JVMs that were killed. */
+  /** Deletes the seed-derived directories that killed JVMs have left behind. */
   static void sweep(Path place) throws IOException {
     try (DirectoryStream<Path> left = Files.newDirectoryStream(place, ScratchFolder::isOfSeed)) {
       for (Path each : left) {
@@ -217,7 +238,10 @@ final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  /** Opens {@code folder} until it has the number: a file gets the lowest one that is free. */
+  /**
+   * Opens {@code folder} repeatedly until it gets the fixed descriptor number, and returns that
+   * path. This works because open(2) returns the lowest free number.
+   */
   private static Path named(Path folder) throws IOException {
     if (!JavaDisk.HAS_OPEN_FILES || Files.exists(NAME)) {
       return folder;

@@ -12,17 +12,19 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Rewrites a class so that all simulated processes can share it: it is loaded and compiled once,
- * and still each process finds it as if it had loaded the class for itself.
+ * Rewrites a class so that all simulated processes can share it. The class is loaded and compiled
+ * once, but behaves as if each process had loaded its own copy.
  *
  * <ul>
- *   <li>A static field becomes an array with a place for each process, unless it is a constant.
- *   <li>The static initializer becomes a method. It is called where the JVM would call it: by
- *       static methods, by constructors, before {@code new}, and where a field is used.
- *   <li>A monitor of the class becomes one for each process. {@link
- *       dev.faultline.harness.unmodified.hooks.Monitors} tells what is asked before one is taken.
- *   <li>Loops, and accesses that other threads may see at once, are counted as {@link
- *       Statics#steps}.
+ *   <li>Each static field that is not a constant becomes an array with one slot per process.
+ *   <li>The static initializer becomes an ordinary method. It is called wherever the JVM would
+ *       initialize the class: in static methods, in constructors, at {@code new}, and at static
+ *       field accesses.
+ *   <li>The class's monitor is replaced by one monitor per process. {@link
+ *       dev.faultline.harness.unmodified.hooks.Monitors} describes the check that precedes entering
+ *       a monitor.
+ *   <li>Loop iterations, and accesses that other threads may see immediately, become preemption
+ *       points that are counted in {@link Statics#steps}.
  * </ul>
  */
 final class SharedClass extends ClassVisitor {
@@ -34,21 +36,24 @@ final class SharedClass extends ClassVisitor {
   private static final String INITIALIZE = PREFIX + "initialize";
   private static final String INITIALIZER = Statics.INITIALIZER;
 
-  /** What loaders do inside locks of their own. */
+  /** The class loader methods that run under the loader's own locks. */
   private static final List<String> OF_LOADERS =
       List.of("loadClass", "findClass", "findResource", "findResources", "getResourceAsStream");
 
-  /** The first version of classes whose interfaces have static methods. */
+  /** The first class file version that allows static methods in interfaces. */
   private static final int STATIC_IN_INTERFACES = Opcodes.V1_8;
 
   final Outline self;
   final Outline.Lookup others;
   private final Map<String, KeptMonitors> monitors;
 
-  /** Creates the arrays, when the JVM initializes the class itself. */
+  /**
+   * The generated static initializer, which allocates the per-process arrays. Null if the class has
+   * no per-process state.
+   */
   private @Nullable MethodVisitor arrays;
 
-  /** Whether the class tells the types of variables where code branches. */
+  /** Whether the class file has stack map frames. */
   boolean hasFrames;
 
   SharedClass(
@@ -130,7 +135,7 @@ final class SharedClass extends ClassVisitor {
     Rewriter.call(arrays, "places");
     arrays.visitTypeInsn(Opcodes.CHECKCAST, type);
     arrays.visitFieldInsn(Opcodes.PUTSTATIC, self.name, array, type);
-    return super.visitField(access, name, descriptor, signature, value); // For reflection.
+    return super.visitField(access, name, descriptor, signature, value); // Kept for reflection.
   }
 
   @Override
@@ -213,7 +218,10 @@ final class SharedClass extends ClassVisitor {
     method.visitFieldInsn(Opcodes.GETSTATIC, of.name, HELPER, "L" + STATICS + ";");
   }
 
-  /** Old classes cannot call static methods of interfaces. */
+  /**
+   * Emits code that initializes {@code used} for the current process. Interfaces are initialized
+   * through their helper object, because old class files cannot call static interface methods.
+   */
   static void use(MethodVisitor method, Outline used) {
     if (used.isInterface()) {
       pushHelper(method, used);
@@ -223,7 +231,10 @@ final class SharedClass extends ClassVisitor {
     }
   }
 
-  /** The method that every use of the class calls: short, so that compilers put it in place. */
+  /**
+   * Generates the initialization check that every use of the class calls. It is kept short so that
+   * the JIT inlines it.
+   */
   private void writeUse() {
     int access = Opcodes.ACC_PUBLIC | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
     MethodVisitor method = super.visitMethod(access, Statics.USE, "()V", null, null);
@@ -240,8 +251,9 @@ final class SharedClass extends ClassVisitor {
   }
 
   /**
-   * Has a method of a loader keep its turn. The JVM calls it too, and a thread that then waits for
-   * a lock cannot let others go on, such as the one that has the lock.
+   * Generates a wrapper that disables preemption during a class loader method. The JVM itself calls
+   * such methods, and a thread that blocks on a lock inside that call cannot yield to other
+   * threads, including the lock's holder.
    */
   private void writeLoading(MethodVisitor method, String name, String descriptor) {
     Label from = new Label();
@@ -297,7 +309,9 @@ final class SharedClass extends ClassVisitor {
     end(method);
   }
 
-  /** What the initializer has thrown, or null, is on the stack. */
+  /**
+   * Emits the end of initialization. Expects the initializer's exception, or null, on the stack.
+   */
   private void writeEnd(MethodVisitor method) {
     pushHelper(method, self);
     method.visitInsn(Opcodes.SWAP);

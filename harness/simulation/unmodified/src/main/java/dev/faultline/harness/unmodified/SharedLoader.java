@@ -28,30 +28,36 @@ import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 
 /**
- * Loads the classes of a class path once, for all simulated processes that are started with it, in
- * this run and in later ones. {@link SharedClass} has each find its own.
+ * Loads the classes of a class path once, for all simulated processes that use it in this run and
+ * in later runs. {@link SharedClass} gives each process its own static state.
  */
 final class SharedLoader extends URLClassLoader {
 
-  /** What processes have in common that share their classes. */
+  /** The cache key: processes with equal keys share their classes. */
   private record Started(List<String> classPath, List<String> assertions) {}
 
   private static final Map<Started, SharedLoader> ALL = new ConcurrentHashMap<>();
 
-  /** Stands after the name of a package that is meant with all below it. */
+  /** The suffix in an assertion option that denotes a package and its subpackages. */
   private static final String PACKAGES = "...";
 
-  /** The name of a loader that loads a driver. */
+  /** The name of a class loader for a driver. */
   static final String DRIVER = "driver";
 
-  /** What loads the clients of systems that a file describes; it stays from run to run. */
+  /**
+   * The names of the loaders for the clients of systems defined in a system file. These loaders
+   * persist across runs.
+   */
   private static final List<String> OF_DRIVERS = List.of("libraries", DRIVER);
 
-  /** What drivers, and servers for their plugins, have made loaders for; it goes with these. */
+  /**
+   * The metadata for other class loaders, such as those of drivers and of a server's plugins. An
+   * entry is dropped together with its loader.
+   */
   private static final Map<ClassLoader, Outlines> OTHERS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** The packages that no class path can have classes in. */
+  /** The JDK's packages, in which a class path cannot define classes. */
   private static final Set<String> OF_THE_JDK =
       ModuleLayer.boot().modules().stream()
           .filter(module ->
@@ -63,7 +69,7 @@ final class SharedLoader extends URLClassLoader {
 
   private final Outlines outlines = new Outlines(this, null);
 
-  /** What classes were made of, as a sum, by their internal names. */
+  /** The CRC-32 of each defined class file, by internal name. */
   private final Map<String, Long> sums = new ConcurrentHashMap<>();
 
   private SharedLoader(Started by) {
@@ -73,9 +79,9 @@ final class SharedLoader extends URLClassLoader {
   }
 
   /**
-   * Returns the loader of a command's classes.
+   * Returns the shared loader for a class path and assertion settings.
    *
-   * @param assertions options of the java command that switch assertions on and off
+   * @param assertions the options of the java command that enable or disable assertions
    */
   static SharedLoader of(List<String> classPath, List<String> assertions) {
     return ALL.computeIfAbsent(
@@ -108,8 +114,9 @@ final class SharedLoader extends URLClassLoader {
   }
 
   /**
-   * Returns the class that {@code bytes} describe if it is defined: processes generate the same
-   * classes at run time, each for itself. There is no second one of the same name that differs.
+   * Returns the class that was already defined from {@code bytes}, or null. Each process generates
+   * the same classes at run time, and they share one definition. A different class with the same
+   * name is not supported.
    */
   @Nullable Class<?> defined(byte[] bytes) {
     CRC32 sum = new CRC32();
@@ -123,7 +130,10 @@ final class SharedLoader extends URLClassLoader {
     return known == null ? null : findLoadedClass(name.replace('/', '.'));
   }
 
-  /** Returns what is known of the classes that {@code loader} sees; null if none is shared. */
+  /**
+   * Returns the metadata of the classes visible to {@code loader}, or null if it has no shared
+   * classes.
+   */
   static @Nullable Outlines outlines(@Nullable ClassLoader loader) {
     if (loader instanceof SharedLoader shared) {
       return shared.outlines;
@@ -138,7 +148,7 @@ final class SharedLoader extends URLClassLoader {
         : null;
   }
 
-  /** Reads what others have to know of classes, before they are loaded. */
+  /** Reads and caches the metadata of classes without loading them. */
   static final class Outlines implements Outline.Lookup {
 
     private final Map<String, Optional<Outline>> known = new ConcurrentHashMap<>();
@@ -161,7 +171,7 @@ final class SharedLoader extends URLClassLoader {
         return inherited;
       }
       Optional<Outline> found = known.get(name);
-      if (found == null) { // Not with computeIfAbsent: one class leads to others.
+      if (found == null) { // Not computeIfAbsent, because a lookup can recurse.
         found = read(name);
         known.put(name, found);
       }
@@ -170,9 +180,10 @@ final class SharedLoader extends URLClassLoader {
 
     private Optional<Outline> read(String name) {
       String file = name + ".class";
-      ClassLoader loader = Objects.requireNonNull(reference.get()); // It is about to load a class.
+      // Still reachable: it is loading a class.
+      ClassLoader loader = Objects.requireNonNull(reference.get());
       if (above == null && loader.getParent().getResource(file) != null) {
-        return Optional.empty(); // It is loaded there, and not shared.
+        return Optional.empty(); // The parent loads it, so it is not shared.
       }
       URL place =
           loader instanceof URLClassLoader own ? own.findResource(file) : loader.getResource(file);
@@ -186,7 +197,7 @@ final class SharedLoader extends URLClassLoader {
       }
     }
 
-    /** Returns the outline of a class that is about to be loaded. */
+    /** Returns the metadata of a class that is about to be defined from {@code bytes}. */
     Outline of(String name, byte[] bytes) {
       Optional<Outline> found = known.get(name);
       if (found == null || found.isEmpty()) {
@@ -198,13 +209,16 @@ final class SharedLoader extends URLClassLoader {
   }
 
   /**
-   * Loads Faultline's own clients of etcd's API once more, for the process that has them in a
-   * simulation. Those of this JVM share connections and threads with what is not simulated, and
-   * with earlier runs.
+   * Loads a second copy of Faultline's etcd client classes for the simulated client process. The
+   * regular copy shares connections and threads with code outside the simulation, and with earlier
+   * runs.
    */
   static final class OwnClients extends URLClassLoader {
 
-    /** What the loader of this class loads for both: all that operations and answers consist of. */
+    /**
+     * Package prefixes that are delegated to the regular loader, so that both sides share the types
+     * of operations and results.
+     */
     private static final List<String> COMMON =
         List.of("dev.faultline.", "org.slf4j.", "ch.qos.logback.");
 
@@ -227,7 +241,8 @@ final class SharedLoader extends URLClassLoader {
     }
 
     /**
-     * Returns what has the clients of {@code system}; to be called by the process that uses them.
+     * Returns a version of {@code system} whose clients are isolated from the host. Must be called
+     * by the process that uses them.
      */
     static SystemUnderTest of(SystemUnderTest system) {
       if (system instanceof EtcdServer) {
@@ -235,7 +250,7 @@ final class SharedLoader extends URLClassLoader {
       }
       return system instanceof DrivenSystem driven && driven.driver() instanceof EtcdDriver
           ? driven.with((SystemDriver) own(EtcdDriver.class))
-          : system; // The loader of its driver is one of its own.
+          : system; // Its driver already has a separate loader.
     }
 
     private static Object own(Class<?> type) {
@@ -257,7 +272,9 @@ final class SharedLoader extends URLClassLoader {
           : super.findClass(name);
     }
 
-    /** A class that is loaded elsewhere is none of this loader's, wherever it lies. */
+    /**
+     * Hides the class files of delegated classes, even though they are on this loader's class path.
+     */
     @Override
     public @Nullable URL findResource(String name) {
       return name.endsWith(".class") && isCommon(name.replace('/', '.'))

@@ -22,12 +22,15 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Rewrites the code of a method of a {@link SharedClass}: what it does with static fields, monitors
- * and what the JVM links once, and where its steps are counted.
+ * Rewrites the body of a method of a {@link SharedClass}. It makes static fields, class monitors
+ * and dynamic linkage per process, and inserts preemption points.
  */
 final class SharedMethod extends MethodVisitor {
 
-  /** What threads share without monitors: atomic variables and concurrent collections. */
+  /**
+   * The package of atomics and concurrent collections, through which threads share state without
+   * monitors.
+   */
   private static final String CONCURRENT = "java/util/concurrent/";
 
   private static final List<String> COMPUTING =
@@ -35,7 +38,7 @@ final class SharedMethod extends MethodVisitor {
 
   private static final String HOLDS_LOCK = "holdsLock(Ljava/lang/Object;)Z";
 
-  /** The descriptor of the methods in Links that link something. */
+  /** The descriptor of the bootstrap methods in Links. */
   private static final String LINK =
       MethodType.methodType(
               CallSite.class,
@@ -46,7 +49,10 @@ final class SharedMethod extends MethodVisitor {
               Object[].class)
           .descriptorString();
 
-  /** Make call sites that hold nothing of the process that comes first. */
+  /**
+   * Bootstrap classes whose call sites capture no state of the first process that links them, and
+   * so can be shared.
+   */
   private static final List<String> SHARED_LINKS =
       List.of(
           "java/lang/invoke/LambdaMetafactory",
@@ -59,7 +65,7 @@ final class SharedMethod extends MethodVisitor {
   private final Outline self;
   private final Outline.Lookup others;
 
-  /** Null if it takes none. */
+  /** The method's monitor variables, or null if it uses no monitors. */
   private final @Nullable KeptMonitors monitors;
 
   private final boolean isStatic;
@@ -67,8 +73,8 @@ final class SharedMethod extends MethodVisitor {
   private final boolean begins;
 
   /**
-   * Whether the class is initialized wherever this code runs. Objects do not tell: the run has made
-   * some for its processes.
+   * Whether the class is certain to be initialized whenever this code runs. Having an instance is
+   * no proof, because the harness creates some objects on behalf of its processes.
    */
   private final boolean isSure;
 
@@ -138,18 +144,21 @@ final class SharedMethod extends MethodVisitor {
     super.visitJumpInsn(opcode, label);
   }
 
-  /** Counts a place where the thread may lose its turn. */
+  /** Emits a preemption point. */
   private void step() {
     Rewriter.call(mv, "step");
   }
 
-  /** Gives back the monitor of a synchronized method. */
+  /** Emits the release of a synchronized method's monitor. */
   private void unlock() {
     super.visitVarInsn(Opcodes.ALOAD, Objects.requireNonNull(monitors).ofMethod());
     super.visitInsn(Opcodes.MONITOREXIT);
   }
 
-  /** Puts the monitor that is taken or given back in the place of its object. */
+  /**
+   * Emits code that replaces the object on the stack with the monitor to enter, if {@code isTaken},
+   * or to exit.
+   */
   private void monitor(boolean isTaken) {
     int kept = Objects.requireNonNull(monitors).next();
     if (isTaken || kept < 0) {
@@ -227,7 +236,7 @@ final class SharedMethod extends MethodVisitor {
       boolean isLast = descriptor.equals("(Ljava/lang/Object;)V");
       super.visitInsn(isLast ? Opcodes.DUP : Opcodes.DUP2);
       if (!isLast) {
-        super.visitInsn(Opcodes.POP); // A queue, or what is to be done.
+        super.visitInsn(Opcodes.POP); // Drops the reference queue or cleanup action.
       }
       Rewriter.call(mv, "keep");
     }
@@ -242,7 +251,10 @@ final class SharedMethod extends MethodVisitor {
     }
   }
 
-  /** A switch over patterns keeps enum constants, and other languages keep what they like. */
+  /**
+   * Links call sites per process unless they are known to be stateless. A pattern switch caches
+   * enum constants, and other JVM languages may cache anything.
+   */
   @Override
   public void visitInvokeDynamicInsn(
       String name, String descriptor, Handle bootstrap, Object... arguments) {
@@ -271,7 +283,7 @@ final class SharedMethod extends MethodVisitor {
     }
   }
 
-  /** Has each process link something for itself. */
+  /** Emits an invokedynamic instruction that is linked separately for each process. */
   private void link(
       String kind, String name, String descriptor, Handle bootstrap, Stream<Object> arguments) {
     Handle own = new Handle(Opcodes.H_INVOKESTATIC, LINKS, kind, LINK, false);
@@ -280,8 +292,8 @@ final class SharedMethod extends MethodVisitor {
   }
 
   /**
-   * Tells whether a method is given an object whose end programs see when it is collected. Soft
-   * references last until memory is short.
+   * Returns whether a method receives an object whose garbage collection the program could observe.
+   * Soft references are excluded, since they are cleared only when memory is short.
    */
   private static boolean makesReference(String owner, String name) {
     return switch (owner) {
@@ -291,7 +303,10 @@ final class SharedMethod extends MethodVisitor {
     };
   }
 
-  /** Tells whether a map may lock a place while the program computes what is there. */
+  /**
+   * Returns whether this is a map method that may hold a lock while it calls the program's
+   * remapping function.
+   */
   private static boolean computes(String owner, String name, String descriptor) {
     return COMPUTING.contains(name)
         && descriptor.endsWith("Function;)Ljava/lang/Object;")
@@ -343,7 +358,10 @@ final class SharedMethod extends MethodVisitor {
     }
   }
 
-  /** A class may read a field whose type it may not name; then it names a superclass of that. */
+  /**
+   * Returns the nearest superclass of {@code type}, or the type itself, that this class can access.
+   * A class may read a field whose type is inaccessible to it.
+   */
   private String named(String type) {
     String name = type;
     for (Outline one = others.apply(name);
@@ -354,7 +372,7 @@ final class SharedMethod extends MethodVisitor {
     return name;
   }
 
-  /** Puts what is on top of the stack below a value of {@code type}. */
+  /** Emits code that moves the top of the stack below a value of {@code type}. */
   private void under(Type type) {
     if (type.getSize() == 1) {
       super.visitInsn(Opcodes.SWAP);

@@ -21,12 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Test commands in the time and the network of simulated nodes. Each is a Linux program on a
- * machine of its own, which no fault touches. Used by tasks of the run's loop only.
+ * Runs test commands inside the simulation, sharing the nodes' clock and network. Each command is a
+ * Linux program on its own machine, into which no faults are injected. Only tasks on the run's
+ * event loop may use this class.
  */
 final class SimulatedCommands implements CommandPlace {
 
-  /** Changes to the folder of a command, and then is that command. */
+  /** A shell wrapper that changes to the command's directory and then execs the command. */
   private static final List<String> START = List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"");
 
   private final CommandFiles files;
@@ -37,9 +38,9 @@ final class SimulatedCommands implements CommandPlace {
   private int runs;
 
   /**
-   * Makes the place.
+   * Creates a command runner.
    *
-   * @param folder where each command gets a folder for temporary files; it is there
+   * @param folder an existing directory in which each command gets a temporary directory
    */
   SimulatedCommands(
       CommandFiles files, NodePrograms.Machines machines, SimulatedClock clock, Path folder)
@@ -48,7 +49,7 @@ final class SimulatedCommands implements CommandPlace {
     this.machines = machines;
     this.clock = clock;
     this.folder = folder;
-    // Commands are told of the same place in each run, wherever its logs are.
+    // The symlink gives commands the same output path in every run, wherever the logs are stored.
     this.output = Files.createSymbolicLink(folder.resolve("output"), files.output().directory());
   }
 
@@ -116,7 +117,7 @@ final class SimulatedCommands implements CommandPlace {
         return;
       }
       try {
-        machine.kill(); // With all that it has started.
+        machine.kill(); // Also kills its child processes.
         FileTree.delete(own);
       } catch (IOException e) {
         throw new UncheckedIOException(e);

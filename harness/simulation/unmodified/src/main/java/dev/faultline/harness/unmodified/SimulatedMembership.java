@@ -4,7 +4,7 @@ import dev.faultline.harness.system.Membership;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Has a system's own way to change members called on threads of the simulation. */
+/** Adapts a system's membership-change client so that its methods run on simulated threads. */
 record SimulatedMembership(Membership own, JavaWorld world, JavaProcess harness)
     implements Membership {
 
@@ -28,7 +28,7 @@ record SimulatedMembership(Membership own, JavaWorld world, JavaProcess harness)
     return world.ask(harness, () -> own.promote(through, node));
   }
 
-  /** Its connections end with the process that has them. */
+  /** Does nothing: the connections are closed when the process that owns them exits. */
   @Override
   public void close() {}
 }

@@ -20,15 +20,15 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Has the JDK's own sockets, channels and selectors ask the simulation where they ask their
- * operating system. All that a program sees of them, such as exceptions, interrupts and the ends of
- * channels, stays the JDK's.
+ * Patches the JDK's sockets, channels and selectors so that their native methods call the simulator
+ * instead of the operating system. Behaviour above the native layer, such as exceptions, interrupts
+ * and channel closing, remains the JDK's.
  */
 final class SocketPatch {
 
   /**
-   * Native methods, and what they become: a method of {@link Kernel}, or of {@link Sockets} if the
-   * running thread need not be simulated.
+   * Maps each native method to its replacement: a method of {@link Kernel}, or of {@link Sockets}
+   * if the calling thread may be outside the simulation.
    */
   private static final Map<String, String> NATIVES =
       Rewriter.table(
@@ -113,10 +113,16 @@ final class SocketPatch {
 
   private static final List<String> PACKAGES = List.of("sun/nio/ch/", "java/net/", "jdk/net/");
 
-  /** What virtual threads wait with. It has threads of its own, and must not begin. */
+  /**
+   * The JDK's I/O poller for virtual threads. It starts its own threads, so it must never be
+   * initialized.
+   */
   private static final String POLLER = "sun/nio/ch/Poller";
 
-  /** The threads that serve asynchronous channels without a group; one for each process. */
+  /**
+   * The static field that holds the default group of asynchronous channels. The patch makes it per
+   * process.
+   */
   private static final String DEFAULT_GROUP =
       "sun/nio/ch/LinuxAsynchronousChannelProvider.defaultPort";
 
@@ -125,12 +131,12 @@ final class SocketPatch {
 
   private final Set<String> found = new LinkedHashSet<>();
 
-  /** Returns the native methods that none of the classes has had. */
+  /** Returns the listed native methods that were not found in any class rewritten so far. */
   Stream<String> missing() {
     return NATIVES.keySet().stream().filter(name -> !found.contains(name));
   }
 
-  /** Returns {@code bytes} if the class is none that has to do with sockets. */
+  /** Returns the patched class file, or {@code bytes} itself if the class needs no change. */
   byte[] rewrite(byte[] bytes) {
     ClassReader reader = new ClassReader(bytes);
     String owner = reader.getClassName();
@@ -162,7 +168,9 @@ final class SocketPatch {
                 name,
                 descriptor,
                 become);
-            return null; // Else it would get what the native one has: no code.
+            // Otherwise the reader would visit the new method as if it were the native one, which
+            // has no code.
+            return null;
           }
         },
         0);
@@ -170,9 +178,10 @@ final class SocketPatch {
   }
 
   /**
-   * Gives a native method a body that calls {@code become} with its parameters.
+   * Generates a body for a native method that passes its arguments to the method named {@code
+   * become}.
    *
-   * @param first the variable of the first one
+   * @param first the local variable index of the first parameter
    */
   private static void fill(
       MethodVisitor method, int first, String name, String descriptor, String become) {
@@ -210,7 +219,7 @@ final class SocketPatch {
     method.visitEnd();
   }
 
-  /** Tells whether the parameters of {@code method} are the first of those that are given. */
+  /** Returns whether the parameter types of {@code method} are a prefix of {@code given}. */
   private static boolean takes(Method method, Type[] given) {
     Type[] taken = Type.getArgumentTypes(method);
     for (int i = 0; i < taken.length; i++) {
@@ -221,13 +230,18 @@ final class SocketPatch {
     return true;
   }
 
-  /** A last parameter that is a text is the name of the native method. */
+  /**
+   * Returns whether this is a trailing String parameter, which receives the native method's name.
+   */
   private static boolean isName(Method method, int parameter) {
     return parameter == method.getParameterCount() - 1
         && method.getParameterTypes()[parameter].equals(String.class);
   }
 
-  /** Has a method take the threads of simulated processes for what these take them for. */
+  /**
+   * Redirects uses of Thread.isVirtual, the poller and the default channel group, so that the JDK
+   * treats a simulated thread as the kind of thread that the program created.
+   */
   private static final class Calls extends MethodVisitor {
 
     private final AtomicBoolean changed;

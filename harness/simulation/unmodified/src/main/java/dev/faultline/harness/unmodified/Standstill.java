@@ -4,45 +4,56 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a task of the loop gets on, by the processor time that it uses. The clock on the
- * wall would not do: on a busy machine all takes long, but each thread that can run gets some time.
+ * Detects a hung task on the event loop from the CPU time that it uses. Wall-clock time would be
+ * unreliable: on a loaded machine everything is slow, but every runnable thread still gets some CPU
+ * time.
  */
 final class Standstill {
 
-  /** The processor time that one task may take: a slice takes microseconds, or loads classes. */
+  /**
+   * The CPU time limit of one task. A time slice normally takes microseconds, unless it loads
+   * classes.
+   */
   private static final Duration BUSY = Duration.ofSeconds(30);
 
-  /** After how many looks without processor time a task is given up; there is one each second. */
+  /**
+   * The number of consecutive checks without CPU use after which a task counts as blocked. There is
+   * one check per second.
+   */
   static final int MOST_LOOKS = 60;
 
-  /** What a thread uses that only wakes from time to time to see whether it can go on. */
+  /**
+   * CPU use below this counts as no progress: a thread that only wakes periodically to poll uses
+   * that little.
+   */
   private static final long NOTHING_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** What is known of a task. */
+  /** The result of checking a task. */
   enum State {
     GETS_ON,
-    /** It has used more than a task may, and nobody else can run. */
+    /** The task has exceeded its CPU time limit, and keeps all other tasks from running. */
     IS_BUSY,
-    /** It waits for something that does not come. */
+    /** The task is blocked and has stopped using CPU time. */
     IS_BLOCKED
   }
 
-  /** A task by its number, and the thread that runs it. */
+  /** Identifies a task by the thread that runs it and its sequence number. */
   record Task(Thread runner, long number) {}
 
   private @Nullable Task task;
 
-  /** The processor time of its thread when it was seen first. */
+  /** The CPU time of the task's thread when the task was first seen. */
   private long begunNanos;
 
   private long usedNanos;
   private int looks;
 
   /**
-   * Looks at the task that runs now.
+   * Checks whether the currently running task is making progress.
    *
-   * @param ownNanos the processor time of its thread
-   * @param deputyNanos that of the {@link Deputy} that its thread waits for; 0 if there is none
+   * @param ownNanos the CPU time of the task's thread
+   * @param deputyNanos the CPU time of the {@link Deputy} that the thread is waiting for, or 0 if
+   *     there is none
    */
   State look(Task now, long ownNanos, long deputyNanos) {
     long used = ownNanos + deputyNanos;
@@ -51,7 +62,8 @@ final class Standstill {
       task = now;
       begunNanos = ownNanos;
     }
-    if (isNew || Math.abs(used - usedNanos) >= NOTHING_NANOS) { // Another deputy may have less.
+    // The sum can decrease when the deputy changes.
+    if (isNew || Math.abs(used - usedNanos) >= NOTHING_NANOS) {
       usedNanos = used;
       looks = 0;
       return ownNanos - begunNanos >= BUSY.toNanos() ? State.IS_BUSY : State.GETS_ON;

@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * What takes a write back that is not synced.
+ * An undo record for a write that has not been synced to disk.
  *
- * @param before what it has replaced, but for zeros at the end of the file
- * @param isToEnd whether it has replaced all until there
+ * @param before the overwritten bytes, without any trailing zeros at the end of the file
+ * @param isToEnd whether the overwritten range extended to the end of the file
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 public record UnsyncedWrite(long position, byte[] before, long sizeBefore, boolean isToEnd) {
@@ -17,22 +17,22 @@ public record UnsyncedWrite(long position, byte[] before, long sizeBefore, boole
   private static final int BLOCK_BYTES = 4096;
 
   /**
-   * Makes one.
+   * Creates the undo record for a write at {@code position}.
    *
-   * @param replaced what is about to be written over
-   * @param size how long the file is
+   * @param replaced the bytes that are about to be overwritten
+   * @param size the size of the file before the write
    */
   public static UnsyncedWrite of(long position, byte[] replaced, long size) {
     boolean isToEnd = position + replaced.length >= size;
     int kept = replaced.length;
-    while (isToEnd && kept > 0 && replaced[kept - 1] == 0) { // Kafka cuts megabytes of them.
+    while (isToEnd && kept > 0 && replaced[kept - 1] == 0) { // Kafka truncates megabytes of zeros.
       kept--;
     }
     byte[] before = kept == replaced.length ? replaced : Arrays.copyOf(replaced, kept);
     return new UnsyncedWrite(position, before, size, isToEnd);
   }
 
-  /** Leaves {@code file} as it was; younger writes are taken back by now. */
+  /** Undoes the write. All later writes to {@code file} must have been undone already. */
   public void takeBack(RandomAccessFile file) throws IOException {
     if (isToEnd) {
       file.setLength(position);
@@ -43,8 +43,8 @@ public record UnsyncedWrite(long position, byte[] before, long sizeBefore, boole
   }
 
   /**
-   * Leaves as many of the first blocks that it wrote as {@code random} says, perhaps none: a disk
-   * writes no more than one at once.
+   * Simulates a torn write: keeps a random number of the write's leading blocks, possibly none, and
+   * undoes the rest. A disk writes only one block atomically.
    */
   public void tear(RandomAccessFile file, RandomGenerator random) throws IOException {
     long end = isToEnd ? file.length() : position + before.length;

@@ -1,11 +1,11 @@
 /**
- * Java servers as they are released, in virtual time: their own main class, threads, sockets and
- * files, on the loop that the run's clients and faults are on too.
+ * Runs unmodified Java servers in virtual time. A server uses its own main class, threads, sockets
+ * and files, and shares one event loop with the run's clients and fault injectors.
  *
- * <p>Begin at {@link dev.faultline.harness.unmodified.JavaServers}, which starts the JVM for it,
- * and {@link dev.faultline.harness.unmodified.JavaWorld}, which runs the threads. {@code
- * IsolationIT} holds that nothing gets out, {@code SimulatedGalleryIT} that a seed gives one
- * history.
+ * <p>Start with {@link dev.faultline.harness.unmodified.JavaServers}, which builds the command for
+ * the patched JVM, and {@link dev.faultline.harness.unmodified.JavaWorld}, which schedules the
+ * threads. {@code IsolationIT} tests that nothing escapes the simulation, and {@code
+ * SimulatedGalleryIT} that a seed always produces the same history.
  */
 @NullMarked
 package dev.faultline.harness.unmodified;

@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** What has arrived and was not read yet, in order. */
+/** A FIFO buffer of bytes that have arrived but have not been read yet. */
 final class Bytes {
 
   private final Queue<byte[]> pieces = new ArrayDeque<>();
 
-  /** How much of the first piece was read. */
+  /** The number of bytes already read from the first chunk. */
   private int offset;
 
   private int size;
@@ -25,19 +25,19 @@ final class Bytes {
     }
   }
 
-  /** Returns the next {@code count} bytes of {@code from}, as a piece. */
+  /** Consumes the next {@code count} bytes of {@code from} and returns them as a new array. */
   static byte[] take(ByteBuffer from, int count) {
     byte[] piece = new byte[count];
     from.get(piece);
     return piece;
   }
 
-  /** Moves what {@code to} has room for; returns how many bytes that are. */
+  /** Moves as many bytes as fit into {@code to}, and returns their number. */
   int read(ByteBuffer to) {
     return take(to.remaining(), to::put);
   }
 
-  /** As {@link #read}, and leaves there what it reads. */
+  /** Like {@link #read}, but does not consume the bytes. */
   int peek(ByteBuffer to) {
     int before = to.position();
     int from = offset;
@@ -48,7 +48,7 @@ final class Bytes {
     return to.position() - before;
   }
 
-  /** Takes up to {@code most} bytes away; returns how many. */
+  /** Discards up to {@code most} bytes, and returns the number discarded. */
   int drop(int most) {
     return take(most, (piece, from, count) -> {});
   }

@@ -11,29 +11,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket of UDP. What it sends is lost, late, there twice, or overtakes something else, as the
- * link has it.
+ * An emulated UDP socket. Datagrams may be lost, delayed, duplicated or reordered, depending on the
+ * state of the network link. See udp(7).
  */
 public final class DatagramPort extends NetworkSocket {
 
-  /** What fits into one. */
+  /** The maximum payload of a UDP datagram over IPv4, in bytes. */
   private static final int LONGEST = 65_507;
 
-  /** What a sender and a receiver keep, unless an option says otherwise. */
+  /** The default value of SO_SNDBUF and SO_RCVBUF. */
   private static final int BUFFER_BYTES = 106_496;
 
-  /** What was sent at once, and by which socket. */
+  /** A datagram's source address and payload. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   public record Datagram(InetSocketAddress from, byte[] data) {}
 
-  /** A group to which this belongs; its only sender that is heard, unless that is null. */
+  /**
+   * A multicast group membership. If {@code source} is not null, only datagrams from that source
+   * are received.
+   */
   private record Membership(InetAddress group, @Nullable InetAddress source) {}
 
   private final Queue<Datagram> received = new ArrayDeque<>();
   private final Set<Membership> memberships = new LinkedHashSet<>();
   private int receivedBytes;
 
-  /** What it was bound to before it was connected. */
+  /** The local address before connect, which disconnect restores. */
   private @Nullable InetSocketAddress before;
 
   private boolean isUnreachable;
@@ -65,9 +68,12 @@ public final class DatagramPort extends NetworkSocket {
     return first == null ? 0 : first.data().length;
   }
 
-  // Its peer.
+  // Connecting.
 
-  /** Chooses who alone is heard, and sent to. Returns 0 or a negative error. */
+  /**
+   * Sets the default destination, which also becomes the only accepted source. Returns 0 or a
+   * negative errno. See connect(2).
+   */
   public int connect(InetSocketAddress to) {
     bindIfUnbound();
     before = local();
@@ -94,9 +100,12 @@ public final class DatagramPort extends NetworkSocket {
     return why;
   }
 
-  // Groups.
+  // Multicast.
 
-  /** Joins or leaves a group. Returns 0 or a negative error. */
+  /**
+   * Joins or leaves a multicast group. Returns 0 or a negative errno. See IP_ADD_MEMBERSHIP in
+   * ip(7).
+   */
   public int join(boolean joins, InetAddress group, @Nullable InetAddress source) {
     Membership one = new Membership(group, source);
     if (joins) {
@@ -110,13 +119,13 @@ public final class DatagramPort extends NetworkSocket {
         || memberships.contains(new Membership(group, source));
   }
 
-  // What is sent.
+  // Sending.
 
   /**
-   * Sends all of {@code data}.
+   * Sends the remaining bytes of {@code data} as one datagram. See sendto(2).
    *
-   * @param to null for the peer
-   * @return how many bytes that are, or a negative error
+   * @param to the destination, or null for the connected peer
+   * @return the number of bytes sent, or a negative errno
    */
   public int send(ByteBuffer data, @Nullable InetSocketAddress to) {
     if (isUnreachable) {
@@ -157,7 +166,11 @@ public final class DatagramPort extends NetworkSocket {
     return length;
   }
 
-  /** Returns which socket of a port gets what {@code from} sends: its peer, or the youngest. */
+  /**
+   * Returns the socket bound to {@code at} that receives a datagram from {@code from}: one that is
+   * connected to the sender, or else the most recently bound unconnected one. Returns null if there
+   * is neither.
+   */
   private @Nullable DatagramPort receiver(InetSocketAddress at, InetSocketAddress from) {
     DatagramPort found = null;
     for (DatagramPort each : network.datagrams().at(at.getAddress(), at.getPort())) {
@@ -176,7 +189,7 @@ public final class DatagramPort extends NetworkSocket {
         LoopbackNetwork.link(owner(), to.owner()), sent.data().length, () -> to.arrived(sent));
   }
 
-  /** Only a socket that is connected is told that the other port is free. */
+  /** Handles an ICMP "port unreachable" error, which is reported only to a connected socket. */
   private void isRefused() {
     if (remote() != null && !isClosed()) {
       isUnreachable = true;
@@ -195,12 +208,12 @@ public final class DatagramPort extends NetworkSocket {
     }
   }
 
-  // What is received.
+  // Receiving.
 
   /**
-   * Returns what has arrived first; null if that is nothing.
+   * Returns the oldest queued datagram, or null if there is none.
    *
-   * @param leaves whether it stays there
+   * @param leaves whether to leave the datagram in the queue, like MSG_PEEK
    */
   public @Nullable Datagram next(boolean leaves) {
     Datagram first = leaves ? received.peek() : received.poll();
@@ -210,7 +223,7 @@ public final class DatagramPort extends NetworkSocket {
     return first;
   }
 
-  /** As {@link #read}; tells {@code sender} who has sent it. */
+  /** Like {@link #read}, and passes the source address to {@code sender}. See recvfrom(2). */
   public int receive(ByteBuffer to, Consumer<InetSocketAddress> sender) {
     if (isUnreachable) {
       return -takeError();

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the number of an open file stands for if that is no file, such as a socket. Nothing here
- * waits: who has to, watches.
+ * The emulated kernel object behind a file descriptor that is not a regular file, such as a socket
+ * or a pipe. No operation blocks: a caller that must wait registers a watcher and retries.
  */
 public abstract class Descriptor {
 
-  /** The events of poll(2). */
+  /** POLLIN. The next four constants are POLLPRI, POLLOUT, POLLERR and POLLHUP. See poll(2). */
   public static final int IN = 1;
 
   public static final int URGENT = 2;
@@ -18,24 +18,27 @@ public abstract class Descriptor {
   public static final int ERROR = 8;
   public static final int HANG_UP = 16;
 
-  /** Other names for {@link #IN} and {@link #OUT}, for whoever asks by them. */
+  /**
+   * POLLRDNORM and POLLWRNORM: equivalent to {@link #IN} and {@link #OUT}, and reported if
+   * requested.
+   */
   private static final int READ_NORMAL = 0x40;
 
   private static final int WRITE_NORMAL = 0x100;
 
-  /** The peer sends nothing more. */
+  /** POLLRDHUP: the peer has shut down its writing half of the connection. */
   public static final int READ_HANG_UP = 0x2000;
 
-  /** Those that are told to all who wait for any. */
+  /** POLLERR and POLLHUP, which are reported whether or not they were requested. */
   public static final int ALWAYS = ERROR | HANG_UP;
 
-  /** Hears of a change. */
+  /** A listener for changes of a descriptor's readiness. */
   public interface Watcher {
 
     /**
-     * Takes notice.
+     * Called when the descriptor's readiness may have changed.
      *
-     * @param ready the events that are there now, of those that may have changed
+     * @param ready the poll events that are now ready, limited to those that may have changed
      */
     void changed(int ready);
   }
@@ -56,14 +59,17 @@ public abstract class Descriptor {
     return isClosed;
   }
 
-  /** Returns the events that are there as long as this is open. */
+  /** Returns the mask of poll events that are ready. Called only while the descriptor is open. */
   protected abstract int events();
 
   public final int ready() {
     return isClosed ? IN | OUT | HANG_UP : events();
   }
 
-  /** Returns which of {@code events} are there, and those that always count. */
+  /**
+   * Returns the ready events among {@code events}, plus POLLERR and POLLHUP if set, like {@code
+   * revents} in poll(2).
+   */
   public final int ready(int events) {
     int ready = ready();
     int normal = ((ready & IN) == 0 ? 0 : READ_NORMAL) | ((ready & OUT) == 0 ? 0 : WRITE_NORMAL);
@@ -78,49 +84,49 @@ public abstract class Descriptor {
     watchers.remove(watcher);
   }
 
-  /** Tells all who watch that something has changed. */
+  /** Notifies all watchers that any event may have changed. */
   protected final void changed() {
     if (!watchers.isEmpty()) {
       tell(ready());
     }
   }
 
-  /** Tells all who watch that nothing but {@code events} can have come. */
+  /** Notifies all watchers that only {@code events} may have become ready. */
   protected final void changed(int events) {
     if (!watchers.isEmpty()) {
       tell(ready(events));
     }
   }
 
-  /** Tells all who watch that {@code ready} is there. */
+  /** Notifies all watchers that the events in {@code ready} are ready. */
   public final void tell(int ready) {
     List.copyOf(watchers).forEach(watcher -> watcher.changed(ready));
   }
 
   /**
-   * Reads what there is, as far as {@code to} has room.
+   * Reads as many of the available bytes as fit into {@code to}. See read(2).
    *
-   * @return how many bytes that are, 0 at the end, or a negative error
+   * @return the number of bytes read, 0 at end of file, or a negative errno
    */
   public int read(ByteBuffer to) {
     return -Errno.EINVAL;
   }
 
-  /** As {@link #read}, and leaves there what it reads. */
+  /** Like {@link #read}, but does not consume the data. See MSG_PEEK in recv(2). */
   public int peek(ByteBuffer to) {
     return -Errno.EINVAL;
   }
 
   /**
-   * Writes as much of {@code from} as there is room for.
+   * Writes as many bytes of {@code from} as there is buffer space for. See write(2).
    *
-   * @return how many bytes that are, or a negative error
+   * @return the number of bytes written, or a negative errno
    */
   public int write(ByteBuffer from) {
     return -Errno.EINVAL;
   }
 
-  /** Returns how many bytes there are to be read. */
+  /** Returns the number of bytes available for reading, like the FIONREAD ioctl. */
   public int available() {
     return 0;
   }
@@ -133,6 +139,6 @@ public abstract class Descriptor {
     }
   }
 
-  /** Does what is to be done at the end, once. */
+  /** Releases the descriptor's resources. Called once, when it is closed. */
   protected abstract void closing();
 }

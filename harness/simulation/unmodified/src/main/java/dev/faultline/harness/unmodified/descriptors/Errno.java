@@ -3,7 +3,7 @@ package dev.faultline.harness.unmodified.descriptors;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Errors as Linux numbers them. A call that fails returns the negative number. */
+/** Linux error numbers. An emulated call that fails returns the negated value. See errno(3). */
 public final class Errno {
 
   public static final int EPERM = 1;
@@ -75,7 +75,7 @@ public final class Errno {
 
   private Errno() {}
 
-  /** Returns what Linux calls the error, whether it is given as a number or as an answer. */
+  /** Returns the message for an error number, which may be negated. See strerror(3). */
   public static String text(int error) {
     int number = Math.abs(error);
     return TEXTS.getOrDefault(number, "Unknown error " + number);

@@ -5,37 +5,52 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tells which of many files are ready, as an epoll of Linux. */
+/**
+ * An emulated epoll instance, which reports which of a set of file descriptors are ready. See
+ * epoll(7).
+ */
 public class EventChoice extends Descriptor {
 
   private static final int ADD = 1;
   private static final int DELETE = 2;
   private static final int CHANGE = 3;
 
-  /** Has a file told of once, until that is changed. */
+  /**
+   * EPOLLONESHOT: report a descriptor once, then disable it until EPOLL_CTL_MOD rearms it. See
+   * epoll_ctl(2).
+   */
   private static final int ONCE = 1 << 30;
 
-  /** Has a file told of when something changes, and not as long as it is ready. */
+  /**
+   * EPOLLET, edge-triggered mode: report a descriptor when an event occurs, not for as long as it
+   * is ready. See epoll(7).
+   */
   private static final int NEWS = 1 << 31;
 
-  /** Takes what is ready. */
+  /** Receives the ready events, like the output array of epoll_wait(2). */
   public interface Listing {
 
     /**
-     * Takes one.
+     * Receives the events of one ready descriptor.
      *
-     * @param number the one by which it is watched
-     * @param data what was given with it
+     * @param number the file descriptor number under which it was registered
+     * @param data the user data ({@code epoll_data}) given at registration
      */
     void add(int number, long data, int ready);
   }
 
-  /** A file can be watched once by each of its numbers. */
+  /**
+   * The key of the interest list. As in Linux, a file can be registered once under each of its
+   * descriptor numbers.
+   */
   private record Watched(int number, Descriptor file) {}
 
   private final Map<Watched, Interest> interests = new LinkedHashMap<>();
 
-  /** Whether nothing was ready at the last look, and nothing has changed since. */
+  /**
+   * Whether the last scan found nothing ready and nothing has changed since, so that a scan can be
+   * skipped.
+   */
   private boolean isQuiet;
 
   public EventChoice(Owner owner) {
@@ -48,7 +63,7 @@ public class EventChoice extends Descriptor {
     private int events;
     private long data;
 
-    /** Whether it was told of once, and is not any more. */
+    /** Whether this EPOLLONESHOT entry has fired and is now disabled. */
     private boolean isSpent;
 
     private boolean hasNews;
@@ -81,11 +96,12 @@ public class EventChoice extends Descriptor {
   }
 
   /**
-   * Adds (1), removes (2) or changes (3) what is watched.
+   * Changes the interest list with EPOLL_CTL_ADD (1), EPOLL_CTL_DEL (2) or EPOLL_CTL_MOD (3). See
+   * epoll_ctl(2).
    *
-   * @param number the number by which {@code file} is watched
-   * @param data what is told with it
-   * @return 0 or a negative error
+   * @param number the file descriptor number of {@code file}
+   * @param data the user data to report with its events
+   * @return 0 or a negative errno
    */
   public final int control(int operation, int number, Descriptor file, int events, long data) {
     Watched on = new Watched(number, file);
@@ -136,7 +152,10 @@ public class EventChoice extends Descriptor {
     return 0;
   }
 
-  /** Lists up to {@code most} that are ready, and returns how many they are. */
+  /**
+   * Reports up to {@code most} ready descriptors to {@code listing}, and returns their number. This
+   * is epoll_wait(2) with a timeout of zero.
+   */
   public final int list(int most, Listing listing) {
     if (isQuiet) {
       return 0;
@@ -151,7 +170,7 @@ public class EventChoice extends Descriptor {
       }
     }
     isQuiet = told.isEmpty();
-    if (told.size() == most) { // Others may be ready, too: they come first next time.
+    if (told.size() == most) { // More may be ready: rotate so that they come first next time.
       told.forEach(interest -> {
         interests.remove(interest.on);
         interests.put(interest.on, interest);

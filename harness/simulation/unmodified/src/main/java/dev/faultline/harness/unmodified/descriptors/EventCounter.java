@@ -2,19 +2,20 @@ package dev.faultline.harness.unmodified.descriptors;
 
 import java.nio.ByteBuffer;
 
-/** A number that wakes who waits for it to be more than 0, as an eventfd of Linux. */
+/** An emulated eventfd: a 64-bit counter that is readable while it is nonzero. See eventfd(2). */
 public final class EventCounter extends Descriptor {
 
-  /** The highest number, without a sign. */
+  /** The maximum value of the counter, 2^64 - 2, as an unsigned number. */
   private static final long MOST = -2;
 
   private final boolean isOneByOne;
   private long count;
 
   /**
-   * Makes one.
+   * Creates an eventfd with the initial value {@code count}.
    *
-   * @param isOneByOne whether who reads takes 1 and not all
+   * @param isOneByOne whether a read decrements the counter by 1 instead of resetting it
+   *     (EFD_SEMAPHORE)
    */
   public EventCounter(Owner owner, long count, boolean isOneByOne) {
     super(owner);
@@ -27,13 +28,13 @@ public final class EventCounter extends Descriptor {
     return (count == 0 ? 0 : IN) | (Long.compareUnsigned(count, MOST) < 0 ? OUT : 0);
   }
 
-  /** Adds 1. */
+  /** Increments the counter and notifies watchers. */
   public void set() {
     count++;
     changed(IN);
   }
 
-  /** Returns whether it was more than 0, which it is not any more. */
+  /** Resets the counter to zero, and returns whether it was nonzero. */
   public boolean clear() {
     boolean was = count != 0;
     count = 0;

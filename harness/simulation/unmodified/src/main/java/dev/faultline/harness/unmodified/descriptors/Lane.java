@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection. What is sent arrives in order; on a link that is cut it waits, and
- * is sent again from time to time, as TCP does it.
+ * One direction of a TCP connection. Segments arrive in order. While the link is partitioned they
+ * are queued and retransmitted with exponential backoff.
  */
 final class Lane {
 
@@ -21,16 +21,16 @@ final class Lane {
   private final Supplier<@Nullable Link> link;
   private final Runnable breaks;
 
-  /** What has been sent and has not arrived, and when the last of it will. */
+  /** The segments that await retransmission. */
   private final Queue<Runnable> stuck = new ArrayDeque<>();
 
   private long lastArrivalNanos;
 
   /**
-   * Makes one.
+   * Creates one direction of a connection.
    *
-   * @param link the link that is used; null within a process
-   * @param breaks called when the link's state breaks the connection
+   * @param link supplies the network link, or null if both ends are on the same node
+   * @param breaks called when a fault on the link resets the connection
    */
   Lane(LoopbackNetwork network, Supplier<@Nullable Link> link, Runnable breaks) {
     this.network = network;
@@ -38,7 +38,10 @@ final class Lane {
     this.breaks = breaks;
   }
 
-  /** Has {@code arrival} happen at the other end, after all that was sent before. */
+  /**
+   * Sends a segment: runs {@code arrival} when it reaches the other end, after all earlier
+   * segments.
+   */
   void send(int sizeBytes, Runnable arrival) {
     Link used = link.get();
     OptionalLong nanos = stuck.isEmpty() ? network.wayNanos(used, sizeBytes) : OptionalLong.empty();

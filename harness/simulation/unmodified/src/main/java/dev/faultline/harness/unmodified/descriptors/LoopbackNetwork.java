@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between simulated processes. As in a cluster of real processes all of them are at the
- * loopback address, each with ports of its own; so who dials, and who listens, tells which link
- * between two nodes a connection uses.
+ * The network between simulated processes. As in a local cluster of real processes, all of them use
+ * the loopback address with different ports. The link between two nodes that a connection uses is
+ * therefore determined by the owners of the connecting and the listening socket.
  */
 public final class LoopbackNetwork {
 
@@ -30,9 +30,10 @@ public final class LoopbackNetwork {
   private final Set<String> unplugged = new LinkedHashSet<>();
 
   /**
-   * Makes a network without sockets.
+   * Creates a network with no sockets.
    *
-   * @param now returns the time: that of the scheduler, and what has passed of a running slice
+   * @param now returns the scheduler's time plus the elapsed part of the current time slice, in
+   *     nanoseconds
    */
   public LoopbackNetwork(Scheduler scheduler, SimulatedNetwork links, LongSupplier now) {
     this.scheduler = scheduler;
@@ -64,7 +65,10 @@ public final class LoopbackNetwork {
     return paths;
   }
 
-  /** Breaks all connections of {@code owner}, whose machine knows nothing of them any more. */
+  /**
+   * Aborts all TCP connections of {@code owner}, whose machine has lost its connection state in a
+   * power failure.
+   */
   public void losePower(Owner owner) {
     streams.of(owner).forEach(StreamSocket::abort);
   }
@@ -83,7 +87,7 @@ public final class LoopbackNetwork {
     return unplugged.contains(node);
   }
 
-  /** Returns the link from one process to another; null within one. */
+  /** Returns the link from one process to another, or null if both are on the same node. */
   static @Nullable Link link(Owner from, Owner to) {
     return to.name().equals(from.name()) ? null : new Link(from.name(), to.name());
   }
@@ -92,7 +96,7 @@ public final class LoopbackNetwork {
     return isUnplugged(link.from()) || isUnplugged(link.to());
   }
 
-  /** Returns how long a piece of a stream takes; empty as long as the link is cut. */
+  /** Returns the latency of a TCP segment, or empty while the link is partitioned. */
   OptionalLong wayNanos(@Nullable Link link, int sizeBytes) {
     if (link == null) {
       return OptionalLong.of(LOOPBACK_NANOS);
@@ -100,12 +104,12 @@ public final class LoopbackNetwork {
     return isCutOff(link) ? OptionalLong.empty() : links.pieceNanos(link, sizeBytes);
   }
 
-  /** Tells whether the state of {@code link} resets a connection within {@code nanos}. */
+  /** Returns whether a fault on {@code link} resets a connection within {@code nanos}. */
   boolean resets(@Nullable Link link, long nanos) {
     return link != null && links.resets(link, nanos);
   }
 
-  /** Has a datagram arrive once, more than once or never; none waits for another. */
+  /** Delivers a datagram, which may be lost, duplicated or reordered. */
   void deliver(@Nullable Link link, int sizeBytes, Runnable arrival) {
     if (link == null) {
       scheduler.at(now() + LOOPBACK_NANOS, arrival);
@@ -114,7 +118,7 @@ public final class LoopbackNetwork {
     }
   }
 
-  /** Tells whether {@code host} is this machine: there is no other one. */
+  /** Returns whether {@code host} is a loopback or wildcard address. No other host is reachable. */
   static boolean isLocal(InetAddress host) {
     return host.isAnyLocalAddress() || host.isLoopbackAddress();
   }

@@ -8,10 +8,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What all sockets have: addresses, and options, of which few change anything. */
+/**
+ * The base class of emulated sockets, which holds their addresses and options. Most options are
+ * stored but have no effect. See socket(7).
+ */
 public abstract class NetworkSocket extends Descriptor {
 
-  /** Levels and names of options, as Linux numbers them. */
+  /**
+   * SOL_SOCKET. This and the following constants are Linux's option levels and names for
+   * setsockopt(2).
+   */
   public static final int SOCKET = 1;
 
   public static final int REUSE_ADDRESS = 2;
@@ -26,7 +32,7 @@ public abstract class NetworkSocket extends Descriptor {
   public static final int TCP = 6;
   public static final int IPV6 = 41;
 
-  /** What options are until they are set; others are 0. */
+  /** The default values of options. Options that are not listed default to 0. */
   private static final Map<String, Integer> USUAL = new LinkedHashMap<>();
 
   static {
@@ -57,7 +63,7 @@ public abstract class NetworkSocket extends Descriptor {
     this.local = new InetSocketAddress(any(), 0);
   }
 
-  /** Returns {@code host} without a name, as an operating system knows it. */
+  /** Returns {@code host} without its host name, since the kernel knows only addresses. */
   static InetAddress nameless(InetAddress host) {
     return address(host.getAddress());
   }
@@ -83,19 +89,21 @@ public abstract class NetworkSocket extends Descriptor {
     options.put(option(level, name), value);
   }
 
-  /** Has the options of the one that listened for this. */
+  /** Copies the options of the listening socket that accepted this one. */
   final void inherit(NetworkSocket listener) {
     options.putAll(listener.options);
   }
 
-  /** Returns what is wrong, once; 0 if nothing is. */
+  /**
+   * Returns and clears the pending error, or returns 0 if there is none. See SO_ERROR in socket(7).
+   */
   public abstract int takeError();
 
   public final boolean isIpv6() {
     return isIpv6;
   }
 
-  /** Returns what stands for all addresses. */
+  /** Returns the wildcard address of this socket's address family. */
   final InetAddress any() {
     return address(new byte[isIpv6 ? 16 : 4]);
   }
@@ -120,7 +128,10 @@ public abstract class NetworkSocket extends Descriptor {
     return local.getPort() != 0;
   }
 
-  /** Tells whether this has its port at {@code host} too. */
+  /**
+   * Returns whether this socket's bound address covers {@code host}, allowing for wildcards and
+   * address families.
+   */
   boolean isAt(InetAddress host) {
     InetAddress own = local.getAddress();
     if (host instanceof Inet4Address ? isOnlyIpv6() : !isIpv6 && !host.isAnyLocalAddress()) {
@@ -129,12 +140,18 @@ public abstract class NetworkSocket extends Descriptor {
     return own.isAnyLocalAddress() || host.isAnyLocalAddress() || own.equals(host);
   }
 
-  /** Tells whether an IPv4 socket can have the same port at the same time. */
+  /**
+   * Returns whether this is an IPv6 socket with IPV6_V6ONLY, so that an IPv4 socket can bind the
+   * same port. See ipv6(7).
+   */
   private boolean isOnlyIpv6() {
     return isIpv6 && get(IPV6, ONLY_IPV6) != 0;
   }
 
-  /** Tells whether {@code other} may have the same port. */
+  /**
+   * Returns whether {@code other} may bind the same port, because of IPV6_V6ONLY, SO_REUSEADDR or
+   * SO_REUSEPORT.
+   */
   boolean shares(NetworkSocket other) {
     boolean isApart = (isOnlyIpv6() && !other.isIpv6) || (other.isOnlyIpv6() && !isIpv6);
     return isApart
@@ -150,7 +167,10 @@ public abstract class NetworkSocket extends Descriptor {
     return get(SOCKET, name) != 0 && other.get(SOCKET, name) != 0;
   }
 
-  /** Takes a port; 0 stands for any that is free. Returns 0 or a negative error. */
+  /**
+   * Binds this socket. Port 0 selects an ephemeral port. Returns 0 or a negative errno. See
+   * bind(2).
+   */
   public final int bind(InetAddress host, int port) {
     if (isBound()) {
       return -Errno.EINVAL;
@@ -171,7 +191,7 @@ public abstract class NetworkSocket extends Descriptor {
     return host.isLoopbackAddress();
   }
 
-  /** Returns the port that this has now, or a negative error. */
+  /** Reserves a port in the protocol's port table. Returns the port or a negative errno. */
   abstract int takePort(InetAddress host, int port);
 
   final void bindIfUnbound() {
@@ -180,7 +200,10 @@ public abstract class NetworkSocket extends Descriptor {
     }
   }
 
-  /** Returns {@code to}, at this machine, and takes the address from which it is reached. */
+  /**
+   * Prepares to connect: binds this socket if necessary, and selects its source address. Returns
+   * {@code to}, with a wildcard address replaced by the loopback address.
+   */
   InetSocketAddress reach(InetSocketAddress to) {
     bindIfUnbound();
     InetAddress host =
@@ -194,7 +217,10 @@ public abstract class NetworkSocket extends Descriptor {
     return new InetSocketAddress(host, to.getPort());
   }
 
-  /** Returns the address from which {@code host} is reached. */
+  /**
+   * Returns the source address for traffic to {@code host}: the loopback address of the same
+   * family.
+   */
   static InetAddress from(InetAddress host) {
     return address(host.getAddress().length == 4 ? LOCAL_IPV4 : LOCAL_IPV6);
   }

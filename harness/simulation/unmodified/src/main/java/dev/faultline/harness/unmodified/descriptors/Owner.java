@@ -1,8 +1,10 @@
 package dev.faultline.harness.unmodified.descriptors;
 
-/** What has files open: one life of a node, or the run's clients. */
+/** The process that owns a descriptor: one incarnation of a node, or the run's clients. */
 public interface Owner {
 
-  /** Returns the name of its node, which says which links it uses. */
+  /**
+   * Returns the name of the owner's node, which determines the network links that its traffic uses.
+   */
   String name();
 }

@@ -3,13 +3,13 @@ package dev.faultline.harness.unmodified.descriptors;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a pipe: that to read from, or that to write to. */
+/** The read end or the write end of an emulated pipe. See pipe(7). */
 public final class PipeEnd extends Descriptor {
 
-  /** What Linux keeps. */
+  /** The capacity of a pipe, as on Linux by default. */
   public static final int MOST_BYTES = 1 << 16;
 
-  /** What is written at once or not at all. */
+  /** PIPE_BUF: writes of up to this many bytes are atomic. */
   private static final int WHOLE_BYTES = 1 << 12;
 
   private final Bytes content;
@@ -22,7 +22,7 @@ public final class PipeEnd extends Descriptor {
     this.isToRead = isToRead;
   }
 
-  /** Returns the end to read from, whose {@link #other} is that to write to. */
+  /** Creates a pipe and returns its read end, whose {@link #other} is the write end. */
   public static PipeEnd make(Owner owner) {
     Bytes content = new Bytes();
     PipeEnd source = new PipeEnd(owner, content, true);
@@ -82,7 +82,7 @@ public final class PipeEnd extends Descriptor {
     return !isToRead || content.size() == 0 ? read(to) : content.peek(to);
   }
 
-  /** Reads up to {@code most} bytes that only wake who waits; returns how many. */
+  /** Discards up to {@code most} bytes from a wakeup pipe, and returns the number discarded. */
   public int drain(int most) {
     int count = content.drop(most);
     other().changed();

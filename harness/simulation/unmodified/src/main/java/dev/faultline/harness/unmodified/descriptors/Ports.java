@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which socket has which port, for one protocol. */
+/** The table of bound ports and their sockets for one protocol. */
 public final class Ports<S extends NetworkSocket> {
 
   private static final int FIRST = 40_000;
@@ -23,10 +23,10 @@ public final class Ports<S extends NetworkSocket> {
   }
 
   /**
-   * Gives {@code socket} a port.
+   * Binds {@code socket} to a port.
    *
-   * @param port 0 for any that is free
-   * @return the port, or a negative error
+   * @param port the port, or 0 for an ephemeral port
+   * @return the bound port, or a negative errno
    */
   int bind(S socket, InetAddress host, int port) {
     int own = port == 0 ? free() : port;
@@ -41,24 +41,24 @@ public final class Ports<S extends NetworkSocket> {
     bound.computeIfAbsent(port, unused -> new ArrayList<>()).add(socket);
   }
 
-  /** Notes that {@code socket} has the port of the one that listened for it. */
+  /** Registers an accepted socket, which shares the port of its listening socket. */
   void join(S socket) {
     add(socket, socket.local().getPort());
   }
 
-  /** Returns whose port {@code port} of {@code host} is, the first one first. */
+  /** Returns the sockets bound to {@code host} and {@code port}, oldest first. */
   List<S> at(InetAddress host, int port) {
     return bound.getOrDefault(port, List.of()).stream()
         .filter(socket -> socket.isAt(host))
         .toList();
   }
 
-  /** Returns all that have the port at any address. */
+  /** Returns the sockets bound to {@code port} on any address. */
   List<S> at(int port) {
     return List.copyOf(bound.getOrDefault(port, List.of()));
   }
 
-  /** Returns all that belong to {@code owner}. */
+  /** Returns the bound sockets that belong to {@code owner}. */
   List<S> of(Owner owner) {
     return bound.values().stream()
         .flatMap(List::stream)

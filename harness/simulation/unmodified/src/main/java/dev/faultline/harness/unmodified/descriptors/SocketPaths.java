@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets that have a path in place of an address: Unix domain sockets. A path is a file, which
- * stays when the socket is closed, and stands for a port that only these sockets have.
+ * The namespace of Unix domain sockets. Binding a path creates a file, which remains after the
+ * socket is closed. Internally, each path maps to a port in a table that only these sockets use.
+ * See unix(7).
  */
 public final class SocketPaths {
 
@@ -30,7 +31,7 @@ public final class SocketPaths {
     return Path.of(new String(name, StandardCharsets.UTF_8)).toAbsolutePath().normalize();
   }
 
-  /** Gives {@code socket} a path. Returns 0 or a negative error. */
+  /** Binds {@code socket} to the path {@code name}. Returns 0 or a negative errno. */
   public int bind(StreamSocket socket, byte[] name) {
     try {
       Files.createFile(path(name));
@@ -50,7 +51,7 @@ public final class SocketPaths {
     return error;
   }
 
-  /** Begins to connect {@code socket} to the one with that path. Returns 0 or a negative error. */
+  /** Starts connecting {@code socket} to the path {@code name}. Returns 0 or a negative errno. */
   public int connect(StreamSocket socket, byte[] name) {
     if (!Files.exists(path(name))) {
       return -Errno.ENOENT;
@@ -59,7 +60,10 @@ public final class SocketPaths {
     return port == null ? -Errno.ECONNREFUSED : socket.connect(LoopbackNetwork.loopback(port));
   }
 
-  /** Returns the path of a socket; one that only connects has none. */
+  /**
+   * Returns the path for a socket's internal address, or an empty array for an unnamed socket such
+   * as a client's.
+   */
   public byte[] of(@Nullable InetSocketAddress address) {
     return bound.entrySet().stream()
         .filter(entry -> address != null && entry.getValue() == address.getPort())

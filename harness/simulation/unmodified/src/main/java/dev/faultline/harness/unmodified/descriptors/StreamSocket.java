@@ -12,19 +12,29 @@ import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A socket of TCP, as Linux has it: one that listens, or one end of a connection. */
+/**
+ * An emulated Linux TCP socket: either a listening socket or one end of a connection. See tcp(7).
+ */
 public final class StreamSocket extends NetworkSocket {
 
-  /** How much is under way or unread before a sender has to wait. */
+  /**
+   * The flow-control window: the number of bytes that may be in flight or unread before the sender
+   * must wait.
+   */
   private static final int WINDOW_BYTES = 1 << 18;
 
-  /** Linux gives up dialling after this time. */
+  /**
+   * The time after which a connection attempt fails with ETIMEDOUT. See tcp_syn_retries in tcp(7).
+   */
   private static final long DIALLED_FOR_NANOS = Duration.ofSeconds(127).toNanos();
 
-  /** When it dials again if the other end had no room for one more. */
+  /** The initial delay before the SYN is retransmitted if the listener's accept queue is full. */
   private static final long DIALLED_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** For how long who ends a connection first keeps its port, against late pieces. */
+  /**
+   * The duration of TIME_WAIT, during which the side that closed first keeps its port in case of
+   * late segments.
+   */
   private static final long KEPT_NANOS = Duration.ofSeconds(60).toNanos();
 
   private enum State {
@@ -38,26 +48,29 @@ public final class StreamSocket extends NetworkSocket {
   private final Ports<StreamSocket> ports;
   private State state = State.NEW;
 
-  // One that listens.
+  // State of a listening socket.
 
   private final Queue<StreamSocket> pending = new ArrayDeque<>();
   private int backlog;
 
-  // One end of a connection.
+  // State of a connected socket.
 
   private final Lane lane;
   private final Bytes received = new Bytes();
 
-  /** How much the peer has sent that was not read yet, with what is under way. */
+  /**
+   * The number of bytes that the peer has sent and this socket has not read, including bytes in
+   * flight.
+   */
   private int unread;
 
   private @Nullable StreamSocket peer;
   private Scheduler.@Nullable Timer givesUp;
 
-  /** What the next call answers; 0 if there is nothing wrong. */
+  /** The pending errno that the next call reports (SO_ERROR), or 0. */
   private int error;
 
-  /** Whether who dialled knows that it has connected. */
+  /** Whether the successful connect has already been reported to the caller. */
   private boolean isConnectionKnown;
 
   private boolean hasEnded;
@@ -76,23 +89,26 @@ public final class StreamSocket extends NetworkSocket {
     this.lane = new Lane(network, this::link, this::breakBoth);
   }
 
-  /** Makes one that is not connected. */
+  /** Creates an unconnected TCP socket. */
   public static StreamSocket make(LoopbackNetwork network, Owner owner, boolean isIpv6) {
     return new StreamSocket(network, network.streams(), owner, isIpv6);
   }
 
-  /** Makes one that has a path in place of an address: see {@link SocketPaths}. */
+  /** Creates an unconnected Unix domain stream socket. See {@link SocketPaths}. */
   public static StreamSocket makeLocal(LoopbackNetwork network, Owner owner) {
     return new StreamSocket(network, network.paths().ports(), owner, false);
   }
 
-  /** Returns the link to the process at the other end, or to the one that listens there. */
+  /** Returns the link to the peer's process or, while connecting, to the listener's process. */
   private @Nullable Link link() {
     StreamSocket other = peer != null ? peer : listener();
     return other == null ? null : LoopbackNetwork.link(owner(), other.owner());
   }
 
-  /** Returns who listens where this dials: one of those that share the port, by the own port. */
+  /**
+   * Returns the socket listening at the remote address, or null. If several share the port
+   * (SO_REUSEPORT), the local port selects one.
+   */
   private @Nullable StreamSocket listener() {
     InetSocketAddress to = Objects.requireNonNull(remote());
     List<StreamSocket> all =
@@ -131,7 +147,9 @@ public final class StreamSocket extends NetworkSocket {
 
   // Listening.
 
-  /** Begins to take connections. Returns 0 or a negative error. */
+  /**
+   * Starts listening with a backlog of {@code most}. Returns 0 or a negative errno. See listen(2).
+   */
   public int listen(int most) {
     if (state != State.NEW && state != State.LISTENING) {
       return -Errno.EINVAL;
@@ -148,7 +166,10 @@ public final class StreamSocket extends NetworkSocket {
     return 0;
   }
 
-  /** Returns a connection that waits to be taken; null if there is none. */
+  /**
+   * Removes and returns the next connection in the accept queue, or null if it is empty. See
+   * accept(2).
+   */
   public @Nullable StreamSocket accept() {
     return pending.poll();
   }
@@ -169,12 +190,14 @@ public final class StreamSocket extends NetworkSocket {
     changed();
   }
 
-  // Dialling.
+  // Connecting.
 
   /**
-   * Begins to connect: {@link #ready} tells when it has, or that it cannot.
+   * Starts a non-blocking connect, whose completion or failure {@link #ready} reports. See
+   * connect(2).
    *
-   * @return 0 or a negative error; also 0 when it has connected since it was asked first
+   * @return 0 if the attempt has started or an earlier attempt has since succeeded, or a negative
+   *     errno
    */
   public int connect(InetSocketAddress to) {
     if (state != State.NEW) {
@@ -195,9 +218,10 @@ public final class StreamSocket extends NetworkSocket {
   }
 
   /**
-   * Tells once what has become of dialling. A socket that was refused can dial again then.
+   * Reports the result of a connection attempt, once. After a failure, the socket can connect
+   * again.
    *
-   * @return 0 or a negative error
+   * @return 0 or a negative errno
    */
   public int finishConnecting() {
     if (state == State.CONNECTED && !isConnectionKnown) {
@@ -258,23 +282,23 @@ public final class StreamSocket extends NetworkSocket {
     return state == State.CONNECTED;
   }
 
-  /** Tells whether both directions of a connection have ended. */
+  /** Returns whether the connection has been reset or shut down in both directions. */
   public boolean isOver() {
     return isReset || (hasEnded && isOutputShut);
   }
 
-  /** Tells whether there will be no connection; {@link #takeError} says why. */
+  /** Returns whether the connection attempt has failed. {@link #takeError} returns the cause. */
   public boolean isRefused() {
     return state == State.REFUSED;
   }
 
-  // What goes through the connection.
+  // Data transfer.
 
   private int room() {
     return peer == null ? 0 : WINDOW_BYTES - peer.unread;
   }
 
-  /** Tells whether all of {@code bytes} would be taken if they were written now. */
+  /** Returns whether a write of {@code bytes} bytes would be accepted in full now. */
   public boolean takes(int bytes) {
     return state == State.CONNECTED
         && error == 0
@@ -321,7 +345,7 @@ public final class StreamSocket extends NetworkSocket {
   private void arrived(byte[] piece) {
     if (isClosed()) {
       sendReset();
-    } else if (isInputShut && isOutputShut) { // It is as good as closed.
+    } else if (isInputShut && isOutputShut) { // The socket is effectively closed.
       sendReset();
       reset();
     } else if (!isReset) {
@@ -359,7 +383,10 @@ public final class StreamSocket extends NetworkSocket {
     return received.size() == 0 ? read(to) : received.peek(to);
   }
 
-  /** Sends a byte beside the stream, which only gets there if it is taken into it. */
+  /**
+   * Sends a byte of urgent data (MSG_OOB). The byte is dropped unless the peer has set
+   * SO_OOBINLINE.
+   */
   public int sendUrgent(byte data) {
     StreamSocket to = peer;
     if (to != null && to.get(SOCKET, URGENT_INLINE) != 0) {
@@ -369,9 +396,9 @@ public final class StreamSocket extends NetworkSocket {
     return 1;
   }
 
-  // The end.
+  // Shutdown and close.
 
-  /** Ends one direction or both. Returns 0 or a negative error. */
+  /** Shuts down reading, writing or both. Returns 0 or a negative errno. See shutdown(2). */
   public int shutdown(boolean input, boolean output) {
     if (state == State.LISTENING && input) {
       state = State.NEW;
@@ -380,7 +407,7 @@ public final class StreamSocket extends NetworkSocket {
       return 0;
     }
     if (state != State.CONNECTED || isOver()) {
-      changed(); // Linux wakes who waits all the same.
+      changed(); // Linux wakes waiters even in this case.
       return -Errno.ENOTCONN;
     }
     if (input) {
@@ -403,7 +430,7 @@ public final class StreamSocket extends NetworkSocket {
           () -> {
             to.hasEnded = true;
             to.changed();
-            changed(); // Linux tells that the peer knows of it.
+            changed(); // Linux wakes waiters when the FIN is acknowledged.
           });
     }
   }
@@ -415,7 +442,7 @@ public final class StreamSocket extends NetworkSocket {
     }
   }
 
-  /** The peer has nothing to do with this connection any more. */
+  /** Handles an RST from the peer. */
   private void reset() {
     if (state == State.CONNECTED && !isOver()) {
       isReset = true;
@@ -432,7 +459,10 @@ public final class StreamSocket extends NetworkSocket {
     }
   }
 
-  /** Ends the connection as a machine does that does not know it, or has lost what it was sent. */
+  /**
+   * Sends an RST and closes the socket, like a host that does not know the connection or has lost
+   * its data.
+   */
   public void abort() {
     if (!isClosed()) {
       isOutputShut = true;

@@ -1,12 +1,12 @@
 /**
- * What the numbers of open files stand for that are no files: sockets, pipes and what tells of
- * them, as Linux has them, on one network in virtual time.
+ * Emulates the Linux file descriptors that are not regular files: TCP, UDP and Unix domain sockets,
+ * pipes, eventfd and epoll. The sockets share one simulated network that runs in virtual time.
  *
- * <p>It knows nothing of the programs that use it. What is read and written is bytes; what cannot
- * be done is answered with a number of {@link dev.faultline.harness.unmodified.descriptors.Errno},
- * and none of it waits: who has to wait {@linkplain
- * dev.faultline.harness.unmodified.descriptors.Descriptor#watch watches}. For simulated Java
- * programs {@code JavaKernel} makes of that what the JDK expects.
+ * <p>The package is independent of the programs that use it. Data is read and written as bytes, and
+ * a failed call returns a negated {@link dev.faultline.harness.unmodified.descriptors.Errno} value.
+ * No call blocks: a caller that must wait {@linkplain
+ * dev.faultline.harness.unmodified.descriptors.Descriptor#watch registers a watcher}. For simulated
+ * Java programs, {@code JavaKernel} translates the results into what the JDK expects.
  */
 @NullMarked
 package dev.faultline.harness.unmodified.descriptors;

@@ -18,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the JDK defines classes, and tells programs of them by reflection. Processes share classes,
- * and each sees its own.
+ * Hooks for class definition and reflection in the JDK. Simulated processes share loaded classes,
+ * and these hooks make each class appear private to each process.
  */
 public final class Classes {
 
@@ -29,7 +29,7 @@ public final class Classes {
 
   private Classes() {}
 
-  // How they are defined.
+  // Class definition.
 
   public static byte[] define(
       ClassLoader loader, @Nullable String name, byte[] bytes, int offset, int length) {
@@ -44,29 +44,35 @@ public final class Classes {
         : Arrays.copyOfRange(bytes, offset, offset + length);
   }
 
-  /** As the other method, for a class that a program has generated. */
+  /**
+   * Returns the possibly rewritten bytes of a generated class that a program defines through a
+   * Lookup.
+   */
   public static byte[] defineBeside(byte[] bytes, MethodHandles.Lookup beside) {
     Hooks.Definer present = Hooks.definer;
     ClassLoader loader = beside.lookupClass().getClassLoader();
     return present == null || loader == null ? bytes : present.define(loader, null, bytes);
   }
 
-  /** Returns the class if another process has defined the same, or null. */
+  /**
+   * Returns the class if another process has already defined it from the same bytes, or else null.
+   */
   public static @Nullable Class<?> defined(
       ClassLoader loader, byte[] bytes, int offset, int length) {
     Hooks.Definer present = Hooks.definer;
     return present == null ? null : present.defined(loader, part(bytes, offset, length));
   }
 
-  /** See {@link #defined}. */
+  /** Like {@link #defined}, for a class that is defined through a Lookup. */
   public static @Nullable Class<?> definedBeside(byte[] bytes, MethodHandles.Lookup beside) {
     ClassLoader loader = beside.lookupClass().getClassLoader();
     return loader == null ? null : defined(loader, bytes, 0, bytes.length);
   }
 
   /**
-   * Defines a class that only who has it can find, as that of a lambda. The JVM puts an address
-   * into its name, and hash codes of its methods follow from that; here it is a sum of the class.
+   * Defines a hidden class, such as a lambda's, with a deterministic name. The JVM puts a memory
+   * address into the name, on which the hash codes of its methods depend. This method replaces the
+   * address with a hash of the class file.
    */
   public static Class<?> defineHidden(
       @Nullable ClassLoader loader,
@@ -86,26 +92,32 @@ public final class Classes {
       String real = made.getName();
       String sum = Integer.toHexString(Arrays.hashCode(bytes));
       String zeros = "0".repeat(ADDRESS_DIGITS - sum.length());
-      // Not with a plus: the JVM makes hidden classes for that.
+      // Avoids the + operator, whose implementation itself defines hidden classes.
       Jdk.setName(
           made, real.substring(0, real.lastIndexOf('/')).concat("/0x").concat(zeros).concat(sum));
     }
     return made;
   }
 
-  // What reflection tells of them.
+  // Reflection.
 
-  /** Returns the constants of an enum that processes share, or null. */
+  /**
+   * Returns the current process's constants of a shared enum class, or null if the class is not
+   * shared.
+   */
   public static Object @Nullable [] enumConstants(Class<?> type) {
     return Hooks.world == null ? null : Statics.constants(type);
   }
 
-  /** See {@link #enumConstants}. */
+  /** Like {@link #enumConstants}, but returns a map from name to constant. */
   public static @Nullable Map<String, Object> enumDirectory(Class<?> type) {
     return Hooks.world == null ? null : Statics.directory(type);
   }
 
-  /** Returns a handle of a static field of a class that processes share, or null. */
+  /**
+   * Returns a getter or setter handle for a static field of a shared class, or null for any other
+   * member.
+   */
   public static @Nullable MethodHandle staticHandle(int kind, Object field) {
     boolean isRead = kind == MethodHandleInfo.REF_getStatic;
     return (isRead || kind == MethodHandleInfo.REF_putStatic) && isLoadedLater(field)
@@ -113,21 +125,27 @@ public final class Classes {
         : null;
   }
 
-  /** See {@link #staticHandle}. */
+  /** Like {@link #staticHandle}, but returns a VarHandle. */
   public static @Nullable VarHandle staticVariable(Object field) {
     return Modifier.isStatic(((Member) field).getModifiers()) && isLoadedLater(field)
         ? Links.variable((Member) field)
         : null;
   }
 
-  /** A field that processes share has no address. */
+  /**
+   * Rejects a request for the Unsafe offset of a static field of a shared class, which has no
+   * single address.
+   */
   public static void staticOffset(Field field) throws IOException {
     if (isLoadedLater(field) && Links.places(field) != null) {
       Hooks.refuse("the address of " + field);
     }
   }
 
-  /** The JVM makes handles before there is anything that would find others. */
+  /**
+   * Returns false for members of bootstrap classes, for which the JVM creates handles before the
+   * code that looks up shared fields can run.
+   */
   private static boolean isLoadedLater(Object field) {
     return ((Member) field).getDeclaringClass().getClassLoader() != null;
   }
@@ -137,23 +155,27 @@ public final class Classes {
   }
 
   /**
-   * Sorts the methods of a class. The JVM has them in the order in which it keeps their names in
-   * memory, which is another one each time, and programs go through them to find one.
+   * Sorts the methods of a class into a deterministic order. The JVM orders them by the memory
+   * addresses of their names, which vary between runs, and programs iterate over them to find a
+   * method.
    */
   public static Method[] orderedMethods(Method[] methods) {
     Arrays.sort(methods, ORDER);
     return methods;
   }
 
-  /** As the other method: most constructors are in the order of their class, but not all. */
+  /**
+   * Sorts the constructors of a class into a deterministic order. The JVM returns most, but not
+   * all, in declaration order.
+   */
   public static Constructor<?>[] orderedConstructors(Constructor<?>[] constructors) {
     Arrays.sort(constructors, ORDER);
     return constructors;
   }
 
   /**
-   * By names, then what the compiler has added last, then by the number and names of parameters. It
-   * is no lambda, for the JVM asks for methods before it can make one.
+   * Orders by name, then synthetic members last, then by parameter count, then by signature. This
+   * is not a lambda because the JVM reflects on methods before it can create lambdas.
    */
   private static final class Order implements Comparator<Executable> {
 

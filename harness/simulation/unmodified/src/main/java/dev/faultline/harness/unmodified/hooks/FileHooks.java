@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the JDK's own classes for files tell what a simulated process does with them. See {@link
- * Hooks}, whose rules hold here too.
+ * Hooks through which the JDK's file classes report the file operations of a simulated process. The
+ * rules in {@link Hooks} apply here too.
  */
 public final class FileHooks {
 
@@ -47,7 +47,10 @@ public final class FileHooks {
     }
   }
 
-  /** Notes a write from {@code count} buffers, which native memory lists. */
+  /**
+   * Reports a gathering write of the {@code count} iovec structures at {@code address}. See
+   * writev(2).
+   */
   public static void gathering(FileDescriptor file, long address, int count) throws IOException {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
@@ -59,17 +62,17 @@ public final class FileHooks {
     }
   }
 
-  /** Shortening a file writes over its end. */
+  /** Reports a truncation, which is treated as overwriting everything from {@code size} onwards. */
   public static void truncating(Object file, long size) throws IOException {
     writingAt(file, size, Integer.MAX_VALUE);
   }
 
-  /** Notes what is written at the file's own position, from another file. */
+  /** Reports a transfer from another file to the current position of {@code to}. */
   public static void transferring(FileDescriptor to, long length) throws IOException {
     transferringTo(to, -1, length);
   }
 
-  /** Notes what is written from another file. */
+  /** Reports a transfer from another file to the given position of {@code to}. */
   public static void transferringTo(FileDescriptor to, long position, long length)
       throws IOException {
     SimulatedProcess process = Hooks.process();
@@ -78,7 +81,7 @@ public final class FileHooks {
     }
   }
 
-  /** Notes that a new file is filled with what another one has. */
+  /** Reports that a new file is being filled with a copy of another file. */
   public static void filling(int file) throws IOException {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
@@ -93,7 +96,7 @@ public final class FileHooks {
     }
   }
 
-  /** Notes that a file has got the name {@code path}, or has lost it. */
+  /** Reports that the directory entry {@code path} has been added or removed. */
   public static void named(Object path) {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
@@ -101,7 +104,10 @@ public final class FileHooks {
     }
   }
 
-  /** Tells whether {@code file} is synced by now: there is no need to wait for a real disk. */
+  /**
+   * Simulates an fsync. Returns true if the simulator has handled it, so that the real fsync can be
+   * skipped.
+   */
   public static boolean syncing(FileDescriptor file) throws IOException {
     SimulatedProcess process = Hooks.process();
     if (process == null || !file.valid()) {
@@ -118,7 +124,10 @@ public final class FileHooks {
     }
   }
 
-  /** Returns the folder for temporary files of the process that runs; null in any other. */
+  /**
+   * Returns the temporary directory of the current simulated process, or null outside the
+   * simulation.
+   */
   public static @Nullable File temporaryFolder() {
     SimulatedProcess process = Hooks.process();
     return process == null ? null : new File(process.properties().getProperty("java.io.tmpdir"));
@@ -129,7 +138,9 @@ public final class FileHooks {
     return own == null ? given : own.toPath();
   }
 
-  /** Returns how large and how empty every disk is, as simulated processes see it. */
+  /**
+   * Returns the total and the free space, in bytes, that every disk reports to simulated processes.
+   */
   public static long room() {
     return ROOM_BYTES;
   }
@@ -190,7 +201,10 @@ public final class FileHooks {
     }
   }
 
-  /** As {@link #changing}, for methods that say by their answer that they have failed. */
+  /**
+   * Like {@link #changing}, but returns true if the change is forbidden, for JDK methods that
+   * report failure by their return value.
+   */
   public static boolean isBarred(Object path) {
     try {
       changing(path);
@@ -200,21 +214,27 @@ public final class FileHooks {
     }
   }
 
-  /** See {@link #changing}; RandomAccessFile says by 1 that it only reads. */
+  /**
+   * Calls {@link #changing} unless a RandomAccessFile is opened read-only, which is bit 0 of {@code
+   * mode}.
+   */
   public static void opening(Object path, int mode) throws IOException {
     if ((mode & 1) == 0) {
       changing(path);
     }
   }
 
-  /** See {@link #changing}; open(2) says by 0 in its lowest two bits that it only reads. */
+  /** Calls {@link #changing} unless the access mode in {@code flags} is O_RDONLY. See open(2). */
   public static void openingWith(Object path, int flags) throws IOException {
     if ((flags & 3) != 0) {
       changing(path);
     }
   }
 
-  /** Returns where the next write of a file of {@code size} bytes goes. */
+  /**
+   * Returns the position of the next write to a file of {@code size} bytes, allowing for append
+   * mode.
+   */
   public static long position(FileDescriptor file, long size) {
     return Jdk.appends(file) ? size : Jdk.seek(file, -1);
   }

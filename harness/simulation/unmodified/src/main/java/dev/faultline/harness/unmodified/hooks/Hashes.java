@@ -3,30 +3,37 @@ package dev.faultline.harness.unmodified.hooks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the objects of a class identity hashes that differ, and that are the same in each run: an
- * object's follows from its class, and from how many objects of that class its process has asked
- * before. That of a class or an enum constant follows from its name, since processes share it.
+ * Makes identity hash codes well distributed and deterministic. An object's hash is derived from
+ * its class and from the number of objects of that class that its process has hashed before. The
+ * hash of a class or an enum constant is derived from its name, because processes share these
+ * objects.
  *
- * <p>The JVM draws a hash when an object is first asked, from a generator that each platform thread
- * has for itself. So the generator is set before an object is asked, and the JVM does the rest.
+ * <p>The JVM assigns a hash on first use, from a random number generator that is private to each
+ * platform thread. This class therefore seeds that generator just before an object is hashed, and
+ * leaves the rest to the JVM.
  */
 public final class Hashes {
 
   private static final int WORD_BYTES = 4;
 
-  /** How far into a thread's memory the generator is looked for. */
+  /** The number of words of the native thread structure that are searched for the generator. */
   private static final int MOST_WORDS = 512;
 
-  /** Becomes x when the JVM draws, so that one sees that it has. */
+  /**
+   * A marker stored in word y of the generator. It moves to x when the JVM generates a hash, which
+   * reveals that it has done so.
+   */
   private static final long MARK = 1;
 
-  /** Where a thread's memory has the generator; 0 as long as it is not known. */
+  /** The generator's offset in the native thread structure, or 0 until it has been found. */
   private static long where;
 
-  /** What the hashes of the class's objects follow from. */
+  /** The hash of the class name, from which the hashes of its instances are derived. */
   private final int name;
 
-  /** How many objects of the class have got one, for each process; null if none has. */
+  /**
+   * The number of instances hashed so far, indexed by process. Null until the first one is hashed.
+   */
   private int @Nullable [] given;
 
   private Hashes(Class<?> type) {
@@ -34,8 +41,8 @@ public final class Hashes {
   }
 
   /**
-   * Finds the generator, which is Marsaglia's xor-shift: its words w, x, y and z move on by one
-   * when it draws, and w is the answer. Called once.
+   * Locates the state of the JVM's generator, Marsaglia's xorshift. Each step shifts its words w,
+   * x, y and z by one position, and w is the result. Called once.
    */
   static void find() {
     long thread = Jdk.memory(Jdk.carrier());
@@ -63,7 +70,7 @@ public final class Hashes {
     return words;
   }
 
-  /** Stands for a call of hashCode, which may be that of Object. */
+  /** Replaces a call of {@code hashCode()}, which may resolve to the identity hash of Object. */
   public static int hashOf(Object object) {
     if (object instanceof Class<?> type) {
       return of(type).name;
@@ -78,7 +85,7 @@ public final class Hashes {
     return hash;
   }
 
-  /** Stands for the method of System. */
+  /** Replaces {@code System.identityHashCode}. */
   public static int identityHashCode(@Nullable Object object) {
     if (object instanceof Class<?> type) {
       return of(type).name;
@@ -105,7 +112,10 @@ public final class Hashes {
     return known;
   }
 
-  /** Returns what each run calls a class: generated ones have names with numbers of this JVM. */
+  /**
+   * Returns a class name that is the same in every run. The real names of hidden and proxy classes
+   * contain numbers specific to this JVM.
+   */
   private static String nameOf(Class<?> type) {
     String name = type.getName();
     int number = type.isHidden() ? name.lastIndexOf('/') : name.lastIndexOf("$Proxy");
@@ -119,7 +129,10 @@ public final class Hashes {
     return stable.toString();
   }
 
-  /** Stands for the hash code of a text, whose classes a JVM does not have from its very start. */
+  /**
+   * Computes the equivalent of {@code String.hashCode}, which needs classes that are unavailable
+   * early in JVM startup.
+   */
   private static int sum(String text) {
     int sum = 0;
     for (int i = 0; i < text.length(); i++) {
@@ -128,7 +141,7 @@ public final class Hashes {
     return sum;
   }
 
-  /** Sets the generator to what the next object of the class gets. */
+  /** Seeds the generator for the next instance of the class. */
   private void begin() {
     int place = place();
     int before = given == null ? 0 : given[place];
@@ -137,16 +150,17 @@ public final class Hashes {
     Jdk.setWord(generator + 2 * WORD_BYTES, MARK);
   }
 
-  /** Counts the object if it has got its hash only now. */
+  /** Counts the object if the JVM has just assigned its hash. */
   private void end() {
     long generator = generator();
     long wx = Jdk.word(generator);
     if (wx >>> 32 != MARK) {
       return;
     }
-    Jdk.setWord(generator, wx & 0xffff_ffffL); // Else a method that has called this one counts too.
+    // Clears the marker, or an enclosing call would count too.
+    Jdk.setWord(generator, wx & 0xffff_ffffL);
     int place = place();
-    if (place != 0) { // What is not simulated comes in another order in each run.
+    if (place != 0) { // Code outside the simulation runs in a nondeterministic order.
       if (given == null) {
         given = (int[]) Statics.places('I');
       }
@@ -154,7 +168,10 @@ public final class Hashes {
     }
   }
 
-  /** Returns the address for the running thread, which may be on another one when it has waited. */
+  /**
+   * Returns the address of the current carrier thread's generator. A virtual thread may change
+   * carriers when it blocks.
+   */
   private static long generator() {
     return Jdk.memory(Jdk.carrier()) + where;
   }
@@ -163,7 +180,7 @@ public final class Hashes {
     return Jdk.carrier() instanceof Hooks.Carrier ? Statics.process : 0;
   }
 
-  /** The finalizer of MurmurHash3, without the sign. */
+  /** The finalizer of MurmurHash3, with the sign bit cleared. */
   private static int mix(int value) {
     int mixed = (value ^ (value >>> 16)) * 0x85ebca6b;
     mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;

@@ -20,190 +20,220 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where rewritten classes ask for time, threads, chance, files and the end of their process. A
- * thread that is not simulated gets what it would get in any JVM, and so does every thread as long
- * as there is no {@link #world}.
+ * The hooks that rewritten classes call for time, threads, randomness, files and process exit.
+ * Threads outside the simulation get the normal JVM behaviour, and so do all threads while {@link
+ * #world} is null.
  *
- * <p>Classes that the JVM needs at its very start call these methods too: no lambdas, and no class
- * but {@link Jdk}, before there is a world.
+ * <p>Classes that the JVM loads early in startup call these methods too. Until a world is set,
+ * hooks must therefore use no lambdas and no class other than {@link Jdk}.
  */
 public final class Hooks {
 
   private static final int SECOND_MILLIS = 1000;
   private static final int MILLI_NANOS = 1_000_000;
 
-  /** The state of a virtual thread that has ended; see VirtualThread. */
+  /** The VirtualThread state of a terminated thread. */
   public static final int TERMINATED = 99;
 
-  /** What a JVM adds to the number of a signal that ends it. */
+  /** The JVM's exit code after a fatal signal is this plus the signal number. */
   private static final int SIGNALLED = 128;
 
-  /** Names of settings; those of signals are their own. */
+  /** Keys in a process's settings. Signal handlers use the signal's name as their key. */
   private static final String UNCAUGHT = "uncaught exceptions";
 
   private static final String URL_FACTORY = "URL factory";
   private static final String URL_HANDLER = "URL handler ";
 
-  /** Stands for a setting that is null. */
+  /** Represents a null value in the settings. */
   private static final Object NONE = "none";
 
   private static final List<String> ENDING_SIGNALS = List.of("SIGHUP", "SIGINT", "SIGTERM");
 
-  /** What decides the order of Set.of and Map.of. */
+  /** The fixed salt that determines the iteration order of Set.of and Map.of. */
   private static final long SALT = 0x5eedL << 20;
 
-  /** Decides what simulated threads see. All methods are called by them, unless said otherwise. */
+  /**
+   * The simulator as the hooks see it. Methods are called by simulated threads unless stated
+   * otherwise.
+   */
   public interface World {
 
-    /** Returns the time of the running thread's process. */
+    /** Returns the monotonic time of the running thread's process. */
     long nanoTime();
 
-    /** Returns the wall clock of the running thread's process. */
+    /** Returns the wall-clock time of the running thread's process. */
     long currentTimeMillis();
 
-    /** Takes the time that it takes to look at a clock, so that no loop waits for it for ever. */
+    /**
+     * Advances virtual time by the cost of a clock read, so that a loop that polls the clock
+     * terminates.
+     */
     void look();
 
-    /** Lets other threads run. */
+    /** Preempts the running thread. */
     void giveWay();
 
-    /** Begins to run {@code thread}, a platform thread that a simulated one has started. */
+    /**
+     * Starts {@code thread}, a platform thread that a simulated thread has created, inside the
+     * simulation.
+     */
     void start(Thread thread);
 
-    /** Returns what runs the slices of a virtual thread that the running one makes. */
+    /** Returns the scheduler for a virtual thread that the running thread is creating. */
     Executor schedulerOfNew();
 
-    /** Takes notice of a virtual thread that is about to start. */
+    /** Registers a virtual thread that is about to start. */
     void starting(Thread virtual);
 
-    /** Returns what the running thread takes itself for. */
+    /** Returns the Thread object that the program sees as its current thread. */
     Thread running(Thread virtual);
 
-    /** Tells whether a platform thread runs; called by any thread. */
+    /** Returns whether a simulated platform thread is alive. May be called from any thread. */
     boolean isAlive(Thread thread);
 
-    /** Returns the number of a thread that is being made; called on the loop's threads too. */
+    /** Returns the ID for a new thread. Also called on the event loop's threads. */
     long threadId();
 
-    /** Returns a number that a new source of chance begins with. */
+    /** Returns the seed for a new random number generator. */
     long seed();
 
-    /** Returns the running thread's number, which is the same in each run. */
+    /** Returns the running thread's sequence number, which is deterministic. */
     long number();
 
-    /** Has {@code command} run after a while; called on the loop's threads too. */
+    /**
+     * Schedules {@code command} after a delay in virtual time. Also called on the event loop's
+     * threads.
+     */
     Future<?> schedule(Executor scheduler, Runnable command, long delay, TimeUnit unit);
 
-    /** Waits with a thread that cannot leave its platform thread. */
+    /** Parks a virtual thread that is pinned to its carrier. */
     void parkPinned(Thread virtual, boolean timed, long nanos);
 
-    /** Tells whether a thread that is not simulated has a monitor, and is about to leave it. */
+    /**
+     * Returns whether a thread outside the simulation holds a monitor that it will soon release.
+     */
     boolean isMonitorHeldOutside();
 
-    /** Ends the running thread's process, after its hooks if it has any; does not return. */
+    /**
+     * Terminates the running thread's process, after running its shutdown hooks if {@code
+     * hasHooks}. Does not return.
+     */
     void exit(int status, boolean hasHooks);
 
     /** Returns the running thread's process. */
     SimulatedProcess process();
 
-    /** Returns what the sockets of all processes ask. */
+    /** Returns the socket layer that all processes share. */
     Kernel kernel();
   }
 
-  /** What a process has for itself. Its threads call these methods. */
+  /**
+   * The per-process state of a simulated process. Its methods are called by that process's threads.
+   */
   public interface SimulatedProcess {
 
     Properties properties();
 
     Map<String, String> environment();
 
-    /** Returns the loader of the program's own classes. */
+    /** Returns the class loader of the program's classes. */
     ClassLoader loader();
 
-    /** Has {@code hook} run before the process ends by itself. */
+    /** Registers a shutdown hook, which runs when the process exits on its own. */
     void addExitHook(Thread hook);
 
-    /** Forgets such a hook; false if there is none. */
+    /** Removes a shutdown hook. Returns false if it was not registered. */
     boolean removeExitHook(Thread hook);
 
-    /** Tells those who read the log in what the process differs from one of its own. */
+    /** Logs a way in which the simulated process differs from a real one. */
     void tell(String difference);
 
-    /** Returns what a JVM has once, and a program sets, by names that hooks choose. */
+    /**
+     * Returns this process's values of settings that are normally JVM-wide, under keys that the
+     * hooks choose.
+     */
     Map<String, Object> settings();
 
     ForkJoinPool commonPool();
 
-    /** Returns the MBeanServer. */
+    /** Returns the process's MBeanServer. */
     Object beans();
 
-    /** Takes notice of a write; a negative position stands for the file's own. */
+    /** Called before a write. A negative position means the file's current position. */
     void writing(FileDescriptor file, long position, long length) throws IOException;
 
-    /** Takes notice that a new file is filled, which native code has by a number. */
+    /** Called before native code fills the new file that is open as {@code file}. */
     void filling(int file) throws IOException;
 
-    /** Takes notice that a write is done. */
+    /** Called after a write has completed. */
     void written(FileDescriptor file) throws IOException;
 
-    /** Takes notice that a file was renamed to {@code path}, or was there and is removed. */
+    /** Called after a file was renamed to {@code path}, or {@code path} was deleted. */
     void named(String path);
 
-    /** Returns when what was written to {@code file} is durable. */
+    /** Simulates an fsync, and returns when the writes to {@code file} are durable. */
     void syncing(FileDescriptor file) throws IOException;
 
-    /** Takes notice that the process locks a file. */
+    /** Called when the process locks a file. */
     void locking(FileChannel file);
 
     /** Throws unless the process may change {@code path}, or its target if {@code followsLink}. */
     void changing(String path, boolean followsLink) throws IOException;
 
-    /** Throws an exception, because the process wants what no simulation has. */
+    /**
+     * Throws an exception because the process requested a feature that the simulator does not
+     * provide.
+     */
     void refuse(String what) throws IOException;
   }
 
-  /** A platform thread of the loop: it runs simulated threads, one slice after the other. */
+  /**
+   * A platform thread that runs the event loop, and carries simulated threads one time slice at a
+   * time.
+   */
   public static class Carrier extends Thread {
 
-    /** Makes one. */
-    @SuppressWarnings("this-escape") // Only to say that it is a daemon.
+    /** Creates a daemon carrier thread. */
+    @SuppressWarnings("this-escape") // Only to call setDaemon.
     public Carrier(Runnable task, String name) {
       super(null, task, name, 0, false);
       setDaemon(true);
     }
   }
 
-  /** Rewrites the classes that are loaded from now on, but for the JDK's. */
+  /** Rewrites non-JDK classes as they are loaded. */
   public interface Definer {
 
-    /** Returns {@code bytes} if there is nothing to rewrite. */
+    /** Returns the rewritten class file, or {@code bytes} itself if it needs no change. */
     byte[] define(@Nullable ClassLoader loader, @Nullable String name, byte[] bytes);
 
-    /** Returns the class if processes share it, and one of them has defined it; else null. */
+    /**
+     * Returns the class if it is shared and another process has already defined it, or else null.
+     */
     @Nullable Class<?> defined(ClassLoader loader, byte[] bytes);
   }
 
-  /** The world of which the simulated threads are; null while there is none. */
+  /** The active simulation, or null if there is none. */
   public static volatile @Nullable World world;
 
-  /** Null until classes are to be rewritten. */
+  /** The class rewriter, or null until rewriting is enabled. */
   public static volatile @Nullable Definer definer;
 
   private Hooks() {}
 
-  /** Returns the world if the current thread is simulated. */
+  /** Returns the world if the current thread is simulated, or else null. */
   static @Nullable World inside() {
     World present = world;
     return present != null && Thread.currentThread().isVirtual() ? present : null;
   }
 
-  /** Returns the current thread's process if it is simulated. */
+  /** Returns the current thread's process if the thread is simulated, or else null. */
   static @Nullable SimulatedProcess process() {
     World inside = inside();
     return inside == null ? null : inside.process();
   }
 
-  /** Returns the world if the current thread is simulated, or runs those that are. */
+  /** Returns the world if the current thread is simulated or is a carrier, or else null. */
   private static @Nullable World onLoop() {
     World present = world;
     return present != null && Jdk.carrier() instanceof Carrier ? present : null;
@@ -221,7 +251,7 @@ public final class Hooks {
     return inside == null ? System.currentTimeMillis() : inside.currentTimeMillis();
   }
 
-  /** {@link #nanoTime} for classes that are not the JDK's. */
+  /** Like {@link #nanoTime}, but advances virtual time slightly. Used by non-JDK classes. */
   public static long lookAtNanoTime() {
     World inside = inside();
     if (inside == null) {
@@ -231,7 +261,9 @@ public final class Hooks {
     return inside.nanoTime();
   }
 
-  /** {@link #currentTimeMillis} for classes that are not the JDK's. */
+  /**
+   * Like {@link #currentTimeMillis}, but advances virtual time slightly. Used by non-JDK classes.
+   */
   public static long lookAtCurrentTimeMillis() {
     World inside = inside();
     if (inside == null) {
@@ -241,7 +273,10 @@ public final class Hooks {
     return inside.currentTimeMillis();
   }
 
-  /** Stands for VM.getNanoTimeAdjustment: nanoseconds since {@code offsetSeconds} of the epoch. */
+  /**
+   * Replaces VM.getNanoTimeAdjustment: returns the nanoseconds elapsed since the epoch second
+   * {@code offsetSeconds}.
+   */
   public static long nanoTimeAdjustment(long offsetSeconds) {
     World inside = inside();
     return inside == null
@@ -249,14 +284,16 @@ public final class Hooks {
         : (inside.currentTimeMillis() - offsetSeconds * SECOND_MILLIS) * MILLI_NANOS;
   }
 
-  /** Stands for the time that gives Set.of and Map.of another order in each JVM. */
+  /**
+   * Replaces the clock read that randomizes the iteration order of Set.of and Map.of in each JVM.
+   */
   public static long salt() {
     return SALT;
   }
 
-  // Threads: one that a system made as a platform thread is run by a virtual one.
+  // Threads. Each platform thread that a program creates is backed by a virtual thread.
 
-  /** Lets others run, because the running thread has gone on for long enough. */
+  /** Preempts the running thread, which has used up its step budget. */
   static void giveWay() {
     World inside = inside();
     if (inside == null) {
@@ -320,7 +357,9 @@ public final class Hooks {
     return alive(thread) ? backing(thread).getState() : Thread.State.TERMINATED;
   }
 
-  /** The JDK looks for the loader in the thread that runs. */
+  /**
+   * Copies the context class loader to the backing virtual thread, which is where the JDK reads it.
+   */
   public static void setContextClassLoader(Thread thread, @Nullable ClassLoader loader) {
     if (isBacked(thread)) {
       backing(thread).setContextClassLoader(loader);
@@ -334,8 +373,8 @@ public final class Hooks {
   }
 
   /**
-   * Stands for the thread's own method. What classes do first has another name here, and some look
-   * for that of the JVM.
+   * Replaces Thread.getStackTrace. Rewritten static initializers are reported under their original
+   * name, because some programs search stack traces for it.
    */
   public static StackTraceElement[] getStackTrace(Thread thread) {
     List<StackTraceElement> seen = new ArrayList<>();
@@ -351,13 +390,13 @@ public final class Hooks {
     return seen.toArray(StackTraceElement[]::new);
   }
 
-  /** Tells whether a thread that {@code parent} makes is a daemon unless it is told otherwise. */
+  /** Returns the default daemon status of a thread that {@code parent} creates. */
   public static boolean isDaemon(Thread parent) {
     World inside = inside();
     return (inside == null ? parent : inside.running(parent)).isDaemon();
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // Whoever spins waits for another thread.
+  @SuppressWarnings("ThreadPriorityCheck") // A spinning thread is waiting for another thread.
   public static void onSpinWait() {
     if (inside() == null) {
       Thread.onSpinWait();
@@ -366,7 +405,7 @@ public final class Hooks {
     }
   }
 
-  /** Tells whether the current thread is one of a simulated process. */
+  /** Returns whether the current thread belongs to a simulated process. */
   public static boolean isSimulated() {
     return inside() != null;
   }
@@ -387,13 +426,16 @@ public final class Hooks {
     return present;
   }
 
-  /** Stands for the number of {@code thread} that ThreadLocalRandom mixes into what it draws. */
+  /**
+   * Replaces the thread ID that ThreadLocalRandom mixes into its output with a deterministic
+   * number.
+   */
   public static long number(Thread thread) {
     World inside = inside();
     return inside == null ? thread.threadId() : inside.number();
   }
 
-  /** Stands for what new sources of chance begin with. */
+  /** Returns a deterministic seed for a new random number generator. */
   public static long seed() {
     return present().seed();
   }
@@ -403,12 +445,15 @@ public final class Hooks {
     return process == null ? common : process.commonPool();
   }
 
-  /** Stands for the pool that HttpClient keeps for the JVM: that of the process which was first. */
+  /**
+   * Replaces HttpClient's JVM-wide default executor, which would otherwise be the pool of the first
+   * process to use it.
+   */
   public static Executor pool(Executor unused) {
     return pool(ForkJoinPool.commonPool());
   }
 
-  /** Stands for Unsafe.park in pools that do not expect to run on virtual threads. */
+  /** Replaces Unsafe.park in thread pools that do not expect to run on virtual threads. */
   public static void park(Object unsafe, boolean absolute, long time) {
     if (!Thread.currentThread().isVirtual()) {
       Jdk.park(absolute, time);
@@ -421,7 +466,7 @@ public final class Hooks {
     }
   }
 
-  /** Stands for Unsafe.unpark in such pools. */
+  /** Replaces Unsafe.unpark in thread pools that do not expect to run on virtual threads. */
   public static void unpark(Object unsafe, Object thread) {
     LockSupport.unpark((Thread) thread);
   }
@@ -432,7 +477,10 @@ public final class Hooks {
     return present == null ? null : present.schedule(Jdk.scheduler(virtual), command, delay, unit);
   }
 
-  /** Threads that may enter a monitor are looked for by the loop. */
+  /**
+   * Disables the JDK's unblocker thread. The event loop unblocks threads that wait for monitors
+   * instead.
+   */
   public static boolean unblockVirtualThreads() {
     return true;
   }
@@ -446,7 +494,7 @@ public final class Hooks {
     return true;
   }
 
-  // The process.
+  // Per-process state.
 
   public static boolean exit(int status) {
     return end(status, true);
@@ -465,7 +513,10 @@ public final class Hooks {
     return true;
   }
 
-  /** Called by simulated threads only, as the other method. */
+  /**
+   * Replaces Runtime.addShutdownHook. Like {@code removeExitHook}, it is called only by simulated
+   * threads.
+   */
   public static void addExitHook(Thread hook) {
     present().process().addExitHook(hook);
   }
@@ -475,8 +526,9 @@ public final class Hooks {
   }
 
   /**
-   * Leaves signals to this JVM: a simulated process gets none but those that it raises. Returns the
-   * handler that it had for {@code signal}.
+   * Registers a signal handler for the simulated process only, and returns its previous handler.
+   * Real signals remain with this JVM, so a simulated process receives only the signals that it
+   * raises.
    */
   public static @Nullable Object signalHandler(Object signal, Object wanted) {
     SimulatedProcess process = process();
@@ -488,8 +540,8 @@ public final class Hooks {
   }
 
   /**
-   * Has the running process get a signal, as a JVM does: its own handler is called on a new thread,
-   * or it ends.
+   * Delivers a signal to the current process as a JVM would: runs its handler on a new thread, or
+   * terminates the process.
    */
   public static boolean raise(Object signal) {
     SimulatedProcess process = process();
@@ -498,7 +550,8 @@ public final class Hooks {
     }
     Object handler = process.settings().get(signal.toString());
     if (handler == null || handler.toString().equals("SIG_DFL")) {
-      // Its hash code is its number. For others than these the JDK says that nothing handles them.
+      // A signal's hash code is its number. For other signals, the JDK reports that they are
+      // unhandled.
       return ENDING_SIGNALS.contains(signal.toString()) && exit(SIGNALLED + signal.hashCode());
     }
     if (!handler.toString().equals("SIG_IGN")) {
@@ -517,7 +570,9 @@ public final class Hooks {
     }
   }
 
-  /** Stands for Thread's own method: a JVM has one such handler, and here are many processes. */
+  /**
+   * Replaces Thread.setDefaultUncaughtExceptionHandler, so that each process has its own handler.
+   */
   public static boolean setUncaughtHandler(@Nullable Object handler) {
     SimulatedProcess process = process();
     if (process != null) {
@@ -526,7 +581,7 @@ public final class Hooks {
     return process != null;
   }
 
-  /** See {@link #setUncaughtHandler}. */
+  /** Returns the handler that the current process set with {@link #setUncaughtHandler}, or null. */
   public static @Nullable UncaughtExceptionHandler uncaughtHandler() {
     SimulatedProcess process = process();
     return process != null
@@ -535,7 +590,10 @@ public final class Hooks {
         : null;
   }
 
-  /** Stands for URL's own method, which forgets all handlers too. */
+  /**
+   * Replaces URL.setURLStreamHandlerFactory with a per-process version, which also clears the
+   * cached handlers.
+   */
   public static boolean setUrlFactory(@Nullable Object factory) {
     SimulatedProcess process = process();
     if (process == null) {
@@ -543,7 +601,7 @@ public final class Hooks {
     }
     Map<String, Object> settings = process.settings();
     if (settings.containsKey(URL_FACTORY)) {
-      throw new Error("factory already defined"); // As the JDK has it.
+      throw new Error("factory already defined"); // Same as the JDK.
     }
     settings.keySet().removeIf(name -> name.startsWith(URL_HANDLER));
     if (factory != null) {
@@ -553,18 +611,18 @@ public final class Hooks {
   }
 
   /**
-   * Returns the handler that a process itself has for a protocol; null if that is the JDK's. The
-   * JDK would keep it for all.
+   * Returns the current process's URL handler for a protocol, or null to use the JDK's. The JDK
+   * would cache one handler for all processes.
    */
   public static @Nullable URLStreamHandler urlHandler(String protocol) {
     SimulatedProcess process = process();
     if (process == null || protocol.equalsIgnoreCase("file") || protocol.equalsIgnoreCase("jrt")) {
-      return null; // These are the JDK's for every program.
+      return null; // A program cannot override these.
     }
     String name = URL_HANDLER + protocol;
     Object known = process.settings().get(name);
     if (known == null) {
-      process.settings().put(name, NONE); // Who looks for its class needs URLs.
+      process.settings().put(name, NONE); // Prevents recursion: class loading uses URLs.
       known = madeHandler(process, protocol);
       process.settings().put(name, known);
     }
@@ -585,7 +643,7 @@ public final class Hooks {
             .getDeclaredConstructor()
             .newInstance();
       } catch (ReflectiveOperationException unused) {
-        // Another package may have it.
+        // Tries the next package.
       }
     }
     return NONE;
@@ -596,7 +654,10 @@ public final class Hooks {
     return process == null ? ClassLoader.getSystemClassLoader() : process.loader();
   }
 
-  /** A loader that a program makes knows what this JVM was started with, not the process. */
+  /**
+   * Replaces Class.desiredAssertionStatus. A class loader that a program creates would otherwise
+   * follow this JVM's assertion options instead of the process's.
+   */
   public static boolean desiredAssertionStatus(Class<?> type) {
     SimulatedProcess process = process();
     return type.desiredAssertionStatus()
@@ -634,8 +695,8 @@ public final class Hooks {
   }
 
   /**
-   * Keeps what a weak reference stands for from the collector, which comes at another time in each
-   * JVM: programs would see it.
+   * Keeps the referent of a weak reference alive for the lifetime of the process. Otherwise
+   * programs could observe the timing of garbage collection, which is nondeterministic.
    */
   public static void keep(@Nullable Object referent) {
     if (inside() != null) {
@@ -643,13 +704,19 @@ public final class Hooks {
     }
   }
 
-  /** As {@link #keep}: an HTTP client ends its own thread when it is collected. */
+  /**
+   * Replaces Cleaner.register, and applies {@link #keep} to the object. An HttpClient, for example,
+   * stops its thread when it is collected.
+   */
   public static Cleaner.Cleanable registerKept(Cleaner cleaner, Object object, Runnable end) {
     keep(object);
     return cleaner.register(object, end);
   }
 
-  /** Collects nothing for a simulated process, and says so, since a program may wait for it. */
+  /**
+   * Replaces System.gc. In a simulated process it only logs that it has no effect, since the
+   * program may be waiting for a collection.
+   */
   public static void gc() {
     SimulatedProcess process = process();
     if (process == null) {
@@ -664,15 +731,16 @@ public final class Hooks {
   }
 
   /**
-   * Has {@code end} run when a program closes {@code object}, which is a timer, an executor or a
-   * socket. The JDK's cleaner would also do so when the object is collected, on a thread that is
-   * not simulated. It keeps for ever a timer that its own tasks refer to, with their process.
+   * Replaces Cleaner.register for timers, executors and sockets, so that {@code end} runs only when
+   * the program closes {@code object}. The JDK's Cleaner would also run it after garbage
+   * collection, on a thread outside the simulation. It would also retain forever a timer that its
+   * own tasks reference, and with it the whole process.
    */
   public static Cleaner.Cleanable whenClosed(Cleaner cleaner, Object object, Runnable end) {
     return inside() == null ? cleaner.register(object, end) : new Closing(end);
   }
 
-  /** Runs once, as the JDK's own does. */
+  /** A Cleanable that runs its action at most once, like the JDK's. */
   private static final class Closing implements Cleaner.Cleanable {
 
     private @Nullable Runnable end;
@@ -691,7 +759,10 @@ public final class Hooks {
     }
   }
 
-  /** Native code has threads, sockets and clocks of its own; most systems do without it. */
+  /**
+   * Replaces System.load, which fails in a simulation because native code has its own threads,
+   * sockets and clocks. Most systems can run without it.
+   */
   public static void load(String file) {
     if (inside() != null) {
       throw new UnsatisfiedLinkError(file + ": there is no native code in a simulation");
@@ -699,7 +770,7 @@ public final class Hooks {
     System.load(file);
   }
 
-  /** See {@link #load}. */
+  /** Replaces System.loadLibrary. See {@link #load}. */
   public static void loadLibrary(String name) {
     if (inside() != null) {
       throw new UnsatisfiedLinkError(name + ": there is no native code in a simulation");
@@ -707,7 +778,7 @@ public final class Hooks {
     System.loadLibrary(name);
   }
 
-  /** Stands for the server of beans that a JVM has, which is {@code platform}. */
+  /** Returns the current process's MBean server, or {@code platform} outside the simulation. */
   public static Object beans(Object platform) {
     SimulatedProcess process = process();
     return process == null ? platform : process.beans();
@@ -724,19 +795,22 @@ public final class Hooks {
     }
   }
 
-  // What a world needs of the JVM.
+  // Access to JVM internals for the simulator.
 
-  /** Has every class initialized that hooks need; called once, before there is a world. */
+  /** Initializes all classes that the hooks need. Called once, before any world is set. */
   public static void prepare() {
     Hashes.find();
     Monitors.find();
     Jdk.carrier();
     Jdk.backing(Thread.currentThread());
-    ByteBuffer.allocateDirect(1); // The JDK looks up how much there is at the first one.
+    ByteBuffer.allocateDirect(1); // The JDK reads its direct memory limit on the first allocation.
     Jdk.state(Jdk.virtual(Runnable::run, "", 0, () -> {}));
   }
 
-  /** Makes the virtual thread that runs {@code task}, for {@code platform} if there is such. */
+  /**
+   * Creates the virtual thread that runs {@code task}, and makes it back {@code platform} unless
+   * that is null.
+   */
   public static Thread virtual(
       Executor scheduler, String name, Runnable task, @Nullable Thread platform) {
     Thread virtual = Jdk.virtual(scheduler, name, 0, task);
@@ -752,14 +826,14 @@ public final class Hooks {
     Jdk.setProbe(virtual, (int) seed | 1);
   }
 
-  /** Returns the thread of the loop that runs the current one; null on any other thread. */
+  /** Returns the event loop's carrier for the current thread, or null if it does not run on one. */
   public static @Nullable Carrier carrier() {
     return Jdk.carrier() instanceof Carrier own ? own : null;
   }
 
   /**
-   * Takes everything from a thread that never runs again: the JVM keeps for ever those that wait
-   * for a monitor.
+   * Clears the references held by a thread that will never run again, because the JVM retains
+   * forever any thread that waits for a monitor.
    */
   public static void drop(Thread virtual) {
     Jdk.setState(virtual, TERMINATED);
@@ -776,7 +850,10 @@ public final class Hooks {
     return had;
   }
 
-  /** Takes the threads that the JVM has let into a monitor, the last one first; waits for one. */
+  /**
+   * Removes and returns the threads that the JVM has queued for unblocking from a monitor, most
+   * recent first. Blocks until there is one.
+   */
   public static List<Thread> takeWaitingList() {
     List<Thread> all = new ArrayList<>();
     for (Thread next = Jdk.takeWaitingList(); next != null; ) {

@@ -10,46 +10,53 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of the JDK that are not open to others. {@link dev.faultline.harness.unmodified.Doors}
- * gives each method its body, by a table; outside of a simulation's JVM there is none.
+ * Accessors for private members of the JDK. {@link dev.faultline.harness.unmodified.Doors}
+ * generates the method bodies from a table, so they cannot be called outside a patched JVM.
  */
 public final class Jdk {
 
   private Jdk() {}
 
-  /** Returns the platform thread that runs the current thread. */
+  /**
+   * Returns the carrier of the current virtual thread, or the current thread if it is a platform
+   * thread.
+   */
   public static native Thread carrier();
 
-  /** Blocks the platform thread itself, even from a virtual one; see Unsafe.park. */
+  /** Parks the carrier thread itself, even when called on a virtual thread. See Unsafe.park. */
   public static native void park(boolean absolute, long time);
 
   public static native void unpark(Object platform);
 
-  /** Makes a virtual thread whose every slice {@code scheduler} runs. */
+  /** Creates a virtual thread that runs on {@code scheduler}. */
   public static native Thread virtual(
       Executor scheduler, String name, int characteristics, Runnable task);
 
   public static native Executor scheduler(Thread virtual);
 
-  /** Returns the virtual thread that runs what a platform thread was made for. */
+  /** Returns the virtual thread that backs a simulated platform thread, or null. */
   public static native @Nullable Thread backing(Thread platform);
 
   public static native void back(Thread platform, Thread virtual);
 
-  /** Sets what ThreadLocalRandom begins with, which a sequence of all threads gives otherwise. */
+  /**
+   * Sets a thread's ThreadLocalRandom seed, which would otherwise come from a JVM-wide sequence.
+   */
   public static native void setSeed(Thread thread, long seed);
 
-  /** Tells ThreadLocalRandom that it has begun, unless it is 0. */
+  /**
+   * Sets a thread's ThreadLocalRandom probe. A nonzero value marks the generator as initialized.
+   */
   public static native void setProbe(Thread thread, int probe);
 
   public static native int state(Thread virtual);
 
   public static native Class<?> fieldType(Object member);
 
-  /** Opens a package to all classes that are in no named module. */
+  /** Opens a package to all unnamed modules. */
   public static native void open(Module module, String name);
 
-  /** Tells whether a class of that name has its assertions checked. */
+  /** Returns whether {@code loader} enables assertions for the named class. */
   public static native boolean asserts(ClassLoader loader, String name);
 
   public static native VarHandle insertCoordinates(VarHandle variable, int index, Object[] values);
@@ -76,12 +83,15 @@ public final class Jdk {
 
   public static native void setParkPermit(Thread virtual, boolean has);
 
-  /** Tells whether a thread that waited for a monitor may go on, but has not been told. */
+  /** Returns whether a thread that was blocked on a monitor is queued for unblocking. */
   public static native boolean isOnWaitingList(Thread virtual);
 
   public static native void setOnWaitingList(Thread virtual, boolean is);
 
-  /** Returns the first of those on the waiting list; blocks if there is none. */
+  /**
+   * Takes the JVM's list of threads to unblock and returns its head. Blocks while the list is
+   * empty.
+   */
   public static native Thread takeWaitingList();
 
   public static native @Nullable Thread next(Thread virtual);
@@ -98,23 +108,23 @@ public final class Jdk {
 
   public static native long word(long address);
 
-  /** Returns a word of an object, of which the JVM has the first one. */
+  /** Reads the 64-bit word at {@code offset} in an object. Offset 0 is the JVM's mark word. */
   public static native long header(Object object, long offset);
 
-  /** Returns what a loader locks while it loads a class. */
+  /** Returns the lock that {@code loader} holds while it loads the named class. */
   public static native Object loadingLock(ClassLoader loader, String name);
 
-  /** Returns the locks of a loader that has one for each name of a class; null if it has none. */
+  /** Returns the per-class lock map of a parallel-capable loader, or null for other loaders. */
   public static native @Nullable ConcurrentHashMap<String, Object> locks(ClassLoader loader);
 
   public static native void setLocks(ClassLoader loader, ConcurrentHashMap<String, Object> locks);
 
   public static native void setWord(long address, long word);
 
-  /** Returns the address of what the JVM has of a platform thread that runs. */
+  /** Returns the address of the JVM's native structure for a running platform thread. */
   public static native long memory(Thread platform);
 
-  /** Defines a class as lambdas have it; see ClassLoader. */
+  /** Defines a hidden class, such as a lambda's. See ClassLoader.defineClass0. */
   public static native Class<?> defineHidden(
       @Nullable ClassLoader loader,
       Class<?> beside,
@@ -129,24 +139,27 @@ public final class Jdk {
 
   public static native void setName(Class<?> type, String name);
 
-  /** Returns what a class has for the hashes of its objects, or null. */
+  /** Returns the identity hash state that is attached to a class, or null. */
   public static native @Nullable Hashes hashes(Class<?> type);
 
   public static native void setHashes(Class<?> type, Hashes hashes);
 
   public static native void setNumber(FileDescriptor file, int number);
 
-  /** Copies between arrays and native memory, for which {@code null} stands. */
+  /**
+   * Copies memory between arrays and native memory. A {@code null} base object makes its offset a
+   * native address.
+   */
   public static native void copy(
       @Nullable Object from, long fromOffset, @Nullable Object to, long toOffset, long length);
 
-  /** Returns where the elements of an array begin. */
+  /** Returns the offset of the first element in an array of the given type. */
   public static native long arrayBase(Class<?> type);
 
-  /** Returns what the JDK knows a reset connection by. */
+  /** Creates the JDK's internal exception for a reset connection. */
   public static native IOException connectionReset();
 
-  /** Returns where epoll_wait puts an event, and where in it the file's number is. */
+  /** Returns the address of an {@code epoll_event} in an event array. See epoll_wait(2). */
   public static native long event(long events, int index);
 
   public static native int fileOfEvent();

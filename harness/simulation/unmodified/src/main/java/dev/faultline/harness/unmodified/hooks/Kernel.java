@@ -7,14 +7,14 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an operating system that the JDK's sockets, channels and selectors ask. The methods
- * do what native ones of the JDK do, and have their parameters; {@link
- * dev.faultline.harness.unmodified.SocketPatch} says which. None waits but for those that have a
- * timeout: what cannot be done at once is {@link #UNAVAILABLE}.
+ * The operating system interface that the JDK's sockets, channels and selectors call in a
+ * simulation. Each method replaces a native JDK method and takes its parameters; {@link
+ * dev.faultline.harness.unmodified.SocketPatch} has the mapping. Only methods with a timeout block.
+ * The others return {@link #UNAVAILABLE} if they cannot complete immediately.
  */
 public interface Kernel {
 
-  /** Says that there is nothing yet, or no room. */
+  /** The JDK's status code for an operation that would block (EAGAIN). */
   int UNAVAILABLE = -2;
 
   // Sockets.
@@ -26,20 +26,23 @@ public interface Kernel {
 
   void listen(FileDescriptor file, int backlog) throws IOException;
 
-  /** Returns 1 if the socket is connected. */
+  /** Starts connecting a socket. Returns 1 if it is connected immediately. See connect(2). */
   int connect(boolean ipv6, FileDescriptor file, InetAddress host, int port) throws IOException;
 
-  /** Waits until a socket is connected; returns whether it is. */
+  /** Waits for a connection attempt to finish, and returns whether the socket is connected. */
   boolean pollConnect(FileDescriptor file, long timeoutMillis) throws IOException;
 
-  /** Throws why a socket could not be connected. */
+  /** Throws the error of a failed connection attempt, if there is one. */
   void checkConnect(int file) throws IOException;
 
-  /** Returns 1 if there was a connection, which {@code accepted} stands for from now on. */
+  /**
+   * Accepts a pending connection into {@code accepted}, and returns 1 if there was one. See
+   * accept(2).
+   */
   int accept(FileDescriptor file, FileDescriptor accepted, @Nullable InetSocketAddress[] remote)
       throws IOException;
 
-  /** Ends reading (0), writing (1), or both (2). */
+  /** Shuts down reading (0), writing (1) or both (2). See shutdown(2). */
   void shutdown(FileDescriptor file, int how) throws IOException;
 
   int localPort(FileDescriptor file) throws IOException;
@@ -56,7 +59,7 @@ public interface Kernel {
       FileDescriptor file, boolean converts, int level, int name, int value, boolean ipv6)
       throws IOException;
 
-  // Options that Linux alone has, by the name of the method that asks for them.
+  // Linux-specific socket options, identified by the name of the JDK's native method.
 
   int linuxOption(int file, String name) throws IOException;
 
@@ -66,7 +69,7 @@ public interface Kernel {
 
   void setLinuxFlag(int file, boolean value, String name) throws IOException;
 
-  // Sockets that have a path in place of an address.
+  // Unix domain sockets.
 
   int localSocket() throws IOException;
 
@@ -78,19 +81,19 @@ public interface Kernel {
 
   byte[] localPath(FileDescriptor file) throws IOException;
 
-  // What goes through them: to and from native memory.
+  // Data transfer to and from native memory.
 
   int read(FileDescriptor file, long address, int length) throws IOException;
 
-  /** Reads into {@code count} buffers, which native memory lists. */
+  /** Reads into the {@code count} buffers of the iovec array at {@code address}. See readv(2). */
   long scatter(FileDescriptor file, long address, int count) throws IOException;
 
   int write(FileDescriptor file, long address, int length) throws IOException;
 
-  /** Writes from {@code count} buffers, which native memory lists. */
+  /** Writes from the {@code count} buffers of the iovec array at {@code address}. See writev(2). */
   long gather(FileDescriptor file, long address, int count) throws IOException;
 
-  /** Returns how much there is to be read. */
+  /** Returns the number of bytes available for reading, like the FIONREAD ioctl. */
   int available(FileDescriptor file) throws IOException;
 
   int sendUrgent(FileDescriptor file, byte data) throws IOException;
@@ -120,14 +123,17 @@ public interface Kernel {
 
   int multicastIndex(FileDescriptor file) throws IOException;
 
-  // Pipes, and counters that wake who waits.
+  // Pipes and eventfd.
 
-  /** Returns the end to read from in the upper half, and that to write to in the lower one. */
+  /**
+   * Creates a pipe. Returns the read descriptor in the upper 32 bits and the write descriptor in
+   * the lower 32. See pipe(2).
+   */
   long pipe(boolean blocking) throws IOException;
 
   int writeOne(int file, byte data) throws IOException;
 
-  /** Reads all that is there; returns whether there was any. */
+  /** Discards all pending data of a pipe or eventfd, and returns whether there was any. */
   boolean drain(int file) throws IOException;
 
   int drainOne(int file) throws IOException;
@@ -136,33 +142,47 @@ public interface Kernel {
 
   int count(int file) throws IOException;
 
-  // Waiting.
+  // Polling and epoll.
 
-  /** Returns which of {@code events} are there, after {@code timeoutMillis} at most. */
+  /**
+   * Waits up to {@code timeoutMillis} for one of {@code events}, and returns the ready events. See
+   * poll(2).
+   */
   int poll(FileDescriptor file, int events, long timeoutMillis) throws IOException;
 
   int selector() throws IOException;
 
-  /** Adds (1), removes (2) or changes (3) what a selector looks at; returns 0 or an error. */
+  /**
+   * Adds (1), removes (2) or modifies (3) an entry of an epoll instance. Returns 0 or a positive
+   * errno. See epoll_ctl(2).
+   */
   int watch(int selector, int operation, int file, int events);
 
-  /** Lists in native memory what is ready; returns how many there are. */
+  /**
+   * Waits for events, writes them to native memory, and returns their number. See epoll_wait(2).
+   */
   int select(int selector, long address, int most, int timeoutMillis) throws IOException;
 
-  /** Waits once, as a virtual thread does, which then looks again. */
+  /** Parks a virtual thread until {@code file} may be ready. The caller must then check again. */
   void park(int file, int events, long nanos);
 
-  /** Wakes all who wait for {@code file}. */
+  /** Wakes all threads that are waiting for {@code file}. */
   void wake(int file);
 
-  /** Returns what serves the process's asynchronous channels that have no group; null at first. */
+  /**
+   * Returns the current process's default group for asynchronous channels, or null if none has been
+   * set.
+   */
   @Nullable Object defaultGroup();
 
   void setDefaultGroup(Object group);
 
-  // The end.
+  // Closing.
 
-  /** Ends what threads wait for, and leaves the number until they are gone. */
+  /**
+   * Closes the underlying object and wakes blocked threads, but keeps the descriptor number
+   * reserved until they have returned.
+   */
   void preClose(FileDescriptor file) throws IOException;
 
   void close(int file) throws IOException;

@@ -14,9 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that the JVM links once for a class, and that is linked here for each process that
- * shares the class: a call site or a constant, which may hold objects of the process, or a handle
- * of a static field, which reflection uses too.
+ * Per-process dynamic linkage for shared classes. The JVM links an invokedynamic call site or a
+ * dynamic constant once per class, but the result may hold objects of one process, so this class
+ * links it once per process. It also creates per-process handles for static fields, which
+ * reflection uses too.
  */
 public final class Links {
 
@@ -36,7 +37,7 @@ public final class Links {
   private final MethodHandle bootstrap;
   private final List<@Nullable Object> arguments = new ArrayList<>();
 
-  /** The type of a constant; null for a call site. */
+  /** The type of the dynamic constant, or null for a call site. */
   private final @Nullable Class<?> constant;
 
   private final @Nullable Object[] targets = (@Nullable Object[]) Statics.places('L');
@@ -53,7 +54,10 @@ public final class Links {
     arguments.addAll(Arrays.asList(others));
   }
 
-  /** Links a call site as {@code bootstrap} does, in each process that comes to it. */
+  /**
+   * A bootstrap method that links a call site with {@code bootstrap} separately for each process,
+   * on first use.
+   */
   public static CallSite callSite(
       MethodHandles.Lookup caller,
       String name,
@@ -63,7 +67,10 @@ public final class Links {
     return new Links(caller, name, type, bootstrap, others).site(type);
   }
 
-  /** Stands for a constant of the type that {@code type} returns. */
+  /**
+   * A bootstrap method that resolves a dynamic constant separately for each process. The constant
+   * has the return type of {@code type}.
+   */
   public static CallSite constant(
       MethodHandles.Lookup caller,
       String name,
@@ -78,7 +85,7 @@ public final class Links {
         MethodHandles.foldArguments(MethodHandles.exactInvoker(type), TARGET.bindTo(this)));
   }
 
-  @SuppressWarnings("UnusedMethod") // TARGET calls it.
+  @SuppressWarnings("UnusedMethod") // Called through TARGET.
   private MethodHandle target() throws Throwable {
     Object own = targets[Statics.process];
     if (own == null) {
@@ -94,7 +101,10 @@ public final class Links {
 
   // Static fields.
 
-  /** Returns what each process has in a static field, as an array; null if the JDK can tell. */
+  /**
+   * Returns the array of per-process values of a static field, or null if the field is not per
+   * process.
+   */
   static @Nullable Object places(Member field) {
     Class<?> type = field.getDeclaringClass();
     if (type.getClassLoader() == null) {
@@ -107,7 +117,7 @@ public final class Links {
       places.setAccessible(true);
       return places.get(null);
     } catch (NoSuchFieldException unused) {
-      return null; // It is a constant, or of a class that is not shared.
+      return null; // The field is a constant, or its class is not shared.
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
@@ -117,7 +127,10 @@ public final class Links {
     return PLACE.bindTo(Statics.of(field.getDeclaringClass()));
   }
 
-  /** Returns what reads or writes a static field; null if the JDK's own is right. */
+  /**
+   * Returns a per-process getter or setter for a static field, or null if the JDK's own handle is
+   * correct.
+   */
   static @Nullable MethodHandle handle(Member field, boolean isRead) {
     Object places = places(field);
     if (places == null) {
@@ -132,7 +145,7 @@ public final class Links {
         .asType(isRead ? MethodType.methodType(type) : MethodType.methodType(void.class, type));
   }
 
-  /** As {@link #handle}, for all kinds of access. */
+  /** Like {@link #handle}, but returns a VarHandle, which supports all access modes. */
   static @Nullable VarHandle variable(Member field) {
     Object places = places(field);
     if (places == null) {

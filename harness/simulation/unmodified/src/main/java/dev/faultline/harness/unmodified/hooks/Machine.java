@@ -6,44 +6,50 @@ import java.net.SocketException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a process sees of its JVM and its machine: the same in each run. */
+/** Hooks that give simulated processes a deterministic view of their JVM and machine. */
 public final class Machine {
 
   private static final int MILLI_NANOS = 1_000_000;
 
-  /** What every simulated process sees as its memory. */
+  /** The memory size that every simulated process sees. */
   private static final long MEMORY_BYTES = 1L << 30;
 
   private static final long USED_BYTES = MEMORY_BYTES / 4;
 
-  /** How many files a simulated process may have open, as it sees it. */
+  /** The file descriptor limit that every simulated process sees. */
   private static final long MOST_FILES = 1 << 16;
 
   private static final long FIRST_PID = 1_000;
 
-  /** As many as the JDK has; each is twice as long as the last. */
+  /**
+   * The number of waits for direct memory, with exponential backoff. It is the same as in the JDK.
+   */
   private static final int MOST_WAITS_FOR_MEMORY = 9;
 
   private Machine() {}
 
-  /** Stands for the number of a process, which the operating system chooses. */
+  /** Replaces the real process ID with a deterministic one. */
   public static long pid(long real) {
     return Hooks.inside() == null ? real : FIRST_PID + Statics.process;
   }
 
-  /** Stands for what RuntimeMXBean calls a JVM, by which programs find the number too. */
+  /** Replaces RuntimeMXBean.getName, from which programs also parse the process ID. */
   public static String nameOfJvm(String real) {
     return Hooks.inside() == null ? real : pid(0) + "@localhost";
   }
 
-  /** Stands for the options that a JVM was started with: this one's are not a process's. */
+  /**
+   * Replaces RuntimeMXBean.getInputArguments, so that a simulated process does not see this JVM's
+   * options.
+   */
   public static List<String> argumentsOfJvm(List<String> real) {
     return Hooks.inside() == null ? real : List.of();
   }
 
   /**
-   * Stands for what {@code method} of the JVM's beans tells of its memory, times and collections,
-   * and of the machine that it is on. What is not named here is 0.
+   * Replaces the result of the management bean getter {@code method} with a deterministic value.
+   * This covers memory, times, garbage collection and machine statistics. Getters that are not
+   * listed return 0.
    */
   public static long figureOfJvm(long real, String method) {
     Hooks.World inside = Hooks.inside();
@@ -64,20 +70,21 @@ public final class Machine {
           "getCurrentThreadUserTime",
           "getThreadCpuTime",
           "getThreadUserTime" ->
-          inside.nanoTime(); // Whoever waits for it sees that it passes.
-      case "getAvailableProcessors" -> real; // An option of the JVM has it the same everywhere.
+          inside.nanoTime(); // Advances, so that a loop that waits on it terminates.
+      case "getAvailableProcessors" -> real; // A JVM option fixes this value.
       default -> 0;
     };
   }
 
-  /** Stands for how busy the machine is. */
+  /** Replaces the machine's CPU load with 0. */
   public static double loadOfMachine(double real) {
     return Hooks.inside() == null ? real : 0;
   }
 
   /**
-   * Reserves memory outside of the heap; false leaves that to the JDK. It waits for the collector,
-   * which would have no time for its work in a simulation: a thread that sleeps is back at once.
+   * Reserves direct memory, or returns false to let the JDK handle the request. It waits for the
+   * garbage collector in real time, because a simulated sleep returns immediately and would leave
+   * the collector no time to work.
    */
   public static boolean reserveMemory(long size, long capacity) {
     if (Hooks.inside() == null) {
@@ -106,12 +113,15 @@ public final class Machine {
     return Hooks.inside() == null ? runtime.maxMemory() : MEMORY_BYTES;
   }
 
-  /** All simulated processes are on one machine; its real name is not known to them. */
+  /**
+   * Replaces InetAddress.getLocalHost with the loopback address, which all simulated processes
+   * share. They never see the real host name.
+   */
   public static @Nullable InetAddress localHost() {
     return Hooks.inside() == null ? null : InetAddress.getLoopbackAddress();
   }
 
-  /** Leaves of a machine's network interfaces the one that simulated processes are at. */
+  /** Hides all network interfaces except loopback from simulated processes. */
   public static NetworkInterface @Nullable [] interfaces(NetworkInterface @Nullable [] all)
       throws SocketException {
     if (all != null && Hooks.inside() != null) {

@@ -10,51 +10,55 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps threads from waiting for monitors where nothing else could run.
+ * Prevents a thread from blocking on a monitor where it could not yield to other threads.
  *
- * <p>When the JVM itself asks a program's loader for a class, the thread cannot leave its platform
- * thread. If it waited there for a monitor, the one that has the monitor would never run again:
+ * <p>When the JVM itself calls a program's class loader, the thread is pinned to its carrier. If it
+ * blocked on a monitor there, the monitor's owner would never run again. For example:
  *
  * <ol>
- *   <li>A reads a jar inside {@code synchronized (jar)}, and loses its turn.
- *   <li>B uses a class for the first time, for which its loader needs the same jar.
+ *   <li>Thread A reads a jar inside {@code synchronized (jar)}, and is preempted.
+ *   <li>Thread B uses a class for the first time, and its loader needs the same jar.
  * </ol>
  *
- * <p>So a thread that loads a class looks first, and sleeps until the monitor is free.
+ * <p>A thread that is loading a class therefore checks a monitor before entering it, and sleeps
+ * until it is free.
  */
 public final class Monitors {
 
-  /** How an object is locked, in the lowest bits of its first word. */
+  /** The mask of the lock state, which is in the lowest bits of an object's mark word. */
   private static final long LOCKED = 3;
 
   private static final long UNLOCKED = 1;
 
-  /** Other bits are the address of what the JVM has for the monitor. */
+  /**
+   * The lock state of an inflated monitor. The remaining bits are the address of the JVM's
+   * ObjectMonitor.
+   */
   private static final long INFLATED = 2;
 
-  /** What stands there for the owner's number if there is none, or the JVM clears it away. */
+  /** Special values of a monitor's owner field: unowned and, below, being deflated by the JVM. */
   private static final long NO_OWNER = 0;
 
   private static final long CLEARED_AWAY = 2;
 
   private static final long WORD_BYTES = 8;
 
-  /** How far the owner's number is looked for. */
+  /** The number of words of an ObjectMonitor that are searched for the owner field. */
   private static final int MOST_WORDS = 32;
 
   private static final long FIRST_SLEEP_NANOS = 1_000;
   private static final long LONGEST_SLEEP_NANOS = 1_000_000;
 
-  /** Marks loaders that load one class at a time. */
+  /** A sentinel lock map that marks loaders that are not parallel capable. */
   private static final ConcurrentHashMap<String, Object> ONE_AT_A_TIME = new ConcurrentHashMap<>();
 
-  /** Where that has the owner's number; 0 as long as it is not known. */
+  /** The offset of the owner field in an ObjectMonitor, or 0 until it has been found. */
   private static long where;
 
   private Monitors() {}
 
-  /** Finds where the JVM notes who has a monitor. Called once. */
-  @SuppressWarnings("WaitNotInLoop") // It has the JVM make what it has for a monitor.
+  /** Locates the owner field in the JVM's monitor structure. Called once. */
+  @SuppressWarnings("WaitNotInLoop") // The wait forces the JVM to inflate the monitor.
   static void find() {
     Object monitor = new Object();
     long[] held = new long[MOST_WORDS];
@@ -83,7 +87,7 @@ public final class Monitors {
     }
   }
 
-  /** Tells whether a thread other than this one has the monitor. */
+  /** Returns whether another thread holds the monitor. */
   private static boolean isTaken(Object monitor) {
     long word = Jdk.header(monitor, 0);
     long state = word & LOCKED;
@@ -99,7 +103,10 @@ public final class Monitors {
     return !Thread.holdsLock(monitor);
   }
 
-  /** As the other method, for simulated threads only: others go on by themselves. */
+  /**
+   * Returns whether another simulated thread holds the monitor. Spins while a thread outside the
+   * simulation may hold it, since that one makes progress independently.
+   */
   private static boolean isTaken(Object monitor, World world) {
     while (isTaken(monitor)) {
       if (!world.isMonitorHeldOutside()) {
@@ -110,7 +117,10 @@ public final class Monitors {
     return false;
   }
 
-  /** Returns the monitor that is taken next; a thread that loads a class waits for it here. */
+  /**
+   * Returns {@code monitor}, which the caller is about to enter. A thread that is loading a class
+   * first sleeps until it is free.
+   */
   public static @Nullable Object whenFree(@Nullable Object monitor) {
     if (Statics.loading > 0 && monitor != null) {
       World world = Hooks.inside();
@@ -132,12 +142,14 @@ public final class Monitors {
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
-    LockSupport.unpark(Thread.currentThread()); // In case that somebody had, for another wait.
+    // Restores a permit that was meant for another park.
+    LockSupport.unpark(Thread.currentThread());
   }
 
   /**
-   * Called when a loader is made. One that loads one class at a time is locked by the JVM itself,
-   * which can neither look nor sleep; so it takes the loader for one that loads several.
+   * Called when a class loader is created. The JVM itself locks a loader that is not parallel
+   * capable, and can neither check nor sleep first. This method therefore makes the loader appear
+   * parallel capable to the JVM.
    */
   public static void loaderMade(ClassLoader loader) {
     if (Hooks.isSimulated() && Jdk.locks(loader) == null) {
@@ -145,15 +157,18 @@ public final class Monitors {
     }
   }
 
-  /** Returns what the JDK locks for such a loader; null for others. */
-  @SuppressWarnings("ReferenceEquality") // Others may be as empty.
+  /**
+   * Returns the class loading lock of a loader that is not parallel capable, which is the loader
+   * itself. Returns null for other loaders.
+   */
+  @SuppressWarnings("ReferenceEquality") // Other empty maps would be equal to it.
   public static @Nullable Object lockOfLoader(ClassLoader loader) {
     return Jdk.locks(loader) == ONE_AT_A_TIME ? loader : null;
   }
 
   /**
-   * Called before the JDK takes the lock under which {@code loader} loads a class. Who asks may be
-   * the JVM, also of a loader without methods of its own.
+   * Waits until the lock under which {@code loader} loads the named class is free. Called before
+   * the JDK takes that lock, which covers calls by the JVM to loaders that override no methods.
    */
   public static void beforeClass(ClassLoader loader, String name) {
     World world = Hooks.inside();
@@ -165,7 +180,8 @@ public final class Monitors {
     }
   }
 
-  // Maps that lock a place as long as they compute its value: a thread keeps its turn meanwhile.
+  // Concurrent maps hold a lock while they compute a value, so preemption is disabled during these
+  // calls.
 
   public static @Nullable Object computeIfAbsent(
       Map<Object, Object> map, Object key, Function<Object, Object> value) {

@@ -1,12 +1,15 @@
 package dev.faultline.harness.unmodified.hooks;
 
-/** Which methods of servers have run, in this JVM and since it began. */
+/** Method coverage: records which server methods have run since this JVM started. */
 public final class Reached {
 
-  /** How many methods are looked at; servers have fewer. */
+  /** The maximum number of methods tracked, which is more than servers have. */
   public static final int MOST = 1 << 18;
 
-  /** A place for each method, which sets it to one. Threads that do so at once do the same. */
+  /**
+   * One flag per method, which the method sets to 1 when it runs. Races are harmless, since all
+   * threads write the same value.
+   */
   @SuppressWarnings("MutablePublicArray") // The rewritten methods write to it.
   public static final byte[] MARKS = new byte[MOST];
 

@@ -6,15 +6,21 @@ import java.net.InetAddress;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Where the JDK's sockets, channels and selectors find the {@link Kernel} of the simulation. */
+/**
+ * Hooks through which the JDK's sockets, channels and selectors reach the simulation's {@link
+ * Kernel}.
+ */
 public final class Sockets {
 
-  /** What poll(2) says of a file that can be read. */
+  /** POLLIN. See poll(2). */
   private static final int IN = 1;
 
   private Sockets() {}
 
-  /** Returns what the running thread asks; this JVM itself has no sockets. */
+  /**
+   * Returns the kernel for the current simulated thread. Throws on other threads, since a patched
+   * JVM has no real sockets.
+   */
   public static Kernel kernel() {
     Hooks.World world = Hooks.world;
     if (world == null || !Hooks.isSimulated()) {
@@ -23,7 +29,10 @@ public final class Sockets {
     return world.kernel();
   }
 
-  /** Tells whether a process takes {@code current} for a virtual thread: all are. */
+  /**
+   * Returns whether the program created {@code current} as a virtual thread. Internally, all
+   * simulated threads are virtual.
+   */
   public static boolean isVirtual(Thread current) {
     Hooks.World world = Hooks.world;
     if (world == null || !Hooks.isSimulated()) {
@@ -32,40 +41,40 @@ public final class Sockets {
     return world.running(current).isVirtual();
   }
 
-  /** Stands for what a machine has, whichever this one is. */
+  /** Reports an optional network feature as supported, regardless of the real host. */
   public static boolean isThere() {
     return true;
   }
 
-  /** Tells whether there is {@code host}: this machine is the only one. */
+  /** Returns whether {@code host} is reachable, which only loopback addresses are. */
   public static boolean isReachable(byte[] host) throws IOException {
     return InetAddress.getByAddress(host).isLoopbackAddress();
   }
 
-  /** Says that a process has not been given a socket in place of its standard input. */
+  /** Reports that standard input is not an inherited socket. */
   public static int typeOfInput() {
     return -1;
   }
 
-  /** Says that single senders to a group cannot be blocked. */
+  /** Reports that blocking individual multicast sources is not supported. */
   public static int block() {
     return Kernel.UNAVAILABLE;
   }
 
-  /** Nothing in a simulation blocks a platform thread, so there is none to be woken. */
+  /** Does nothing: simulated I/O never blocks a platform thread, so there is none to wake. */
   public static void signal(long thread) {}
 
-  /** See {@link #signal}. */
+  /** Does nothing, since simulated descriptors are always non-blocking. See {@link #signal}. */
   public static void configureBlocking(FileDescriptor file, boolean blocking) {}
 
-  /** See {@link #close(int)}. */
+  /** Closes a socket. See {@link #close(int)}. */
   public static void close(FileDescriptor file) throws IOException {
     close(Jdk.number(file));
   }
 
   /**
-   * Closes a socket; not for the thread that cleans up after collected objects, which comes at
-   * another time in each JVM.
+   * Closes a socket. Calls from outside the simulation are ignored, because the Cleaner thread runs
+   * at nondeterministic times.
    */
   public static void close(int file) throws IOException {
     Hooks.World world = Hooks.world;
@@ -82,7 +91,7 @@ public final class Sockets {
     kernel().setDefaultGroup(group);
   }
 
-  // How virtual threads wait; see sun.nio.ch.Poller.
+  // Replacements for sun.nio.ch.Poller, through which virtual threads wait for I/O.
 
   public static void poll(int file, int event, long nanos, BooleanSupplier isOpen) {
     if (isOpen.getAsBoolean()) {

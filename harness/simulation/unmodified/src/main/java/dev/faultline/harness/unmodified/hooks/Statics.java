@@ -16,53 +16,59 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a class that simulated processes share has for each of them: whether it is initialized, its
- * monitor, and the constants of an enum. Static fields are arrays in such a class, with a place for
- * each process; {@link dev.faultline.harness.unmodified.SharedClass} has the class written so.
+ * The per-process state of a class that simulated processes share: its initialization state, its
+ * monitor and its enum constants. The static fields of such a class are arrays with one slot per
+ * process; see {@link dev.faultline.harness.unmodified.SharedClass}.
  *
- * <p>A class is initialized for a process when the JVM would do so, by a method like any other:
- * threads that wait for it leave their platform thread.
+ * <p>A class is initialized for a process at the point where the JVM would initialize it. The
+ * initializer is an ordinary method, so threads that wait for it do not pin their carrier.
  */
 public final class Statics {
 
-  /** How many processes can be alive at once. */
+  /** The number of process slots, which limits how many processes can be alive at once. */
   public static final int PROCESSES = 64;
 
-  /** The method of a class that has it initialized for the process that runs. */
+  /** The name of the generated method that initializes a class for the current process. */
   public static final String USE = "faultline$use";
 
-  /** What the static initializer of a class is called here. */
+  /** The name to which a shared class's static initializer is renamed. */
   public static final String INITIALIZER = "faultline$initializer";
 
-  /** The place of the process that runs; 0 is that of threads that are not simulated. */
+  /** The slot of the running process. Slot 0 is for threads outside the simulation. */
   public static int process;
 
   /**
-   * How many steps the running thread takes until it gives way to others: loops, and accesses to
-   * memory that other threads may see at once.
+   * The number of steps left until the running thread is preempted. A step is a loop iteration, or
+   * a memory access that other threads may see immediately.
    */
   public static int steps = Integer.MAX_VALUE;
 
-  /** Whether an access to a plain static field is a step, too. */
+  /** Whether an access to a non-final, non-volatile static field also counts as a step. */
   public static boolean countPlain;
 
   /**
-   * How many methods of its program's own class loaders, and of maps that compute a value, the
-   * running simulated thread is in; it keeps its turn there.
+   * The running thread's nesting depth in the program's class loader methods and in compute methods
+   * of concurrent maps. Preemption is disabled while it is positive.
    */
   public static int loading;
 
   /**
-   * In how many methods of its program's own class loaders the running simulated thread is. Steps
-   * do not count there: the JVM has its classes loaded in the order in which it keeps the methods
-   * that name them, which is another one each time.
+   * The running thread's nesting depth in the program's class loader methods. Steps are not counted
+   * there, because the order in which the JVM loads classes depends on its internal order of
+   * methods, which varies between runs.
    */
   public static int loaders;
 
-  /** What {@link #steps} is once the thread has left its loaders. */
+  /**
+   * The value that is restored to {@link #steps} when the thread leaves its outermost class loader
+   * method.
+   */
   public static int stepsAfterLoading;
 
-  /** Every array that has a place for each process; those of plugins go with their process. */
+  /**
+   * All per-process arrays. The references are weak, so that the arrays of plugin classes are
+   * collected with their process.
+   */
   private static final Queue<WeakReference<Object>> ALL = new ConcurrentLinkedQueue<>();
 
   private static final ClassValue<Statics> OF =
@@ -73,26 +79,26 @@ public final class Statics {
         }
       };
 
-  /** Lists of objects that live as long as a process. */
+  /** For each process, a list of objects that are kept alive until it terminates. */
   private static final @Nullable Object[] KEPT = (@Nullable Object[]) places('L');
 
-  /** Stands for a class whose initializer has thrown something. */
+  /** The state of a class whose initializer has thrown an exception. */
   private static final Object FAILED = new Object();
 
-  /** Whether the class is initialized. */
+  /** Whether the class is initialized, indexed by process slot. */
   public final boolean[] isReady = (boolean[]) places('Z');
 
   private final Class<?> type;
   private final boolean isShared;
 
-  /** The thread that initializes the class, or FAILED. */
+  /** For each process, the thread that is initializing the class, FAILED, or null. */
   private final @Nullable Object[] states = (@Nullable Object[]) places('L');
 
   private final Object[] monitors = (Object[]) places('L');
   private final Object[] constants = (Object[]) places('L');
   private final Object[] directories = (Object[]) places('L');
 
-  /** Lists of threads that wait for another one to initialize the class. */
+  /** For each process, the threads that are waiting for another thread to initialize the class. */
   private final @Nullable Object[] waiting = (@Nullable Object[]) places('L');
 
   private Statics(Class<?> type) {
@@ -104,7 +110,7 @@ public final class Statics {
             && !loader.equals(ClassLoader.getSystemClassLoader());
   }
 
-  /** Returns what the class that asks has for processes. */
+  /** Returns the per-process state of the lookup's class. */
   public static Statics of(MethodHandles.Lookup own) {
     return of(own.lookupClass());
   }
@@ -113,14 +119,14 @@ public final class Statics {
     return OF.get(type);
   }
 
-  /** Called at each step. */
+  /** Counts a step, and preempts the running thread if its budget is used up. */
   public static void step() {
     if (--steps <= 0) {
       Hooks.giveWay();
     }
   }
 
-  /** Called at each access to a plain static field. */
+  /** Counts an access to a non-final, non-volatile static field as a step, if that is enabled. */
   public static void plainStep() {
     if (countPlain) {
       step();
@@ -135,7 +141,7 @@ public final class Statics {
     loading -= Hooks.isSimulated() ? 1 : 0;
   }
 
-  /** Begins a method of a class loader. */
+  /** Called on entry to a class loader method. Suspends preemption and step counting. */
   public static void enterLoader() {
     if (Hooks.isSimulated()) {
       loading++;
@@ -145,7 +151,7 @@ public final class Statics {
     }
   }
 
-  /** Ends such a method. */
+  /** Called on exit from a class loader method. */
   public static void leaveLoader() {
     if (Hooks.isSimulated()) {
       loading--;
@@ -155,13 +161,16 @@ public final class Statics {
     }
   }
 
-  /** Has the running thread take {@code most} steps that count. */
+  /** Sets the running thread's step budget to {@code most}. */
   public static void countSteps(int most) {
     stepsAfterLoading = most;
     steps = loaders == 0 ? most : Integer.MAX_VALUE;
   }
 
-  /** Makes the array of a static field. */
+  /**
+   * Allocates the per-process array for a static field. {@code kind} is the first character of its
+   * type descriptor.
+   */
   public static Object places(char kind) {
     Object made =
         switch (kind) {
@@ -179,12 +188,15 @@ public final class Statics {
     return made;
   }
 
-  /** Has every class be as new for the next process that gets the place of {@code ended}. */
+  /**
+   * Clears slot {@code ended} in all per-process arrays, so that the next process in that slot sees
+   * uninitialized classes.
+   */
   public static void forget(int ended) {
     ALL.removeIf(reference -> reference.refersTo(null));
     for (WeakReference<Object> reference : ALL) {
-      switch (reference.get()) { // There are tens of thousands: reflection would take too long.
-        case null -> {} // It has gone just now.
+      switch (reference.get()) { // There are tens of thousands, so reflection would be too slow.
+        case null -> {} // It has just been collected.
         case Object[] all -> Arrays.fill(all, ended, ended + 1, null);
         case boolean[] all -> all[ended] = false;
         case int[] all -> all[ended] = 0;
@@ -199,7 +211,7 @@ public final class Statics {
     }
   }
 
-  /** Keeps {@code object} as long as the running process lives. */
+  /** Keeps {@code object} reachable until the current process terminates. */
   @SuppressWarnings("unchecked")
   static void keep(@Nullable Object object) {
     Object all = KEPT[process];
@@ -210,12 +222,13 @@ public final class Statics {
     ((List<@Nullable Object>) all).add(object);
   }
 
-  // Initialization, as JVMS 5.5 has it.
+  // Class initialization, following JVMS 5.5.
 
   /**
-   * Tells whether the current thread has to initialize the class; waits for another one that does.
+   * Returns whether the current thread must run the class's initializer. Blocks while another
+   * thread is running it.
    *
-   * @throws NoClassDefFoundError if that has failed before
+   * @throws NoClassDefFoundError if initialization has failed before
    */
   public boolean begin() {
     Thread self = Thread.currentThread();
@@ -238,7 +251,10 @@ public final class Statics {
     }
   }
 
-  /** Ends what {@link #begin} began; throws {@code failure} on as the JVM would. */
+  /**
+   * Completes the initialization that {@link #begin} started. Rethrows a non-null {@code failure}
+   * as the JVM would.
+   */
   public void end(@Nullable Throwable failure) {
     List<Thread> all;
     synchronized (this) {
@@ -266,33 +282,33 @@ public final class Statics {
     return (List<Thread>) all;
   }
 
-  /** Has the class initialized for the process that runs. */
+  /** Initializes the class for the current process, if necessary. */
   public void use() {
     if (!isReady[process]) {
       initialized(type);
     }
   }
 
-  /** Returns the place of the process that runs, for which the class is initialized. */
+  /** Initializes the class for the current process, and returns that process's slot. */
   int place() {
     use();
     return process;
   }
 
-  /** Stands for Class.forName, which initializes the class that it returns. */
+  /** Replaces Class.forName, so that it initializes the class for the current process. */
   public static Class<?> forName(String name, boolean initialize, @Nullable ClassLoader loader)
       throws ClassNotFoundException {
     Class<?> found = Class.forName(name, initialize, loader);
     return initialize ? initialized(found) : found;
   }
 
-  /** Returns {@code type}, which is initialized for the process that runs. */
+  /** Initializes {@code type} for the current process, and returns it. */
   public static Class<?> initialized(Class<?> type) {
     if (OF.get(type).isShared && !type.isArray()) {
       try {
         call(type, USE);
       } catch (NoSuchMethodException unused) {
-        // It has nothing to initialize.
+        // The class has no per-process state.
       }
     }
     return type;
@@ -313,22 +329,25 @@ public final class Statics {
     }
   }
 
-  // What the JDK has for a class.
+  // Per-process versions of the state that the JDK keeps for a class.
 
   /**
-   * Names the array that stands for a field; obfuscated classes have fields that differ in their
-   * types only.
+   * Returns the name of the array that replaces a static field. It includes a hash of the
+   * descriptor, because obfuscated classes have fields that differ only in type.
    */
   public static String nameOfPlaces(String field, String descriptor) {
     return field + "$" + Integer.toHexString(descriptor.hashCode());
   }
 
-  /** Returns the monitor that a process takes for that of {@code object}. */
+  /**
+   * Returns the object to synchronize on: the per-process monitor if {@code object} is a shared
+   * class, or else the object itself.
+   */
   public static Object monitor(Object object) {
     return object instanceof Class<?> type ? OF.get(type).monitorOfClass() : object;
   }
 
-  /** Returns the class's monitor for the process that runs. */
+  /** Returns the class's monitor for the current process. */
   public Object monitorOfClass() {
     if (!isShared) {
       return type;
@@ -341,7 +360,9 @@ public final class Statics {
     return own;
   }
 
-  /** Returns the constants of an enum; null if the JDK's own are right. */
+  /**
+   * Returns the current process's constants of a shared enum, or null if the JDK's own are correct.
+   */
   static Object @Nullable [] constants(Class<?> type) {
     if (type.getClassLoader() == null || !type.isEnum()) {
       return null;
@@ -362,7 +383,10 @@ public final class Statics {
     return (Object[]) own;
   }
 
-  /** Returns the constants of an enum by their names; null if the JDK's own are right. */
+  /**
+   * Returns the current process's constants of a shared enum by name, or null if the JDK's own are
+   * correct.
+   */
   @SuppressWarnings("unchecked")
   static @Nullable Map<String, Object> directory(Class<?> type) {
     Object[] all = constants(type);
@@ -382,7 +406,7 @@ public final class Statics {
     return (Map<String, Object>) own;
   }
 
-  /** Returns what the process that runs has for {@code value}, which an annotation holds. */
+  /** Maps enum constants in an annotation value to those of the current process. */
   @SuppressWarnings({"unchecked", "rawtypes"})
   static @Nullable Object ofAnnotation(@Nullable Object value) {
     if (value instanceof Enum<?> constant) {

@@ -1,9 +1,9 @@
 /**
- * What rewritten classes call. In the JVM of a simulation these classes are part of {@code
- * java.base}, where {@link dev.faultline.harness.unmodified.JavaPatch} puts them, so that the JDK's
- * own classes can call them too.
+ * The runtime hooks that rewritten classes call. In a simulation's JVM, {@link
+ * dev.faultline.harness.unmodified.JavaPatch} adds these classes to {@code java.base}, so that JDK
+ * classes can call them too.
  *
- * <p>{@code IsolationIT} and {@code JavaServersIT} hold it.
+ * <p>{@code IsolationIT} and {@code JavaServersIT} test this package.
  */
 @NullMarked
 package dev.faultline.harness.unmodified.hooks;
