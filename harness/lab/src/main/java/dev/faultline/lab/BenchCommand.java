@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code faultline bench}: measures Faultline itself; every number in its documentation comes from
- * here.
+ * {@code faultline bench}: benchmarks Faultline itself. All performance figures in the
+ * documentation come from this command.
  */
 @Command(
     name = "bench",

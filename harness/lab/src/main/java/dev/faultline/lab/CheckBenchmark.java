@@ -29,13 +29,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures the linearizability checker on generated histories and prints a table.
+ * Benchmarks the linearizability checker on generated histories and prints a table.
  *
- * <p>Every row is written to a file, read back and checked: small ones after a warm-up of the same
- * kind, those of a million operations and more once. Beside wall-clock time stands the processor
- * time of the whole JVM, which a busy machine does not stretch. The time to check includes
- * explaining a violation; it does not include reading. The last two columns are the checker's peak
- * of memory, and the bytes that each operation of a large history takes, as the collector sees it.
+ * <p>Each history is written to a file, read back and checked. Small ones are checked after a
+ * warm-up run, and those of a million operations or more only once. The table shows the CPU time of
+ * the whole JVM next to wall-clock time, because a busy machine does not inflate it. Check time
+ * includes explaining a violation, but not reading. The last two columns are the checker's peak
+ * memory, and the heap bytes per operation that the history retains after garbage collection.
  */
 @Command(
     name = "check",
@@ -53,7 +53,10 @@ final class CheckBenchmark extends LabCommand {
   private static final double NOWHERE = -1;
   private static final double MIDDLE = 0.5;
 
-  /** Reads of the whole make the history of a set grow with the square of its operations. */
+  /**
+   * Maximum operations in a set history, whose size is quadratic because reads return the whole
+   * set.
+   */
   private static final int MOST_OF_A_SET = 1_000_000;
 
   @Parameters(
@@ -168,18 +171,18 @@ final class CheckBenchmark extends LabCommand {
     return new LinearizabilityChecker(Models.named(model).orElseThrow());
   }
 
-  /** Returns {@code count}, a power of ten in every row, in up to four characters. */
+  /** Formats {@code count}, which is always a power of ten, in at most four characters. */
   private static String rounded(int count) {
     return count >= 1_000_000 ? count / 1_000_000 + "M" : count / 1_000 + "k";
   }
 
-  /** Returns what is in use after all garbage was collected. */
+  /** Returns the heap usage after a full garbage collection. */
   private static long usedBytes() {
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  /** Returns the processor time that this JVM has taken until now. */
+  /** Returns the CPU time that this JVM has used so far. */
   static long cpuNanos() {
     return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
   }
@@ -189,8 +192,8 @@ final class CheckBenchmark extends LabCommand {
   }
 
   /**
-   * Measures how long it takes for recorded histories, first and once the JVM is warm. Every round
-   * checks all of them; reading is not counted, explaining violations is.
+   * Measures the time to check the given files, both cold and with a warm JVM. Every round checks
+   * all of them. Explaining violations is included, but reading is not.
    */
   private void recorded() throws IOException {
     List<History> histories = new ArrayList<>();
@@ -233,7 +236,10 @@ final class CheckBenchmark extends LabCommand {
     return checker(Models.suggestedFor(history)).check(history, Budget.standard()).elapsedNanos();
   }
 
-  /** Returns the median of the last half of the rounds, by when what matters is compiled. */
+  /**
+   * Returns the median of the second half of the rounds, by which time the hot code is
+   * JIT-compiled.
+   */
   private static long warm(long[] nanos) {
     long[] late = Arrays.copyOfRange(nanos, nanos.length / 2, nanos.length);
     Arrays.sort(late);

@@ -37,8 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Switches on the known bugs of the bundled server, one at a time, and counts in how many runs each
- * is caught.
+ * Injects the known bugs of the bundled server one at a time, and counts the runs that detect each.
  */
 @Command(
     name = "detection",
@@ -51,10 +50,13 @@ final class DetectionCampaign extends Evidence {
 
   private static final List<String> COLUMNS = List.of("deviation", "caught", "detected after");
 
-  /** A bug counts as caught if it is caught in this share of its runs. */
+  /** The fraction of runs that must detect a bug for it to count as caught. */
   private static final double CAUGHT_SHARE = 0.8;
 
-  /** A node has to vote, die, start again and vote once more, all before the election is over. */
+  /**
+   * A bug that only simulation can trigger: a node must vote, crash, restart and vote again within
+   * one election.
+   */
   private static final String SIMULATED_ONLY = "forget-vote";
 
   @Parameters(arity = "0..*", paramLabel = "DEVIATION", description = "test only these deviations")
@@ -88,7 +90,10 @@ final class DetectionCampaign extends Evidence {
       description = "file in which to record how often simulated runs found each bug")
   @Nullable Path rates;
 
-  /** Prints a table in Markdown; VALID if every bug was caught often enough. */
+  /**
+   * Prints a Markdown table, and returns the exit status for VALID if every bug was caught often
+   * enough.
+   */
   @Override
   public Integer call() throws IOException, EnvironmentException {
     require(
@@ -129,12 +134,12 @@ final class DetectionCampaign extends Evidence {
     return (found == trials.size() ? ExitCode.VALID : ExitCode.INVALID).status();
   }
 
-  /** Returns the known bugs of the bundled server. */
+  /** Returns the names of the bundled server's injectable bugs. */
   private static List<String> bugs() {
     return new RaftSystem().deviations().stream().map(SystemUnderTest.KnownBug::name).toList();
   }
 
-  /** Returns the bugs to look for, each with the scenario that is to show it. */
+  /** Returns the bugs to test, each with the scenario file that should expose it. */
   private SequencedMap<String, Path> trials() throws IOException {
     SequencedMap<String, Path> all = new TreeMap<>();
     if (scenarios == null) {
@@ -164,7 +169,10 @@ final class DetectionCampaign extends Evidence {
     return caught;
   }
 
-  /** From the beginning of the main phase to the last of the events that prove the violation. */
+  /**
+   * Returns the time from the start of the main phase to the last event in the evidence of the
+   * earliest violation.
+   */
   private static OptionalLong nanosToDetection(FinishedRun run) {
     History history = run.history();
     int start = 0;

@@ -20,9 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures reading histories of transactions from a file and checking strict serializability, in
- * CPU time of the whole process, compiling and collecting garbage included. The baseline beside it
- * is reading the lines of the file and nothing more.
+ * Benchmarks reading a transactional history from a file and checking it for strict
+ * serializability. It measures the CPU time of the whole process, including JIT compilation and
+ * garbage collection. The baseline is the time to merely read the file's lines.
  */
 @Command(
     name = "elle",
@@ -49,7 +49,7 @@ final class ElleBenchmark extends LabCommand {
   @Option(names = "--transactions", description = "number of transactions. Default: 100000")
   int transactions = 100_000;
 
-  /** Prints a line for each of three rounds; the first warms up. */
+  /** Prints the results of three rounds, the first of which is a warm-up. */
   @Override
   public Integer call() throws IOException {
     Settings settings =

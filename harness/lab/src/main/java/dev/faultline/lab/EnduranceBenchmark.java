@@ -28,9 +28,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Shows what the nodes of the bundled server use while clients come and go for hours: memory,
- * descriptors, files and their size. Once the first snapshots are written, all of it has to stay as
- * it is.
+ * A soak test that tracks the resource usage of the bundled server's nodes while clients connect
+ * and disconnect for hours: memory, file descriptors, and the number and size of files. All should
+ * stay flat once the first snapshots have been written.
  */
 @Command(
     name = "endurance",
@@ -44,7 +44,7 @@ final class EnduranceBenchmark extends LabCommand {
   private static final int NODES = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Leaves most of a core to others. */
+  /** The pause between clients, which leaves most of a core free for other work. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private static final int KEYS = 1_000;
@@ -70,7 +70,7 @@ final class EnduranceBenchmark extends LabCommand {
             GivenOptions.NONE
                 .with(ClusterSettings.SYSTEM, "raft")
                 .with(ClusterSettings.NODES, Integer.toString(NODES))
-                // Old revisions would fill any memory.
+                // Without compaction, old revisions would use unbounded memory.
                 .with(ClusterSettings.ARGUMENTS, "--auto-compaction-retention 1m")
                 .with(ClusterSettings.LINKS, "direct")
                 .with(FaultSettings.FAULTS, "none"));
@@ -111,10 +111,10 @@ final class EnduranceBenchmark extends LabCommand {
   }
 
   /**
-   * Has a new client write, read, watch, and make itself known under a lease. Every other one
-   * leaves that to expire.
+   * Opens a new client that writes, reads, watches, and registers a key under a lease. Every second
+   * client lets its lease expire instead of releasing it.
    *
-   * @return how many of its operations succeeded
+   * @return the number of operations that succeeded
    */
   private static int visit(ClientFactory clients, String node, int number) {
     Client client = clients.open(node).toCompletableFuture().join();
@@ -151,7 +151,10 @@ final class EnduranceBenchmark extends LabCommand {
     return outcome instanceof Outcome.Ok ? 1 : 0;
   }
 
-  /** A node is the child of this process whose command names its data. */
+  /**
+   * Returns the maximum resource usage over all nodes. A node is identified as the child process
+   * whose command line contains its data directory.
+   */
   private static Use use(StandingCluster cluster) throws IOException {
     Use most = new Use(0, 0, 0, 0, 0);
     for (ProcessHandle child : ProcessHandle.current().children().toList()) {
@@ -166,7 +169,7 @@ final class EnduranceBenchmark extends LabCommand {
     return most;
   }
 
-  /** What a node uses, or the most that any of several does. */
+  /** The resource usage of one node, or the maximum over several. */
   private record Use(
       long heapBytes, long memoryBytes, long descriptors, long files, long dataBytes) {
 
@@ -189,7 +192,10 @@ final class EnduranceBenchmark extends LabCommand {
       return Path.of("/proc", Long.toString(node.pid()));
     }
 
-    /** Has a node drop what it does not need, and counts the rest. */
+    /**
+     * Returns the node's live heap size from a {@code jcmd} class histogram, which forces a full
+     * garbage collection.
+     */
     private static long heapBytes(ProcessHandle node) throws IOException {
       Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
       Process histogram =

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Evidence from many runs, which are made as a campaign. */
+/** Base class of the {@code evidence} commands that execute many runs as a campaign. */
 abstract class Evidence extends LabCommand {
 
   @Option(names = "--seed", description = "seed of the campaign. Default: 1")
@@ -23,7 +23,10 @@ abstract class Evidence extends LabCommand {
       description = "output directory. Default: results/campaigns")
   Path out = Path.of("results", "campaigns");
 
-  /** Returns the exit code of {@code faultline campaign} with {@code options}. */
+  /**
+   * Runs {@code faultline campaign} on {@code file} with {@code runs} seeds and the given {@code
+   * options}, and returns its exit code.
+   */
   final int campaign(Path file, int runs, String... options) {
     List<String> words = new ArrayList<>(List.of("campaign", file.toString()));
     words.addAll(List.of("--seeds=" + runs, "--seed=" + seed, "--at-once=" + atOnce));
@@ -32,7 +35,7 @@ abstract class Evidence extends LabCommand {
     return spec.root().commandLine().execute(words.toArray(String[]::new));
   }
 
-  /** Returns a scenario of the checkout. */
+  /** Returns the path of a file in the checkout's {@code harness/scenarios} directory. */
   static Path scenario(String file) {
     return Path.of(System.getProperty("faultline.home", "."), "harness", "scenarios", file);
   }

@@ -6,7 +6,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code faultline evidence}: long campaigns that show what the harness is worth. */
+/**
+ * {@code faultline evidence}: long campaigns that measure Faultline's false-positive and detection
+ * rates.
+ */
 @Command(
     name = "evidence",
     description =

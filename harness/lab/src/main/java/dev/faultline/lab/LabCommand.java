@@ -6,7 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that only a checkout has; it prints what it finds as soon as that is known. */
+/**
+ * Base class of the commands that exist only in a source checkout. They print results as they
+ * become available.
+ */
 abstract class LabCommand implements Callable<Integer> {
 
   @Spec CommandSpec spec;
@@ -15,7 +18,7 @@ abstract class LabCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  /** Refuses the options unless they can be carried out. */
+  /** Reports a usage error with the message {@code what} unless {@code holds} is true. */
   final void require(boolean holds, String what) {
     if (!holds) {
       throw new ParameterException(spec.commandLine(), what);

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures what simulated runs of Linux programs cost: this JVM's processor time, and theirs. */
+/**
+ * Measures the CPU time of simulated runs of Linux programs, both in the JVM and in the programs.
+ */
 @Command(
     name = "linux",
     mixinStandardHelpOptions = true,
@@ -38,16 +40,19 @@ import picocli.CommandLine.Option;
     })
 public final class LinuxBenchmark extends LabCommand {
 
-  /** Linux counts processor time in hundredths of a second. */
+  /** The clock tick in which Linux reports CPU time, 1/100 s. */
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Where the kernel has that of children that have ended, after the name of a process. */
+  /**
+   * Index of {@code cutime}, the CPU time of exited children, in {@code /proc/self/stat}, counted
+   * from the field after the command name.
+   */
   private static final int CHILDREN_TIME = 13;
 
   private static final String ALL_FAULTS =
       Arrays.stream(WorldFault.values()).map(WorldFault::word).collect(Collectors.joining(","));
 
-  /** What clients do, and for how long. */
+  /** A client load: its label, its rate of operations and its duration. */
   private record Load(String words, String rate, String duration) {}
 
   private static final List<Load> LOADS =
@@ -73,7 +78,9 @@ public final class LinuxBenchmark extends LabCommand {
       description = "shell command whose CPU time is shown after each line, as a baseline")
   String beside = "";
 
-  /** Measures in a JVM that can simulate them; returns its exit code. */
+  /**
+   * Runs the benchmark in a child JVM that can simulate Linux programs, and returns its exit code.
+   */
   @Override
   public Integer call() throws EnvironmentException, IOException {
     List<String> words =
@@ -89,7 +96,7 @@ public final class LinuxBenchmark extends LabCommand {
         .exitValue();
   }
 
-  /** The other JVM begins here. */
+  /** The entry point of the child JVM. */
   public static void main(String[] words) throws IOException, EnvironmentException {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
       log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // As in a hunt.
@@ -122,7 +129,7 @@ public final class LinuxBenchmark extends LabCommand {
         System.out.println(words[3].isEmpty() ? "" : "   beside: " + besideSeconds(words[3]));
       }
     }
-    System.exit(0); // A system's client may have left threads behind.
+    System.exit(0); // A system's client may have left threads running.
   }
 
   private static String besideSeconds(String command) throws IOException {
@@ -136,7 +143,7 @@ public final class LinuxBenchmark extends LabCommand {
     return "%.2f s".formatted((programsNanos() - before) / 1e9);
   }
 
-  /** Returns the processor time of all children of this JVM that have ended. */
+  /** Returns the total CPU time of this JVM's child processes that have exited. */
   private static long programsNanos() throws IOException {
     String state = Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
     String[] fields = state.substring(state.lastIndexOf(')') + 2).split(" ", -1);

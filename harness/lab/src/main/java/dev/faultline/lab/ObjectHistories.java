@@ -28,20 +28,23 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories of a {@link SimulatedObject}: linearizable by construction, or with one wrong answer.
+ * Generates histories of a {@link SimulatedObject} that are linearizable by construction, or
+ * contain exactly one wrong response.
  *
- * <p>Every process invokes, takes effect at a random moment and completes at a later one, without a
- * pause. An operation whose answer is lost takes effect at some later moment or never, and its
- * process goes on under another number. The same settings and seed make the same history.
+ * <p>Each process repeatedly invokes an operation, which takes effect at a random time and
+ * completes at a later one. An operation whose response is lost takes effect later or never, and
+ * its client continues under a new process number. The same settings and seed produce the same
+ * history.
  */
 final class ObjectHistories {
 
   /**
-   * What is made.
+   * The parameters of a generated history.
    *
-   * @param object makes the object, as it is at first
-   * @param infos the share of operations whose answer is lost, from 0 to 1
-   * @param wrongAt from where on, from 0 to 1, an answer is wrong; none if negative
+   * @param object creates the object in its initial state
+   * @param infos the fraction of operations whose response is lost, from 0 to 1
+   * @param wrongAt the position in the history, from 0 to 1, after which one response is made
+   *     wrong; negative for none
    */
   record Settings(
       Supplier<SimulatedObject> object,
@@ -56,13 +59,13 @@ final class ObjectHistories {
       new OperationError("precondition", "another value was there", true);
   private static final int MEAN_NANOS = 50_000;
 
-  /** An operation under way. */
+  /** An operation in flight. */
   private static final class Pending {
     final Event invoked;
     final Request request;
     boolean hasTakenEffect;
 
-    /** Null if it was refused. */
+    /** The response, or null if the operation failed. */
     @Nullable Json answer;
 
     Pending(Event invoked, Request request) {
@@ -76,7 +79,7 @@ final class ObjectHistories {
     }
   }
 
-  /** A client, which is one process until the answer to an operation of it is lost. */
+  /** A client. It gets a new process number whenever one of its responses is lost. */
   private static final class Client {
     int process;
     long dueNanos;
@@ -107,10 +110,11 @@ final class ObjectHistories {
   }
 
   /**
-   * Writes a history, however long, to {@code file}, gzipped if its name ends with {@code .gz}.
+   * Streams a generated history of any length to {@code file}, gzipped if its name ends with {@code
+   * .gz}.
    *
-   * @return how many events it has
-   * @throws IOException if it cannot be written
+   * @return the number of events
+   * @throws IOException if the file cannot be written
    */
   static int write(Settings settings, Path file) throws IOException {
     int[] count = {0};
@@ -149,7 +153,7 @@ final class ObjectHistories {
       } else if (invoked < settings.operations()) {
         client.pending = begin(client);
       } else {
-        continue; // It has nothing more to do.
+        continue; // This client is finished.
       }
       client.dueNanos += 1 + random.nextInt(2 * MEAN_NANOS);
       clients.add(client);

@@ -12,13 +12,14 @@ import java.util.SequencedMap;
 import javax.tools.ToolProvider;
 
 /**
- * A bug that another server had, as a change to a source of the bundled one.
+ * A bug from another Raft implementation, expressed as a text replacement in a source file of the
+ * bundled server.
  *
- * @param what what the server does wrong
- * @param known where it was told of
- * @param file the source
- * @param text what has to occur there exactly once
- * @param becomes what takes its place
+ * @param what a description of the faulty behavior
+ * @param known the URL of the original bug report
+ * @param file the source file to modify
+ * @param text the text to replace, which must occur exactly once
+ * @param becomes the replacement
  */
 record PlantedBug(String what, String known, Path file, String text, String becomes) {
 
@@ -29,7 +30,7 @@ record PlantedBug(String what, String known, Path file, String text, String beco
     return Path.of(System.getProperty("faultline.home", "."));
   }
 
-  /** Returns all bugs by their names, in the order of the file. */
+  /** Returns all bugs in {@code planted.yaml} by name, in file order. */
   static SequencedMap<String, PlantedBug> all() throws IOException {
     Path checkout = checkout();
     SequencedMap<String, PlantedBug> bugs = new LinkedHashMap<>();
@@ -54,9 +55,9 @@ record PlantedBug(String what, String known, Path file, String text, String beco
   }
 
   /**
-   * Returns the source with the bug in it.
+   * Returns the source file's content with the bug applied.
    *
-   * @throws UserError if the text is not there, or more than once
+   * @throws UserError if the text to replace does not occur exactly once
    */
   String source(String name) throws IOException {
     String sound = Files.readString(file);
@@ -70,7 +71,7 @@ record PlantedBug(String what, String known, Path file, String text, String beco
     return sound.substring(0, place) + becomes + sound.substring(place + text.length());
   }
 
-  /** Compiles the source with the bug against the classes of this JVM. */
+  /** Compiles the modified source into {@code classes}, against this JVM's class path. */
   void compile(String name, Path classes) throws IOException {
     Path source = classes.resolve("source").resolve(file.getFileName());
     Files.createDirectories(source.getParent());

@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tests hunts as mutation testing does tests: each bug is compiled into the server, and hunted. */
+/**
+ * Mutation testing for hunts: compiles each planted bug into the bundled server, and runs a hunt (a
+ * series of randomized simulated runs) to see whether it finds the bug.
+ */
 @Command(
     name = "planted",
     mixinStandardHelpOptions = true,
@@ -34,7 +37,7 @@ final class PlantedCampaign extends LabCommand {
   private static final List<String> COLUMNS =
       List.of("bug", "found", "runs", "processor time", "finding");
 
-  /** How often it is looked at how much processor time a hunt has taken. */
+  /** How often a hunt's CPU time is polled. */
   private static final long LOOK_MILLIS = 100;
 
   @Parameters(arity = "0..*", paramLabel = "BUG", description = "test only these bugs")
@@ -61,7 +64,7 @@ final class PlantedCampaign extends LabCommand {
       description = "output directory for classes and findings. Default: results/planted")
   Path out = Path.of("results", "planted");
 
-  /** Prints a table in Markdown; VALID if every bug was found. */
+  /** Prints a Markdown table, and returns the exit status for VALID if every bug was found. */
   @Override
   public Integer call() throws IOException, InterruptedException {
     SequencedMap<String, PlantedBug> bugs = PlantedBug.all();
@@ -101,7 +104,10 @@ final class PlantedCampaign extends LabCommand {
     return (found == bugs.size() ? ExitCode.VALID : ExitCode.INVALID).status();
   }
 
-  /** Hunts with {@code classes} before all others; returns how much processor time that took. */
+  /**
+   * Runs a hunt with {@code classes} first on the class path, and returns the CPU time that it
+   * used.
+   */
   private Duration hunt(Path own, Path classes) throws IOException, InterruptedException {
     Process hunt =
         start(
@@ -116,14 +122,17 @@ final class PlantedCampaign extends LabCommand {
     while (!hunt.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
       taken = hunt.info().totalCpuDuration().orElse(taken);
       if (taken.toSeconds() >= seconds) {
-        hunt.destroy(); // It keeps what it has come to.
+        hunt.destroy(); // On SIGTERM it saves its results so far.
         hunt.waitFor();
       }
     }
     return taken;
   }
 
-  /** Starts a command as users do; its runs and a file with what it prints go to {@code own}. */
+  /**
+   * Starts a Faultline command through the launcher script. Its runs and a file with its output go
+   * to the directory {@code own}.
+   */
   private static Process start(Path own, Path classes, String... words) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(PlantedBug.checkout().resolve("faultline").toString());

@@ -30,9 +30,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the bundled server beside etcd, each as a cluster of processes on this machine that
- * shares its cores with the clients. The two take turns, so that other work of the machine slows
- * both.
+ * Benchmarks the bundled server against etcd. Each runs as a cluster of local processes that shares
+ * the machine's cores with the clients. The two are measured alternately, so that background load
+ * affects both.
  */
 @Command(
     name = "server",
@@ -50,12 +50,12 @@ final class ServerBenchmark extends LabCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * What was measured in one stretch of time.
+   * The measurements of one interval.
    *
-   * @param p50Millis how long half of them took at most
-   * @param p99Millis how long 99 of 100 took at most
-   * @param nodesMicros the processor time of all nodes for one operation
-   * @param clientsMicros the processor time of the clients for one operation
+   * @param p50Millis the median latency
+   * @param p99Millis the 99th percentile latency
+   * @param nodesMicros the CPU time of all nodes per operation
+   * @param clientsMicros the CPU time of the clients per operation
    */
   record Rate(
       double perSecond,
@@ -117,7 +117,7 @@ final class ServerBenchmark extends LabCommand {
     Path runs = Files.createTempDirectory("faultline-bench");
     try {
       for (ServerLoad load : ServerLoad.ALL) {
-        live(withoutEtcd ? OURS : ETCD, load, runs); // Warms up the clients, which all share.
+        live(withoutEtcd ? OURS : ETCD, load, runs); // Warms up the shared client code.
       }
       for (ServerLoad load : wanted) {
         List<Pair> cold = new ArrayList<>();
@@ -139,7 +139,10 @@ final class ServerBenchmark extends LabCommand {
     return 0;
   }
 
-  /** Measures a cluster's life under one load, through the clients of a run, without faults. */
+  /**
+   * Starts a cluster without faults and measures it under one load, cold and then warm, using the
+   * same clients as a run.
+   */
   private Life live(String system, ServerLoad load, Path runs)
       throws IOException, EnvironmentException, InterruptedException {
     Scenario scenario =
@@ -164,10 +167,12 @@ final class ServerBenchmark extends LabCommand {
     }
   }
 
-  /** The load on a cluster: each client sends an operation as soon as its last was answered. */
+  /**
+   * A closed-loop load: each client sends its next operation as soon as the previous one completes.
+   */
   record ServerLoad(boolean writes, int clients) {
 
-    /** The loads that are measured: the latency of a request, and what many share. */
+    /** The measured loads: one client for latency, and many for throughput. */
     static final List<ServerLoad> ALL =
         List.of(
             new ServerLoad(true, 1),
@@ -216,7 +221,7 @@ final class ServerBenchmark extends LabCommand {
       }
     }
 
-    /** Sends the next operation of a loop. One that is alone goes from node to node. */
+    /** Sends the next operation of a client loop. A single client rotates through the nodes. */
     private void next(int client, CompletableFuture<Void> loop) {
       if (ended) {
         loop.complete(null);
@@ -254,7 +259,7 @@ final class ServerBenchmark extends LabCommand {
           clientsMicros / count);
     }
 
-    /** Returns the processor time that {@code processes} have taken until now. */
+    /** Returns the total CPU time that {@code processes} have used so far, in microseconds. */
     private static double micros(Stream<ProcessHandle> processes) {
       return processes
           .mapToDouble(
@@ -271,8 +276,8 @@ final class ServerBenchmark extends LabCommand {
   }
 
   /**
-   * Prints how a server did beside another, line by line: medians of several rounds, and the median
-   * of the ratios within a round, which does not depend on the machine as the rates do.
+   * Prints a comparison of two servers line by line: the medians over all rounds, and the median of
+   * the per-round throughput ratios, which depends less on the machine than the rates do.
    */
   record ServerTable(PrintWriter out) {
 
@@ -305,7 +310,7 @@ final class ServerBenchmark extends LabCommand {
           median(rates, Rate::nodesMicros));
     }
 
-    /** Returns the middle value; of an even number, the lower of the two in the middle. */
+    /** Returns the median; for an even count, the lower of the two middle values. */
     private static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
       double[] figures = rounds.stream().mapToDouble(figure).sorted().toArray();
       return figures[(figures.length - 1) / 2];

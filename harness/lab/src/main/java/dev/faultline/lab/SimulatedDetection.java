@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Hunts for each known bug in simulated clusters, several times, and counts how many runs it takes.
+ * Runs several simulated hunts for each injectable bug, and reports how many runs they need to find
+ * it.
  *
- * @param most after how many runs a hunt is given up
+ * @param most the number of runs after which a hunt gives up
  */
 public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
 
@@ -39,14 +40,14 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
           "found by a run (95 % interval)",
           "checker");
 
-  /** A hunt that has found its bug: by which run, and how long that took. */
+  /** A successful hunt: the run that found the bug, and the time until then. */
   private record Found(HuntedRun run, double seconds) {}
 
   /**
-   * Hunts and prints a table in Markdown, a row for each bug.
+   * Runs the hunts and prints a Markdown table with one row per bug.
    *
-   * @param rates the file to keep {@link DetectionRates} in, if any
-   * @return VALID if every hunt found its bug, else INVALID
+   * @param rates the file in which to store the {@link DetectionRates}, if any
+   * @return VALID if every hunt found its bug, otherwise INVALID
    */
   public ExitCode run(PrintWriter to, List<String> bugs, Optional<Path> rates)
       throws IOException, EnvironmentException {
@@ -111,19 +112,19 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
     return String.format(Locale.ROOT, "%.0f", Math.ceil(number));
   }
 
-  /** Returns the value that {@code share} of all hunts stay within; none if too few found it. */
+  /**
+   * Returns the {@code share} quantile over all hunts, given the values of the successful ones.
+   * Returns empty if too few succeeded.
+   */
   private Optional<Double> quantile(List<Double> found, double share) {
     int rank = (int) Math.ceil(share * hunts);
     return found.stream().sorted().skip(rank - 1L).findFirst();
   }
 
-  /**
-   * The share of trials that succeed, with the interval that holds the true one in 95 of 100 cases
-   * (Wilson 1927).
-   */
+  /** A success rate with its 95% Wilson score confidence interval (Wilson 1927). */
   record WilsonInterval(double share, double least, double most) {
 
-    /** The quantile of the normal distribution that 95 % lie within, on both sides. */
+    /** The z-score for a two-sided 95% confidence interval. */
     private static final double Z = 1.959964;
 
     static WilsonInterval of(long successes, long trials) {
@@ -139,7 +140,7 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
           share, successes == 0 ? 0 : centre - half, successes == trials ? 1 : centre + half);
     }
 
-    /** Returns it in per cent, such as {@code 12 % (5 to 26 %)}. */
+    /** Formats the interval as percentages, such as {@code 12 % (5 to 26 %)}. */
     @Override
     public String toString() {
       return percent(share) + " % (" + percent(least) + " to " + percent(most) + " %)";

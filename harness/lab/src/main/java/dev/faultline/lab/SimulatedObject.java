@@ -13,50 +13,61 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An object that clients use one at a time. */
+/**
+ * A sequential in-memory object that generates random operations and executes them one at a time,
+ * for building synthetic histories.
+ */
 interface SimulatedObject {
 
   /**
-   * What a client asks.
+   * An operation that a client invokes.
    *
-   * @param effect does it, when it takes effect; the answer is null if it is refused
+   * @param effect applies the operation at its linearization point, and returns the response, or
+   *     null if the operation fails
    */
   record Request(String f, @Nullable String key, Json argument, Supplier<@Nullable Json> effect) {}
 
   Request next(SplittableRandom random);
 
-  /** Returns an answer that is wrong, given the true one; the true one if none is certain to be. */
+  /**
+   * Returns a response that is certain to be a violation, given the correct {@code answer}. Returns
+   * {@code answer} itself if there is none.
+   */
   default Json wrong(Request request, Json answer) {
     return answer;
   }
 
   /**
-   * Tells whether a wrong answer is still wrong if it is unknown whether {@code request} happened.
+   * Returns whether {@code request} may be given an unknown outcome without making a wrong response
+   * legal.
    */
   default boolean mayBeLost(Request request) {
     return true;
   }
 
-  /** Registers that are read, written and compared. */
+  /** Registers with read, write and compare-and-set operations. */
   final class Registers implements SimulatedObject {
 
-    /** What is written once, to the first register. */
+    /** A value that is written exactly once, to the first register. */
     private static final Json ONCE = Json.of(Long.MAX_VALUE >> 8);
 
-    /** After how many operations no process can have seen what was overwritten. */
+    /**
+     * The number of writes after which an overwritten value is certain to be stale for every
+     * process.
+     */
     private static final int OLD = 500;
 
     private final @Nullable String[] keys;
     private final int values;
-    private final Map<@Nullable String, Json> state = new HashMap<>(); // Only ever asked for one.
+    private final Map<@Nullable String, Json> state = new HashMap<>(); // Never iterated.
     private long nextValue;
     private boolean isWritten;
     private int sinceOverwritten;
 
     /**
-     * Makes them.
+     * Creates {@code count} registers.
      *
-     * @param values how many different values are written, or 0 if no two writes are alike
+     * @param values the number of distinct values to write, or 0 to make every write unique
      */
     Registers(int count, int values) {
       this.keys = new @Nullable String[count];
@@ -79,7 +90,7 @@ interface SimulatedObject {
           yield new Request("write", key, value, () -> write(key, value, value));
         }
         default -> {
-          // Which it has some chance to find.
+          // Choose an expected value that has a chance of matching.
           Json expected = values == 0 ? state.getOrDefault(key, Json.of(0)) : value(random);
           Json value = value(random);
           Json both = Json.array(expected, value);
@@ -103,7 +114,9 @@ interface SimulatedObject {
       return answer;
     }
 
-    /** A read of the first register returns what was overwritten long ago. */
+    /**
+     * Makes a read of the first register stale: it returns a value that was overwritten long ago.
+     */
     @Override
     public Json wrong(Request request, Json answer) {
       boolean isOfFirst = request.f().equals("read") && Objects.equals(keys[0], request.key());
@@ -116,7 +129,7 @@ interface SimulatedObject {
     }
   }
 
-  /** A queue. Values are never put in twice. */
+  /** A FIFO queue in which every enqueued value is unique. */
   final class Queue implements SimulatedObject {
     private static final int OLD = 64;
 
@@ -149,14 +162,14 @@ interface SimulatedObject {
       return value;
     }
 
-    /** A value that was taken long ago is taken once more. */
+    /** Makes a dequeue return a duplicate of a value that was dequeued long ago. */
     @Override
     public Json wrong(Request request, Json answer) {
       return request.f().equals("dequeue") && taken.size() > OLD ? taken.getFirst() : answer;
     }
   }
 
-  /** A set that only grows, and is read whole now and then. */
+  /** A grow-only set that is occasionally read in full. */
   final class GrowingSet implements SimulatedObject {
     private static final int READ_EVERY = 5_000;
 
@@ -183,7 +196,7 @@ interface SimulatedObject {
           });
     }
 
-    /** The first element is lost. */
+    /** Omits the first element from a read of the whole set. */
     @Override
     public Json wrong(Request request, Json answer) {
       return answer instanceof Json.Array(List<Json> seen) && !seen.isEmpty()

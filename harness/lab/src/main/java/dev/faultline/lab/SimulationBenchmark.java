@@ -16,9 +16,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures how much faster than its own time a simulated run passes, with everything that a run of
- * a hunt has: clients, faults and checkers. It counts the processor time of this process, so that
- * other work on the machine does not count.
+ * Measures how much faster than real time a simulated run executes, including clients, faults and
+ * checkers as in a hunt. It uses this process's CPU time, so that other load on the machine does
+ * not affect the result.
  */
 @Command(
     name = "simulation",
@@ -29,15 +29,21 @@ import picocli.CommandLine.Option;
     })
 final class SimulationBenchmark extends LabCommand {
 
-  /** A simulation calls so much code that the compiler is busy for most of a minute. */
+  /**
+   * The warm-up time as a multiple of the measurement time. A simulation executes so much code that
+   * JIT compilation takes most of a minute.
+   */
   private static final int WARM_UP = 4;
 
   private static final String NODES = "5";
 
-  /** Some two thousand operations in half a minute, with what faults prevent. */
+  /** Operations per second: about two thousand in 30 s, allowing for those that faults prevent. */
   private static final String RATE = "80";
 
-  /** The lengths that tell whether an event costs the same in a long run as in a short one. */
+  /**
+   * Run lengths in seconds, which show whether the cost per event is the same in long and short
+   * runs.
+   */
   private static final List<Integer> LENGTHS = List.of(10, 30, 120, 600);
 
   @Option(
@@ -52,12 +58,15 @@ final class SimulationBenchmark extends LabCommand {
       description = "measure only runs of this length")
   List<Integer> lengths = LENGTHS;
 
-  /** What simulated runs with the seeds from 1 on have taken together, and how the last ended. */
+  /**
+   * The total cost of simulated runs with consecutive seeds from 1, and the verdict of the last
+   * run.
+   */
   record Cost(
       long runs, long operations, long events, long virtualNanos, long cpuNanos, Verdict latest) {
     static final Cost NONE = new Cost(0, 0, 0, 0, 0, Verdict.valid());
 
-    /** Makes one more run. */
+    /** Executes one more run, and returns the updated totals. */
     Cost plus(GivenOptions options) throws IOException, EnvironmentException {
       long start = CheckBenchmark.cpuNanos();
       Scenario scenario =
@@ -79,9 +88,9 @@ final class SimulationBenchmark extends LabCommand {
   }
 
   /**
-   * Prints a line for each length of a run.
+   * Prints a line for each run length.
    *
-   * @throws IllegalStateException if a run finds something
+   * @throws IllegalStateException if a run finds a violation
    */
   @Override
   public Integer call() throws IOException, EnvironmentException {
@@ -92,7 +101,7 @@ final class SimulationBenchmark extends LabCommand {
     out().printf("%s nodes, %s operations a second, default faults, one thread%n", NODES, RATE);
     out().println("length   runs  operations     events  ns/event  times real time");
     for (int length : lengths) {
-      measure(length, seconds / 2.0); // A longer run also does what no shorter one does.
+      measure(length, seconds / 2.0); // Warms up code that only longer runs reach.
       Cost cost = measure(length, seconds);
       out()
           .printf(

@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs a system that is taken for sound under every kind of fault, again and again. Any verdict but
- * VALID is a bug, of the system or of the harness.
+ * Repeatedly runs a system that is believed to be correct under every kind of fault. Any verdict
+ * other than VALID indicates a bug in the system or in the harness.
  */
 @Command(
     name = "soundness",

@@ -9,18 +9,25 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database that transactions read and write, and that isolates them more or less. After Elle's
- * generators: keys drawn with halving probability out of ten, one to four steps, half of them
- * writes, and one transaction in fifty fails.
+ * An in-memory database with a selectable isolation level, for generating transactional histories.
+ * The workload follows Elle's generators: ten active keys, each half as likely as the previous one;
+ * one to four micro-operations per transaction, half of them writes; and one transaction in fifty
+ * fails.
  */
 final class Transactions implements SimulatedObject {
 
   enum Isolation {
-    /** Each transaction happens at once. */
+    /** Each transaction executes atomically. */
     VALID,
-    /** Each works on the state at its invocation; the first to write a key wins. */
+    /**
+     * Snapshot isolation: each transaction reads the state at its invocation, and the first
+     * committer wins.
+     */
     SI,
-    /** Reads lag behind by a few versions: everything ends up in one component. */
+    /**
+     * Reads lag by a few versions, so the dependency graph forms one large strongly connected
+     * component.
+     */
     HUGE
   }
 
@@ -30,7 +37,7 @@ final class Transactions implements SimulatedObject {
   private static final int FAILS_ONE_IN = 50;
   private static final int WRITES_PER_KEY = 256;
 
-  /** A key, the values written to it in order, and how many were handed out. */
+  /** A key, its committed values in order, and the number of values assigned to writes so far. */
   private static final class Key {
     final Json name;
     final List<Json> values = new ArrayList<>();
@@ -42,10 +49,10 @@ final class Transactions implements SimulatedObject {
   }
 
   /**
-   * A part of a transaction.
+   * A micro-operation of a transaction.
    *
-   * @param written null for a read
-   * @param begun how many values the key had when the transaction was invoked
+   * @param written the value to write, or null for a read
+   * @param begun the number of versions that the key had when the transaction was invoked
    */
   private record Step(Key key, @Nullable Json written, int begun) {}
 
@@ -54,7 +61,7 @@ final class Transactions implements SimulatedObject {
   private final Key[] window = new Key[KEYS];
   private long nextKey;
 
-  /** Makes a database of lists or of registers, as {@code workload} has them. */
+  /** Creates a database of lists or of registers, depending on {@code workload}. */
   Transactions(Workload workload, Isolation isolation) {
     this.workload = workload;
     this.isolation = isolation;
@@ -99,7 +106,10 @@ final class Transactions implements SimulatedObject {
     return new Json.Array(answers);
   }
 
-  /** Returns what a step sees of its key, {@code before} it in its own transaction too. */
+  /**
+   * Returns the value that {@code step} reads, including the effects of the steps {@code before} it
+   * in the same transaction.
+   */
   private Json seen(Step step, List<Step> before, SplittableRandom random) {
     List<Json> values = step.key.values;
     int count =

@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures what a simulated run of unmodified Java servers costs, and what the JVM keeps of it: the
- * first runs load and compile the servers' classes, later ones find them there.
+ * Measures the CPU time of simulated runs of unmodified Java servers, and the heap and classes that
+ * the JVM retains. The first runs load and compile the servers' classes, and later runs reuse them.
  */
 @Command(
     name = "unmodified",
@@ -46,7 +46,10 @@ public final class UnmodifiedBenchmark extends LabCommand {
           "JIT compilers: FIRST (C1 only), or BOTH (C1 and C2) as in long hunts. Default: FIRST")
   Compilers compilers = Compilers.FIRST;
 
-  /** Measures in a JVM that can simulate them; returns its exit code. */
+  /**
+   * Runs the benchmark in a child JVM that can simulate unmodified servers, and returns its exit
+   * code.
+   */
   @Override
   public Integer call() throws EnvironmentException, IOException {
     List<String> command =
@@ -59,7 +62,7 @@ public final class UnmodifiedBenchmark extends LabCommand {
     return new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue();
   }
 
-  /** The other JVM begins here. */
+  /** The entry point of the child JVM. */
   public static void main(String[] words) throws IOException, EnvironmentException {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
       log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // As in a hunt.
@@ -92,6 +95,6 @@ public final class UnmodifiedBenchmark extends LabCommand {
           ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
       before = cost;
     }
-    System.exit(0); // A system's client may have left threads behind.
+    System.exit(0); // A system's client may have left threads running.
   }
 }

@@ -1,14 +1,15 @@
 /**
- * Measures Faultline itself: {@code ./faultline bench} and {@code ./faultline evidence}. Built and
- * tested with the rest, and not shipped.
+ * Measurements of Faultline itself: {@code ./faultline bench} and {@code ./faultline evidence}.
+ * This module is built and tested with the others, but is not part of releases.
  *
- * <p>Benchmarks check histories whose verdict is known, time simulated runs, and put the bundled
- * server beside etcd. They print ratios to a baseline, which depend little on the machine.
+ * <p>The benchmarks check histories with known verdicts, time simulated runs, and compare the
+ * bundled server with etcd. They print ratios to a baseline, which depend little on the machine.
  *
- * <p>Campaigns show what a verdict is worth: {@link dev.faultline.lab.SoundnessCampaign} runs a
- * sound system until a false alarm would have shown, {@link dev.faultline.lab.DetectionCampaign}
- * and {@link dev.faultline.lab.SimulatedDetection} switch on known bugs, one at a time. {@code
- * LabCommandsTest} holds the command line, {@code ObjectHistoriesTest} the verdicts.
+ * <p>The campaigns measure how reliable verdicts are. {@link dev.faultline.lab.SoundnessCampaign}
+ * runs a correct system many times to look for false positives. {@link
+ * dev.faultline.lab.DetectionCampaign} and {@link dev.faultline.lab.SimulatedDetection} inject
+ * known bugs one at a time to measure detection rates. {@code LabCommandsTest} tests the command
+ * line, and {@code ObjectHistoriesTest} the verdicts of generated histories.
  */
 @NullMarked
 package dev.faultline.lab;

@@ -10,25 +10,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The file {@code accepted.yaml}: the findings that a project lives with, by the names that
- * campaigns print, each with the reason. Immutable.
+ * The contents of {@code accepted.yaml}: the known findings that a project accepts, each with a
+ * reason. They are identified by the ids that campaigns print. Immutable.
  *
  * <pre>{@code
  * F-3f2a91c0: stale reads after a pause, until 4.2 is out
  * }</pre>
  *
- * @param file where it is, or would be
+ * @param file the file's location; it need not exist
  */
 public record AcceptedFindings(Path file, Map<String, String> reasons) {
 
   private static final String NAME = "accepted.yaml";
 
   /**
-   * Reads the file that belongs to a campaign: it lies beside the campaign's own, or in the working
-   * directory if the campaign came with Faultline. If there is none, nothing is accepted.
+   * Reads the accepted findings of a campaign from the campaign file's directory, or from the
+   * working directory for a built-in campaign. If the file does not exist, no findings are
+   * accepted.
    *
-   * @param campaign as {@link CampaignFile#read} takes it
-   * @throws UserError if it cannot be understood
+   * @param campaign a file or a built-in campaign, as for {@link CampaignFile#read}
+   * @throws UserError if the file is invalid
    * @throws IOException if it cannot be read
    */
   public static AcceptedFindings of(String campaign) throws IOException {

@@ -26,16 +26,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A campaign file, read and checked. Immutable.
+ * A parsed and validated campaign file. Immutable.
  *
- * <p>It is a scenario file, whose keys hold for all runs, with a {@code matrix}. There, each key of
- * a scenario takes a list of values that are tried one by one; a value that is a list itself stands
- * in brackets of its own. The matrix may be a list of such parts.
+ * <p>It is a scenario file, whose keys apply to all runs, with an additional {@code matrix}. In the
+ * matrix, each scenario key takes a list of values to try. A value that is itself a list needs its
+ * own brackets. The matrix may also be a list of such parts.
  *
  * <pre>{@code
  * name: nightly
- * time: 6h                  # what begins later is not begun
- * seeds: 3                  # so many fresh ones for each combination; or a list: [1, 2, 0x2a]
+ * time: 6h                  # no run starts after this time
+ * seeds: 3                  # random seeds per combination; or a list: [1, 2, 0x2a]
  * duration: 2m
  * matrix:
  *   - workload: [register, append]
@@ -45,19 +45,21 @@ import java.util.stream.Stream;
  *     seeds: 50
  * }</pre>
  *
- * @param time how long it may take, if that is limited
- * @param seed what seeds are drawn from, if that is said
+ * @param time the time limit, if any
+ * @param seed the seed from which the runs' seeds are derived, if specified
  */
 public record CampaignFile(
     String name, Optional<Duration> time, Optional<Seed> seed, List<Part> parts) {
 
   /**
-   * A part of a campaign's matrix: every combination of its choices, with each of its seeds.
+   * One part of a campaign's matrix. Every combination of its choices is run with each of its
+   * seeds.
    *
-   * @param where where the file says it
-   * @param name what its places are called first; empty if they need no more than their choices
-   * @param axes the keys with several values, each as its choices in the order of the file
-   * @param seeds that of each run of a combination; empty for one that is drawn
+   * @param where its position in the file
+   * @param name the prefix for the names of its combinations; empty to name them by their choices
+   *     alone
+   * @param axes the choices for each key that has a list of values, in file order
+   * @param seeds the seed for each run of a combination; empty for a generated seed
    */
   record Part(
       String where,
@@ -69,22 +71,22 @@ public record CampaignFile(
     /**
      * One value of a key.
      *
-     * @param word a word for it in names
+     * @param word the label for this value in the names of combinations
      */
     record Choice(ScenarioKey<?> key, String word, GivenOptions given) {}
   }
 
-  /** How many runs a place has at most. */
+  /** The maximum number of runs per combination. */
   public static final int MOST_SEEDS = 100_000;
 
-  /** The campaigns that come with Faultline, seen from its home. */
+  /** The directory of the built-in campaigns, relative to Faultline's home directory. */
   private static final String SHIPPED = "harness/scenarios/campaigns";
 
   /**
    * Reads a campaign.
    *
-   * @param named a file, or the name of a campaign that comes with Faultline
-   * @throws UserError if there is no such campaign, or it cannot be understood
+   * @param named a file, or the name of a built-in campaign
+   * @throws UserError if the campaign does not exist or is invalid
    * @throws IOException if it cannot be read
    */
   public static CampaignFile read(String named) throws IOException {
@@ -92,7 +94,9 @@ public record CampaignFile(
     return new CampaignFileReader(file).campaign(YamlNode.read(file));
   }
 
-  /** Returns this campaign with so many runs of each place, each with a fresh seed. */
+  /**
+   * Returns a copy of this campaign that runs each combination with {@code seeds} generated seeds.
+   */
   public CampaignFile withSeeds(int seeds) {
     List<Optional<Seed>> fresh = Collections.nCopies(seeds, Optional.empty());
     List<Part> others =
@@ -128,7 +132,7 @@ public record CampaignFile(
             named, "no such file or built-in campaign" + NearestName.choice(named, names));
   }
 
-  /** Reads campaign files, and says where one cannot be understood. */
+  /** Parses a campaign file, and reports errors with their position. */
   record CampaignFileReader(Path file) {
 
     private static final String NAME = Scenario.NAME.word();
@@ -191,7 +195,10 @@ public record CampaignFile(
       }
     }
 
-    /** Workloads in plugins can have keys that are not known here. */
+    /**
+     * Looks up a scenario key. Unknown keys are allowed if there are plugins, whose workloads may
+     * define them.
+     */
     private static ScenarioKey<?> key(Map.Entry<String, YamlNode.Entry> entry, boolean hasPlugins) {
       String word = entry.getKey();
       if (!hasPlugins && Scenario.key(word).isEmpty()) {
@@ -246,14 +253,14 @@ public record CampaignFile(
         GivenOptions given = given(key, value);
         String word = given.text(key).map(text -> word(text.replace(",", "+"))).orElse("none");
         if (word.matches("\\d.*")) {
-          word = key.storedWord() + "-" + word; // A bare 3 says nothing in a list.
+          word = key.storedWord() + "-" + word; // A bare number would be meaningless in a name.
         }
         choices.add(new Choice(key, word, given));
       }
       return List.copyOf(choices);
     }
 
-    /** A file is called after itself, whatever its directory. */
+    /** Converts a value to a label. A path is reduced to its file name. */
     private static String word(String text) {
       return text.replaceAll("^.*/|\\.ya?ml$", "")
           .replaceAll("[^\\p{L}\\p{M}\\p{N}_+-]+", "-")

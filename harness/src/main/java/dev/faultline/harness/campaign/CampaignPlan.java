@@ -30,12 +30,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Works out the cells of a campaign. Every place of the matrix comes once before any comes again,
- * so that a campaign whose time is up has been everywhere.
+ * Expands a campaign into cells, one per run. Every configuration of the matrix runs once before
+ * any is repeated, so that a campaign that runs out of time has still covered them all.
  */
 public final class CampaignPlan {
 
-  /** What tells systems apart, and not what they go through: they are given the same seeds. */
+  /**
+   * The keys that select the system rather than the test conditions. Configurations that differ
+   * only in these get the same seeds.
+   */
   private static final List<ScenarioKey<?>> OF_THE_SYSTEM =
       List.of(
           ClusterSettings.SYSTEM,
@@ -47,7 +50,9 @@ public final class CampaignPlan {
   private static final int MOST_CELLS = 100_000;
   private static final int LONGEST_PLACE = 80;
 
-  /** Shorter runs have no time for faults, and to get over them. */
+  /**
+   * The minimum duration of a shortened run. Shorter runs leave no time for faults and recovery.
+   */
   private static final Duration SHORTEST = Duration.ofSeconds(10);
 
   private final Map<ScenarioKey<?>, String> stronger;
@@ -63,18 +68,19 @@ public final class CampaignPlan {
   }
 
   /**
-   * What is to be run.
+   * The planned runs of a campaign.
    *
-   * @param leftOut the places whose system does not know the bug that is to be switched on
+   * @param leftOut the configurations that are skipped because their system lacks the requested
+   *     deviation (injected bug)
    */
   public record Planned(List<Cell> cells, List<String> leftOut) {}
 
   /**
-   * Returns the cells of {@code file}.
+   * Expands {@code file} into cells.
    *
-   * @param stronger options that hold for all runs, whatever the file says
-   * @param seed what fresh seeds are drawn from
-   * @throws UserError if one of them cannot be run
+   * @param stronger options that apply to all runs and override the file
+   * @param seed the seed from which the runs' seeds are derived
+   * @throws UserError if any configuration cannot be run
    */
   public static Planned of(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
     CampaignPlan plan = new CampaignPlan(stronger, seed);
@@ -82,7 +88,7 @@ public final class CampaignPlan {
       plan.add(part, file.name());
     }
     plan.settleNodes();
-    plan.cells.sort(Comparator.comparingInt(Cell::repetition)); // Else they stay as they are.
+    plan.cells.sort(Comparator.comparingInt(Cell::repetition)); // The sort is stable.
     if (plan.cells.isEmpty() && !plan.leftOut.isEmpty()) {
       throw new UserError(
           "--" + ClusterSettings.DEVIATION.word(),
@@ -185,7 +191,7 @@ public final class CampaignPlan {
                 system.deviations().stream().anyMatch(bug -> bug.name().equals(deviation.get())));
   }
 
-  /** A night is too long to find out at its end that a run was never possible. */
+  /** Validates a configuration up front, so that a mistake does not surface only after hours. */
   private void refuseWhatCannotBe(String place, Scenario scenario) {
     try {
       Preparation.of(scenario).close();
@@ -196,7 +202,7 @@ public final class CampaignPlan {
     }
   }
 
-  /** Returns what was said, in the scenario's own words; files are named from anywhere. */
+  /** Returns the explicitly given options in their stored spelling, with absolute paths. */
   private Map<String, String> options(GivenOptions given, Scenario scenario) {
     Map<String, String> options = new LinkedHashMap<>();
     for (ScenarioKey<?> key : scenario.allKeys()) {
@@ -248,7 +254,9 @@ public final class CampaignPlan {
         null);
   }
 
-  /** About what starting, healing, the last reads and the checkers add. */
+  /**
+   * Estimates the real time that a run takes, including startup, healing, final reads and checking.
+   */
   private static Duration expected(ClusterKind kind, Duration duration) {
     return switch (kind) {
       case PROCESS -> duration.plusSeconds(15);
@@ -258,8 +266,8 @@ public final class CampaignPlan {
   }
 
   /**
-   * Returns {@code cells} with shorter runs, so that they fit into {@code time} if they can. The
-   * shortest take ten seconds.
+   * Returns {@code cells} with their durations scaled down to fit into {@code time}, as far as
+   * possible. No run is shortened to less than ten seconds.
    */
   public static List<Cell> shortened(List<Cell> cells, Duration time) {
     long all = cells.stream().mapToLong(Cell::expectedNanos).sum();

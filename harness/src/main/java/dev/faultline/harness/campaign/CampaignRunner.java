@@ -38,9 +38,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
- * Makes the runs of a campaign, one after another or several at once, and keeps it after each.
- * {@link #execute} is called once and blocks; {@link #interrupt} may be called from any thread
- * meanwhile.
+ * Executes the runs of a campaign, sequentially or in parallel, and saves the campaign after each
+ * run. {@link #execute} is called once and blocks. Meanwhile {@link #interrupt} may be called from
+ * any thread.
  */
 public final class CampaignRunner {
 
@@ -53,20 +53,20 @@ public final class CampaignRunner {
   public interface Listener {
 
     /**
-     * Returns what shows the progress of the run that begins.
+     * Called when a run starts. Returns the listener that displays its progress.
      *
-     * @param number which of the campaign's runs it is, from 1
-     * @param of how many runs the campaign has here
+     * @param number the run's position, starting at 1
+     * @param of the number of runs in this shard of the campaign
      */
     default RunListener runBegins(int number, int of, Cell cell) {
       return RunListener.SILENT;
     }
 
     /**
-     * Tells how a run ended.
+     * Called when a run has finished.
      *
-     * @param soFar the campaign, with the outcome of this run
-     * @throws IOException if that cannot be shown
+     * @param soFar the campaign, including the outcome of this run
+     * @throws IOException if the outcome cannot be reported
      */
     void runEnded(Cell cell, Campaign soFar) throws IOException;
   }
@@ -74,8 +74,8 @@ public final class CampaignRunner {
   /**
    * Creates a runner.
    *
-   * @param campaign what is to be done; runs with an outcome are not made again
-   * @param atOnce how many runs are made side by side
+   * @param campaign the campaign to execute; runs that already have an outcome are skipped
+   * @param atOnce the number of runs to execute in parallel
    */
   public CampaignRunner(
       Campaign campaign, CampaignDirectory directory, Listener listener, int atOnce) {
@@ -86,11 +86,12 @@ public final class CampaignRunner {
   }
 
   /**
-   * Makes every run that is not made yet, as long as there is time.
+   * Executes all remaining runs that fit into the time limit.
    *
-   * @return the campaign as it is then; it has not ended if it was interrupted
-   * @throws IOException if it cannot be kept
-   * @throws UserError if another release wrote it, and this one does not understand a run
+   * @return the updated campaign, which has no end time if it was interrupted
+   * @throws IOException if the campaign cannot be saved
+   * @throws UserError if another version wrote the campaign and this one cannot parse one of its
+   *     runs
    */
   public Campaign execute() throws IOException, EnvironmentException {
     campaign = campaign.endedAt(null);
@@ -103,12 +104,12 @@ public final class CampaignRunner {
     return campaign;
   }
 
-  /** Ends the runs that are going on in order, and begins no other. */
+  /** Cleanly stops the runs in progress, and prevents further runs from starting. */
   public void interrupt() {
     series.interrupt();
   }
 
-  /** The runs that are made here. */
+  /** Supplies the runs of this shard. */
   private final class Cells implements RunSeries.Plan<Cell> {
 
     private final List<Cell> cells;
@@ -120,7 +121,10 @@ public final class CampaignRunner {
       cells.stream().filter(cell -> cell.outcome() != null).map(Cell::name).forEach(begun::add);
     }
 
-    /** Goes round: what seemed too long for the time that was left may fit after all. */
+    /**
+     * Returns the next run. The search wraps around, because a run that seemed too long for the
+     * remaining time may fit after all.
+     */
     @Override
     public Optional<Callable<Optional<Cell>>> next() {
       for (int tried = 0; tried < cells.size(); tried++) {
@@ -143,7 +147,10 @@ public final class CampaignRunner {
     }
   }
 
-  /** One run is made in any case; the others as long as they are likely to end in time. */
+  /**
+   * Returns whether {@code cell} is likely to finish within the time limit. The first run is always
+   * executed.
+   */
   private boolean isTimeFor(Cell cell) {
     Long budget = campaign.budgetNanos();
     if (budget == null) {
@@ -194,7 +201,7 @@ public final class CampaignRunner {
     } catch (UserError e) {
       throw e;
     } catch (RuntimeException e) {
-      // One defect must not cost the rest of the night.
+      // One internal error must not abort the rest of the campaign.
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace));
       code = ExitCode.INTERNAL_ERROR;
@@ -207,7 +214,7 @@ public final class CampaignRunner {
         : Optional.of(RunOutcome.notJudged(code, why, screen, started, nanos));
   }
 
-  /** Returns the scenario of {@code cell}; its name is the cell's. */
+  /** Returns the scenario of {@code cell}, named after the cell. */
   static Scenario scenario(Cell cell) {
     Map<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     for (Map.Entry<String, String> option : cell.options().entrySet()) {
@@ -219,8 +226,8 @@ public final class CampaignRunner {
   }
 
   /**
-   * Returns the command that repeats {@code cell}. None if it needs files that are not below the
-   * working directory: another machine does not have them at the same place.
+   * Returns the command that reproduces {@code cell}. Returns none if it needs a plan, or files
+   * outside the working directory, which another machine would not have at the same path.
    */
   static List<String> again(Cell cell) {
     Map<String, String> options = new LinkedHashMap<>(cell.options());

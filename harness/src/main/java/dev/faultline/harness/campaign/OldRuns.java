@@ -18,29 +18,30 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directories of runs that campaigns leave night after night. Later campaigns are compared with
- * {@code campaign.json}, which stays, so that old ones can go; but for those that show a finding.
+ * Deletes the old run directories that nightly campaigns accumulate. Later campaigns need only
+ * {@code campaign.json} for comparison, which is kept. Runs that demonstrate a finding are kept
+ * too.
  *
- * @param comparison the newest campaign, whose runs stay, and what its findings lead to, which
- *     stays as well
- * @param earlier the campaigns before it, the oldest first
+ * @param comparison the newest campaign; its runs, and the runs that its findings refer to, are
+ *     kept
+ * @param earlier the previous campaigns, oldest first
  */
 public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
 
   /**
-   * What became of them.
+   * The result of a cleanup.
    *
-   * @param runs how many runs were deleted
-   * @param leftBytes how much room all of the campaigns take now
+   * @param runs the number of runs deleted
+   * @param leftBytes the disk space that all campaigns still use
    */
   public record Deleted(int runs, long leftBytes) {}
 
   /**
-   * Deletes the runs that are beyond one of two limits, the oldest first.
+   * Deletes the runs that exceed either limit, oldest first.
    *
-   * @param nights how many campaigns keep all of their runs, the newest included
-   * @param mostBytes how much room all of them may take, with their pages
-   * @throws IOException if one cannot be deleted
+   * @param nights the number of campaigns that keep all their runs, including the newest
+   * @param mostBytes the maximum disk space for all campaigns, including their reports
+   * @throws IOException if a run cannot be deleted
    */
   public Deleted delete(int nights, long mostBytes) throws IOException {
     List<Path> needed =
@@ -57,7 +58,7 @@ public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
     for (int i = 0; i < earlier.size(); i++) {
       boolean tooOld = i <= earlier.size() - nights;
       Optional<Closeable> held = earlier.get(i).directory().hold();
-      if (held.isPresent()) { // Else it still goes on.
+      if (held.isPresent()) { // Otherwise the campaign is still running.
         try (Closeable unused = held.get()) {
           for (Path run : runs(earlier.get(i))) {
             if ((tooOld || bytes > mostBytes) && !needed.contains(run)) {
@@ -73,8 +74,8 @@ public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
   }
 
   /**
-   * Returns the directories of the campaign's runs that are there, the oldest first: also of those
-   * that were interrupted or killed, of which its record knows nothing.
+   * Returns the existing run directories of a campaign, oldest first. This includes interrupted or
+   * killed runs that the campaign did not record.
    */
   private static List<Path> runs(Kept old) throws IOException {
     Path all = inFull(old.directory().runs());

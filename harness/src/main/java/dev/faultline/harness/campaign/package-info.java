@@ -1,13 +1,14 @@
 /**
- * Campaigns: a matrix of scenarios, each with several seeds, within a given time.
+ * Campaigns: a matrix of scenarios, each run with several seeds, within a time limit.
  *
- * <p>{@link dev.faultline.harness.campaign.CampaignFile} is what a user writes, {@link
- * dev.faultline.harness.campaign.CampaignPlan} the cells that follow from it, and {@link
- * dev.faultline.harness.campaign.CampaignRunner} makes their runs one after another. What is kept
- * and shown of them is in {@code results}. {@link dev.faultline.harness.campaign.AcceptedFindings}
- * are those that do not fail a campaign.
+ * <p>{@link dev.faultline.harness.campaign.CampaignFile} is the user's definition, {@link
+ * dev.faultline.harness.campaign.CampaignPlan} expands it into cells, and {@link
+ * dev.faultline.harness.campaign.CampaignRunner} executes their runs in sequence. Storing and
+ * displaying the results is done in {@code results}. {@link
+ * dev.faultline.harness.campaign.AcceptedFindings} lists known findings that do not fail a
+ * campaign.
  *
- * <p>{@code CampaignCommandTest} holds it.
+ * <p>Tested by {@code CampaignCommandTest}.
  */
 @NullMarked
 package dev.faultline.harness.campaign;

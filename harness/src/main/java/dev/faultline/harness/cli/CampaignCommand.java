@@ -173,7 +173,7 @@ final class CampaignCommand extends FaultlineCommand {
     }
   }
 
-  /** Returns the words of this command, with which it goes on. */
+  /** Returns the command-line arguments that resume this campaign. */
   private List<String> toGoOn() {
     List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
     if (!resume) {
@@ -221,7 +221,10 @@ final class CampaignCommand extends FaultlineCommand {
         Map.of());
   }
 
-  /** Returns the last campaign that is like {@code planned}, if it has not ended. */
+  /**
+   * Returns the most recent campaign that matches {@code planned} and has the same shard, or empty
+   * if there is none or it has finished.
+   */
   private Optional<Kept> unfinished(Campaign planned) throws IOException {
     return CampaignDirectory.before(planned, output.out).reversed().stream()
         .filter(kept -> kept.campaign().shard().equals(planned.shard()))

@@ -15,7 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a campaign is kept, what it is compared with, and how it is printed. */
+/**
+ * Options for where a campaign is stored, which earlier campaigns it is compared with, how long old
+ * runs are retained, and the output format.
+ */
 final class CampaignOutput {
 
   @Option(
@@ -49,7 +52,7 @@ final class CampaignOutput {
   @Option(names = "--json", description = "Print campaign.json instead of the summary.")
   boolean json;
 
-  /** Returns what {@code campaign} is compared with, the oldest first. */
+  /** Returns the earlier campaigns to compare {@code campaign} with, oldest first. */
   List<Kept> earlier(Campaign campaign) throws IOException {
     if (against != null && Files.isRegularFile(new CampaignDirectory(against).json())) {
       return List.of(CampaignDirectory.open(against));
@@ -60,7 +63,10 @@ final class CampaignOutput {
     return CampaignDirectory.before(campaign, against == null ? out : against);
   }
 
-  /** Refuses what cannot be kept before anything is run. */
+  /**
+   * Validates {@code --keep} and {@code --keep-size}, so that a mistake is reported before any run
+   * starts.
+   */
   void check(FaultlineCommand command) {
     if (keep != null && keep < 1) {
       throw command.mistake("--keep must be at least 1, not " + keep);

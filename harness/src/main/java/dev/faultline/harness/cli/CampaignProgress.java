@@ -17,12 +17,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The progress of a campaign: two lines a run, and on a terminal the run itself. The reports are
- * written all the while, so that they are there at night, and when the campaign was killed.
+ * Displays the progress of a campaign: two lines per run and, on a terminal, the live view of the
+ * current run. It also rewrites the reports periodically, so that they are available while the
+ * campaign runs and after it has been killed.
  */
 final class CampaignProgress implements CampaignRunner.Listener {
 
-  /** Simulated runs come several a second, and the pages of a large campaign take their time. */
+  /**
+   * Minimum interval between report updates. Several simulated runs can finish per second, and the
+   * reports of a large campaign are slow to write.
+   */
   private static final long EVERY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final RunOutput screen;
@@ -32,10 +36,10 @@ final class CampaignProgress implements CampaignRunner.Listener {
   private long writtenNanos = System.nanoTime() - EVERY_NANOS;
 
   /**
-   * Creates the progress.
+   * Creates the progress display.
    *
-   * @param several whether there are several runs at once, so that each line has to say of which it
-   *     is, and no run can be drawn
+   * @param several whether runs execute in parallel; if so, each line names its run and there is no
+   *     live view
    */
   CampaignProgress(
       RunOutput screen, CampaignDirectory directory, List<Kept> earlier, boolean several) {
@@ -63,7 +67,10 @@ final class CampaignProgress implements CampaignRunner.Listener {
                 directory.path()));
   }
 
-  /** A log that is read the next morning has a line for each run, not one every two seconds. */
+  /**
+   * Shows a run's progress only in live mode, so that a log has a line per run instead of one every
+   * two seconds.
+   */
   @Override
   public RunListener runBegins(int number, int of, Cell cell) {
     screen.progress("run " + number + " of " + of + "  " + cell.name() + "  seed " + cell.seed());

@@ -139,7 +139,9 @@ final class CheckCommand extends FaultlineCommand {
     return ExitCode.worst(codes).status();
   }
 
-  /** Returns the checker that was asked for; null if the history tells what it is about. */
+  /**
+   * Returns the checker that the options select, or null if it must be detected from the history.
+   */
   private @Nullable Checker asked() {
     if (transactions != null) {
       refuseForTransactions();
@@ -177,7 +179,7 @@ final class CheckCommand extends FaultlineCommand {
         budget());
   }
 
-  /** Says so where an option would do nothing. */
+  /** Rejects options that have no effect when checking transactions. */
   private void refuseForTransactions() {
     String useless = null;
     if (checker != null && !checker.equals(Checkers.TRANSACTIONS)) {
@@ -210,7 +212,10 @@ final class CheckCommand extends FaultlineCommand {
     }
   }
 
-  /** A file that cannot be read does not keep the others from being checked. */
+  /**
+   * Checks one file or run directory. A read error is reported and returned as an exit code, so
+   * that the remaining files are still checked.
+   */
   private ExitCode judge(Path file, HistoryCheck check) {
     boolean open = model.equals(AUTOMATIC) && checker == null && transactions == null;
     if (!open || !Files.isDirectory(file)) {
@@ -244,7 +249,10 @@ final class CheckCommand extends FaultlineCommand {
     }
   }
 
-  /** Returns what else a report of etcd's robustness tests has to say, if {@code given} is one. */
+  /**
+   * Returns the files of recorded watch responses if {@code given} is a report directory of etcd's
+   * robustness tests, or else an empty list.
+   */
   static List<Path> watches(Path given) throws IOException {
     return Files.isDirectory(given) ? HistoryFolder.watches(given) : List.of();
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The progress of a long check on standard error: how many keys are done, or that it was
- * interrupted. A check that ends by itself within seconds prints nothing.
+ * Prints the progress of a long check to standard error: the number of keys done, every five
+ * seconds, and a message if the JVM is interrupted. A check that finishes sooner prints nothing.
  */
 final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
 
@@ -37,7 +37,7 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
     try {
       Runtime.getRuntime().addShutdownHook(interrupted);
     } catch (IllegalStateException unused2) {
-      // The JVM is on its way out already, and has said so of the file before.
+      // The JVM is already shutting down, and the previous file's hook has reported that.
     }
   }
 
@@ -47,14 +47,14 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
     keys = allKeys;
   }
 
-  /** The verdict is known; nothing more is said. Idempotent. */
+  /** Stops printing progress and removes the shutdown hook. Idempotent. */
   @Override
   public void close() {
     var unused = clock.shutdownNow();
     try {
       Runtime.getRuntime().removeShutdownHook(interrupted);
     } catch (IllegalStateException unused2) {
-      // The JVM is on its way out already, which is what the hook was for.
+      // The JVM is already shutting down, so the hook cannot be removed.
     }
   }
 

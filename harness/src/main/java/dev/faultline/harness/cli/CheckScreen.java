@@ -29,22 +29,36 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The screen that {@code check} shows for one file: a sentence with the verdict, and its proof. */
+/**
+ * Prints the result of {@code check} for one file: the verdict with a summary, followed by the
+ * evidence.
+ */
 record CheckScreen(PrintWriter out, int width) {
 
-  /** The width of lines that go to a program, which finds each sentence on one. */
+  /**
+   * A width that disables wrapping, so that a program reading the output finds each sentence on one
+   * line.
+   */
   static final int ENDLESS = Integer.MAX_VALUE;
 
-  /** How many violations are shown; several kinds are common in a history of transactions. */
+  /**
+   * Maximum number of transactional violations shown. Such histories often contain several kinds.
+   */
   private static final int MOST_TRANSACTION_FINDINGS = 3;
 
-  /** As many as the checker explains. */
+  /** Maximum number of violating keys shown, which is the number that the checker explains. */
   private static final int MOST_KEYS = 5;
 
-  /** An order of more operations than this is shown by their places alone. */
+  /**
+   * Maximum number of operations printed in full in linearizations. Above it, only their positions
+   * in the history are printed.
+   */
   private static final int MOST_IN_ORDER = 50;
 
-  /** Shows what became of {@code file}; {@code hint} says what to do about it, if anything. */
+  /**
+   * Prints the result of checking {@code file}, including {@code hint} as advice to the user unless
+   * it is null.
+   */
   void show(Path file, HistoryCheck.Checked checked, @Nullable String hint) {
     CheckResult result = checked.result();
     String summary = result.summary();
@@ -134,7 +148,10 @@ record CheckScreen(PrintWriter out, int width) {
     }
   }
 
-  /** Of a history that was checked in parts only what proves a violation is left. */
+  /**
+   * Returns whether {@code places} is non-empty and {@code history} contains the events at all of
+   * those positions. A history that was checked in parts retains only the evidence for violations.
+   */
   private static boolean holds(History history, List<Integer> places) {
     return !places.isEmpty() && places.stream().allMatch(place -> history.indexOf(place) >= 0);
   }
@@ -156,9 +173,10 @@ record CheckScreen(PrintWriter out, int width) {
   }
 
   /**
-   * Returns which option names the object of a history that ended UNKNOWN for want of it, if any.
+   * Returns advice on which model or workload to select when the verdict is UNKNOWN for lack of a
+   * suitable one, or null if there is no such advice.
    *
-   * @param asked the model that the user named; null if it was told by the history
+   * @param asked the model that the user specified, or null if it was detected from the history
    */
   static @Nullable String hint(@Nullable String asked, HistoryCheck.Checked checked) {
     if (!(checked.result().verdict() instanceof Verdict.Unknown)) {
@@ -177,7 +195,10 @@ record CheckScreen(PrintWriter out, int width) {
         : instead(Models.named(asked).orElseThrow(), history);
   }
 
-  /** Returns the function that an unknown one was meant to be, if one is called nearly so. */
+  /**
+   * Returns a "did you mean" hint if the history calls an unknown function whose name is close to a
+   * known one.
+   */
   private static Optional<String> misspelt(@Nullable History history) {
     Set<String> called = new TreeSet<>();
     for (int i = 0; history != null && i < history.size(); i++) {
@@ -209,7 +230,10 @@ record CheckScreen(PrintWriter out, int width) {
     return (Workload.named(name).isPresent() ? "--workload " : "--model ") + name;
   }
 
-  /** Returns what to take instead of {@code asked}, which may not know all functions. */
+  /**
+   * Suggests another model, or a spelling correction, if {@code asked} does not support every
+   * operation in the history. Returns null if there is no suggestion.
+   */
   private static @Nullable String instead(Model<?> asked, History history) {
     for (int i = 0; i < history.size(); i++) {
       if (history.type(i) == EventType.INVOKE) {

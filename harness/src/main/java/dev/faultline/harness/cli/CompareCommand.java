@@ -71,7 +71,9 @@ final class CompareCommand extends FaultlineCommand {
   private static final String AUTO = "auto";
   private static final int FEWEST = 3;
 
-  /** A bug of a released server seldom shows in a few runs. */
+  /**
+   * Default number of runs for simulated unmodified servers, whose bugs rarely show in a few runs.
+   */
   private static final int ROUNDS_OF_A_HUNT = 12;
 
   @Option(
@@ -116,7 +118,7 @@ final class CompareCommand extends FaultlineCommand {
     ComparisonPlan plan =
         ComparisonPlan.of(systems.stream().map(ComparedSystem::parse).toList(), given);
     if (plan.areHunted() && !OtherJvm.isHere()) {
-      return OtherJvm.run(spec); // One for all runs: classes are loaded and compiled once.
+      return OtherJvm.run(spec); // One JVM for all runs, so classes are loaded and compiled once.
     }
     int rounds = runs == null && plan.areHunted() ? ROUNDS_OF_A_HUNT : rounds();
     Path directory = directory(plan.name());
@@ -181,7 +183,9 @@ final class CompareCommand extends FaultlineCommand {
     }
   }
 
-  /** Shows how it goes, and keeps what is known after every run: the next one may break off. */
+  /**
+   * Displays progress and rewrites the reports after every run, in case the next run is aborted.
+   */
   private record Progress(RunOutput screen, ComparePage page, Path directory)
       implements ComparisonRunner.Listener {
 

@@ -9,17 +9,19 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * How often simulated runs found each known bug of the bundled server. Kept as lines of a bug's
- * name, the runs that found it and all that were made, with tabs between.
+ * How often simulated runs detected each injectable bug of the bundled server. The file format has
+ * one tab-separated line per bug: its name, the number of runs that detected it, and the total
+ * number of runs.
  *
- * @param byBug in the order in which the bugs are listed
+ * @param byBug the rates by bug name, in the order in which the bugs are listed
  */
 public record DetectionRates(SequencedMap<String, Rate> byBug) {
 
   /**
-   * What became of the runs with a bug.
+   * The detection rate of one bug.
    *
-   * @param runs how many were made, one at least
+   * @param found the number of runs that detected the bug
+   * @param runs the total number of runs, at least one
    */
   public record Rate(long found, long runs) {}
 
@@ -27,7 +29,7 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
     byBug = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(byBug));
   }
 
-  /** Returns what was measured last, as this version of Faultline has it. */
+  /** Returns the measurements that are bundled with this version of Faultline. */
   public static DetectionRates measured() {
     return parse(ResourceText.beside(DetectionRates.class, "detection.tsv"));
   }

@@ -23,7 +23,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code faultline doctor}: says whether this machine can run the main job, and what to do if not.
+ * {@code faultline doctor}: checks this machine for Faultline's requirements and explains how to
+ * meet those that are missing.
  */
 @Command(
     name = "doctor",
@@ -37,7 +38,10 @@ final class DoctorCommand extends FaultlineCommand {
 
   private static final int LEAST_JAVA = 21;
 
-  /** The one in which unmodified servers are simulated; its first releases can corrupt memory. */
+  /**
+   * The Java version required to simulate unmodified servers. Earlier releases of Java 25 can
+   * corrupt memory.
+   */
   private static final Runtime.Version BEST_JAVA = Runtime.Version.parse("25.0.3");
 
   private static final String OTHER_JAVA =

@@ -22,10 +22,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The words and the exit code for a failure, from which a user learns what to do. */
+/** Maps exceptions to error messages for the user and to exit codes. */
 final class ErrorReport {
 
-  /** Commands that only a checkout has; see {@link Main.MaintainersCommand}. */
+  /** Commands that are available only in a source checkout; see {@link Main.MaintainersCommand}. */
   private static final List<String> MAINTAINERS = List.of("bench", "evidence");
 
   private ErrorReport() {}
@@ -45,7 +45,10 @@ final class ErrorReport {
     };
   }
 
-  /** Tells whether memory, threads or open files were used up: no defect of ours. */
+  /**
+   * Returns whether the failure was caused by running out of memory, threads or file descriptors,
+   * which is not a bug in Faultline.
+   */
   static boolean isShortage(Throwable failure) {
     return rootOf(failure) instanceof OutOfMemoryError || lacksFiles(failure);
   }
@@ -95,7 +98,7 @@ final class ErrorReport {
       case NoSuchFileException e -> TextFile.missing(Path.of(e.getFile()));
       case AccessDeniedException e -> "permission denied: " + e.getFile();
       case FileSystemException e when e.getReason() != null -> e.getFile() + ": " + e.getReason();
-      // Only the launcher knows how its JVM is given memory.
+      // The advice is added here because the heap setting is specific to the launcher.
       case HistoryTooLargeException e ->
           e.getMessage() + "; to give Faultline more memory, set FAULTLINE_HEAP, for example to 8g";
       case RuntimeException e when exitCode(e) == ExitCode.INTERNAL_ERROR -> e.toString();

@@ -11,9 +11,10 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * What the nodes of a simulated cluster did, a line for each event: to compare two runs that should
- * be the same, where the first line that differs is where they part. Whatever a node leaves to
- * chance or to a clock shows in the times and sizes of its messages.
+ * Writes the events of a simulated cluster's nodes to a file, one per line, for debugging
+ * nondeterminism. In the logs of two runs that should be identical, the first differing line shows
+ * where they diverge. A node's use of randomness or clocks shows up in the times and sizes of its
+ * messages.
  */
 public final class EventLog implements NodeWatch, Closeable {
 

@@ -11,7 +11,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command: prints where the command line says, and tells users of their mistakes. */
+/**
+ * Base class of all commands. Provides picocli's output streams and helpers for reporting usage
+ * errors.
+ */
 abstract class FaultlineCommand implements Callable<Integer> {
 
   @Spec CommandSpec spec;
@@ -24,20 +27,26 @@ abstract class FaultlineCommand implements Callable<Integer> {
     return spec.commandLine().getErr();
   }
 
-  /** Prints the last words of a command at once: the JVM may be on its way out. */
+  /**
+   * Prints {@code text} to standard output and flushes it, because the JVM may be shutting down.
+   */
   void print(String text) {
     out().print(text);
     out().flush();
   }
 
   /**
-   * Returns what tells the user that the command line is wrong, and where to read what is right.
+   * Returns an exception that reports a usage error with the message {@code what} and refers to the
+   * command's help.
    */
   ParameterException mistake(String what) {
     return new ParameterException(spec.commandLine(), what);
   }
 
-  /** Reads what was given for {@code option}; a mistake in it is told with the option's name. */
+  /**
+   * Parses the value of {@code option} with {@code reader}. An invalid value is reported as a usage
+   * error that names the option.
+   */
   <T> T read(String option, String text, Function<String, T> reader) {
     try {
       return reader.apply(text);
@@ -49,8 +58,8 @@ abstract class FaultlineCommand implements Callable<Integer> {
   }
 
   /**
-   * A shutdown hook that ends in order what is going on, and lets it be shown, before the JVM goes:
-   * on Ctrl-C, or when the JVM is asked to end.
+   * A shutdown hook for graceful termination. On Ctrl-C or a termination signal, it interrupts the
+   * work in progress and delays the JVM's exit until the results have been printed.
    */
   static final class GracefulExit implements AutoCloseable {
 
@@ -59,7 +68,10 @@ abstract class FaultlineCommand implements Callable<Integer> {
     private final CountDownLatch shown = new CountDownLatch(1);
     private final Thread hook;
 
-    /** From now until {@link #close} the end of the JVM calls {@code interrupt} and waits. */
+    /**
+     * Installs the hook. If the JVM begins to shut down, the hook calls {@code interrupt} and then
+     * waits a limited time for {@link #close}.
+     */
     GracefulExit(Runnable interrupt) {
       hook =
           new Thread(
@@ -73,14 +85,14 @@ abstract class FaultlineCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** Everything is shown; the JVM may go. */
+    /** Signals that all output has been printed, so the JVM may exit, and removes the hook. */
     @Override
     public void close() {
       shown.countDown();
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException unused) {
-        // The JVM is on its way out already, which is what the hook was for.
+        // The JVM is already shutting down, so the hook cannot be removed.
       }
     }
   }

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of the harness: errors only, on standard error, unless {@code FAULTLINE_LOG} names
- * another level.
+ * Configures the harness's logging: errors only, to standard error, unless {@code FAULTLINE_LOG}
+ * sets another level.
  *
- * <p>In code, because a file on the class path would cost every start-up the reading of XML, and
- * would also be found by the nodes, which have a log of their own.
+ * <p>This is done in code because a configuration file on the class path would add XML parsing to
+ * every start-up. The nodes, which have their own logging configuration, would also pick it up.
  */
 public final class HarnessLogging {
 
@@ -29,7 +29,7 @@ public final class HarnessLogging {
     configure(context);
   }
 
-  /** Gives {@code context}, which has no appenders, this log. */
+  /** Applies this configuration to {@code context}, which must have no appenders yet. */
   public static void configure(LoggerContext context) {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setContext(context);
@@ -44,7 +44,7 @@ public final class HarnessLogging {
     root.addAppender(console);
     String level = System.getenv(LEVEL);
     root.setLevel(Level.toLevel(level, Level.ERROR));
-    if (level == null) { // It logs in many lines that there is no engine, and fails with that too.
+    if (level == null) { // Testcontainers logs a missing engine verbosely, then also throws.
       context.getLogger("org.testcontainers").setLevel(Level.OFF);
     }
   }

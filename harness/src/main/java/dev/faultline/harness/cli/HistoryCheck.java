@@ -38,14 +38,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check of a history that is built in memory or, where it does not fit, key by key from disk.
+ * Checks a history file, either entirely in memory or, if it does not fit, key by key from disk.
  *
- * @param format what the files are; if empty, what they look like
- * @param order what tells the order of events whose times go back; if empty, both file and times
- * @param members what members of events mean, by their names, as far as the user says it
- * @param keys the only keys to look at; all if empty
- * @param asked the checker that was asked for; if null, those of what the history looks like
- * @param showsOrders whether an order of each key's operations is shown too
+ * @param format the file format; detected from the content if empty
+ * @param order how to order events whose timestamps go backwards; if empty, both file order and
+ *     time order are considered
+ * @param members the user-specified meanings of event fields, by field name
+ * @param keys the keys to check; all if empty
+ * @param asked the checker that the user selected; if null, checkers are detected from the history
+ * @param showsOrders whether to also report a linearization of each key's operations
  */
 record HistoryCheck(
     Optional<HistoryFormat> format,
@@ -57,17 +58,17 @@ record HistoryCheck(
     @Nullable Path export,
     Budget budget) {
 
-  /** About what the place of an operation in an order takes, for each of its two events. */
+  /** Approximate memory that a linearization needs per event. An operation has two events. */
   private static final int ORDER_BYTES_AN_EVENT = 32;
 
   /**
-   * What became of a file.
+   * The result of checking one file.
    *
-   * @param readNanos how long it took to read, if that can be told apart from checking
-   * @param history the history, or what of it is needed to show the findings, if it is one of
-   *     operations on objects
-   * @param cutOffAfter the last event, from 0, of a file that ends too early, -1 if not even the
-   *     first is whole; null of a whole file
+   * @param readNanos the time spent reading, or empty if reading and checking were interleaved
+   * @param history the history, or the part of it that is needed to display the findings; null for
+   *     a transactional history
+   * @param cutOffAfter for a truncated file, the zero-based index of the last complete event, or -1
+   *     if there is none; null if the file is complete
    */
   record Checked(
       OptionalLong readNanos,
@@ -80,8 +81,8 @@ record HistoryCheck(
     }
 
     /**
-     * Returns the same with what follows from {@code watches}, which a report of etcd's robustness
-     * tests has beside the operations.
+     * Returns a copy whose result also covers {@code watches}, the watch responses that a report of
+     * etcd's robustness tests contains in addition to the operations.
      */
     Checked with(List<Path> watches) throws IOException {
       return history == null
@@ -92,15 +93,15 @@ record HistoryCheck(
   }
 
   /**
-   * Reads and judges {@code given}, and tells {@code display} how far it came.
+   * Reads and checks {@code given}, reporting progress to {@code display}.
    *
-   * @throws IOException if it cannot be read, or is no history
-   * @throws UserError if it has not got what an option asks for
+   * @throws IOException if it cannot be read or is not a history
+   * @throws UserError if an option does not apply to it, such as a key that it does not contain
    */
   Checked check(HistorySource given, CheckProgressPrinter display) throws IOException {
     boolean isPlain = isPlain(given.file());
     if (isPlain && keys.isEmpty() && asked instanceof TransactionChecker transactions) {
-      // Each line goes into columns while it is read: reading and checking are not told apart.
+      // Lines are parsed straight into the checker's columns, so there is no separate read time.
       CheckResult result = transactions.check(given.file(), budget);
       Json cutOffAfter = result.details().members().get(TransactionChecker.CUT_OFF_AFTER);
       return new Checked(
@@ -118,7 +119,7 @@ record HistoryCheck(
     try {
       return inMemory(given, display);
     } catch (HistoryTooLargeException e) {
-      return inParts(given, display); // Its beginning promised less.
+      return inParts(given, display); // The estimate from the start of the file was too low.
     }
   }
 
@@ -127,7 +128,10 @@ record HistoryCheck(
     return showsOrders ? search.withOrder() : search;
   }
 
-  /** An order is of searches alone, which transactions do without. */
+  /**
+   * Returns the checker for {@code candidate}. Only the linearizability search produces an order,
+   * so it replaces the transaction checker when orders are requested.
+   */
   private Checker checker(Candidate candidate, CheckProgress display) {
     Checker checker =
         showsOrders && candidate instanceof Candidate.Transactional
@@ -185,12 +189,18 @@ record HistoryCheck(
     }
   }
 
-  /** Returns what a history may take in memory: as much again is left for thinking, at most. */
+  /**
+   * Returns the memory available for checking a history in memory: twice the memory budget, which
+   * leaves as much again for the search, but no more than the heap.
+   */
   private long roomBytes() {
     return Math.min(Runtime.getRuntime().maxMemory(), 2 * budget.memoryBytes());
   }
 
-  /** Tells whether {@code file} can be checked as it lies there. */
+  /**
+   * Returns whether {@code file} is NDJSON that can be checked directly, without conversion or
+   * export.
+   */
   private boolean isPlain(Path file) throws IOException {
     return export == null
         && order.isEmpty()
@@ -206,7 +216,7 @@ record HistoryCheck(
     if (asked == null
         && recognition.candidates().stream().findFirst().orElse(null)
             instanceof Candidate.Special) {
-      return inMemory(given, display); // Such a checker knows no parts.
+      return inMemory(given, display); // Special checkers cannot check in parts.
     }
     if (showsOrders && parts.events() > budget.memoryBytes() / ORDER_BYTES_AN_EVENT) {
       throw new UserError(
@@ -243,9 +253,11 @@ record HistoryCheck(
   }
 
   /**
-   * Refuses, before a long check and not after it, what cannot be written or must not be.
+   * Validates the {@code --export} target before a potentially long check. There must be exactly
+   * one history, and the target's directory must exist.
    *
-   * @param histories what is checked: it may be all that is left of a run
+   * @param histories the input files, which must not be overwritten because they may be all that is
+   *     left of a run
    */
   static void refuseExport(Path target, List<Path> histories) {
     if (histories.size() > 1) {
@@ -266,7 +278,7 @@ record HistoryCheck(
     try {
       return Files.exists(target) && Files.isSameFile(target, history);
     } catch (IOException unused) {
-      return false; // What cannot be read is complained of where it is read.
+      return false; // An unreadable file is reported when it is read.
     }
   }
 }

@@ -24,7 +24,7 @@ final class HistoryReadingOptions {
   private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
   private static final int STEP_BITS = 10;
 
-  /** A smaller number without a unit is a mistake: megabytes were meant. */
+  /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
   private static final long LEAST_BARE_BYTES = 1L << 20;
 
   @Option(
@@ -54,14 +54,14 @@ final class HistoryReadingOptions {
         : Optional.of(one("--format", format, HistoryFormat::named, HistoryFormat.words()));
   }
 
-  /** Returns what tells the order of events; empty if file and times have to agree. */
+  /** Returns how events are ordered, or empty if file order and time order must agree. */
   Optional<EventOrder> order() {
     return orderedBy == null
         ? Optional.empty()
         : Optional.of(one("--ordered-by", orderedBy, EventOrder::named, EventOrder.words()));
   }
 
-  /** Returns what members of events mean, by their names. */
+  /** Returns the meanings of event fields given with {@code --member}, by field name. */
   Map<String, Member> members() {
     Map<String, Member> meanings = new LinkedHashMap<>();
     for (String member : members) {
@@ -98,10 +98,9 @@ final class HistoryReadingOptions {
   }
 
   /**
-   * Returns an amount of bytes as people write it, such as {@code 512m}, {@code 2g} or {@code
-   * 65536}, in bytes.
+   * Parses a size such as {@code 512m}, {@code 2g} or {@code 65536k}, and returns it in bytes.
    *
-   * @throws UserError if it is no amount, naming {@code option}
+   * @throws UserError if {@code text} is not a valid size; the message names {@code option}
    */
   static long bytes(String option, String text) {
     Matcher matcher = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));

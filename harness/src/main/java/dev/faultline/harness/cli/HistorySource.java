@@ -9,24 +9,23 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A history as the user named it, and the file in which its content can be read as often as need
- * be.
+ * A history that the user named, together with a file from which it can be read repeatedly.
  *
- * <p>What is no regular file, such as a pipe, gives its content only once. It is copied to a
- * temporary file, which is deleted when this is closed, or else when the process ends.
+ * <p>Input that is not a regular file, such as a pipe, can be read only once. It is copied to a
+ * temporary file, which is deleted on close, or else when the JVM exits.
  *
- * @param name what it is called in what the user reads
+ * @param name the name to show in messages
  */
 record HistorySource(Path name, Path file) implements AutoCloseable {
 
   static final Path STANDARD_INPUT = Path.of("-");
 
   /**
-   * Opens what the user named {@code given}: a file, a pipe, {@code -} for standard input, or the
-   * directory of a run, also of Jepsen's or of etcd's robustness tests, which stands for its
-   * history. What does not exist is left to the reader.
+   * Opens a file, a pipe, {@code -} for standard input, or a directory that contains a history: a
+   * Faultline run, a Jepsen store or a report of etcd's robustness tests. A path that does not
+   * exist is reported later, when it is read.
    *
-   * @throws IOException if it can be read only once and cannot be copied
+   * @throws IOException if the input can be read only once and cannot be copied
    */
   static HistorySource open(Path given) throws IOException {
     if (given.equals(STANDARD_INPUT)) {
@@ -55,7 +54,7 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
       Path copy = Files.createTempFile("faultline-check", ".history");
       copy.toFile().deleteOnExit();
       try (OutputStream out =
-          Files.newOutputStream(copy)) { // It stays readable for its owner only.
+          Files.newOutputStream(copy)) { // Keeps the file's owner-only permissions.
         long unused = content.transferTo(out);
       } catch (IOException e) {
         Files.deleteIfExists(copy);
@@ -74,7 +73,10 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
     }
   }
 
-  /** Returns {@code text}, which may speak of the copy, with the name that the user knows. */
+  /**
+   * Returns {@code text} with the path of the temporary copy replaced by the name that the user
+   * gave.
+   */
   String inWordsOfTheUser(String text) {
     return text.replace(file.toString(), name.toString());
   }
@@ -82,7 +84,7 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
   @Override
   public void close() {
     if (!file.equals(name)) {
-      boolean unused = file.toFile().delete(); // If not now, then when the process ends.
+      boolean unused = file.toFile().delete(); // On failure, deleteOnExit tries again.
     }
   }
 }

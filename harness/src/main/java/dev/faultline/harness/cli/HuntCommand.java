@@ -234,7 +234,10 @@ final class HuntCommand extends FaultlineCommand {
             .collect(Collectors.toCollection(LinkedHashSet::new)));
   }
 
-  /** Returns the words that say when the hunt is over; all other options are in its file. */
+  /**
+   * Returns the command-line arguments that must be repeated to resume the hunt: its stop
+   * conditions and baseline. The other options are stored in the hunt's file.
+   */
   private List<String> limits() {
     List<String> words = new ArrayList<>();
     if (runs < Long.MAX_VALUE) {
@@ -250,9 +253,9 @@ final class HuntCommand extends FaultlineCommand {
   }
 
   /**
-   * Tells whether this hunt makes a run of before again, and lets it have the release that is
-   * hunted. Servers as they are released take a JVM of their own, so only a hunt of them makes
-   * theirs.
+   * Returns whether this hunt repeats {@code run} from the regression file. If the run is for any
+   * version of the hunted system, it is modified to use the hunted version. Unmodified servers need
+   * a separate JVM, so their runs are repeated only by a hunt of the same server.
    */
   private static boolean isRepeated(
       SequencedMap<ScenarioKey<?>, String> run, String hunted, boolean unmodified) {
@@ -276,7 +279,10 @@ final class HuntCommand extends FaultlineCommand {
     return last;
   }
 
-  /** Hunts unmodified servers, in one JVM after the other. */
+  /**
+   * Runs a hunt of unmodified servers in a series of child JVMs, each of which resumes where the
+   * previous one stopped. Returns the last exit status.
+   */
   private int huntElsewhere(Duration time, Compilers compilers)
       throws EnvironmentException, IOException {
     long endNanos = System.nanoTime() + time.toNanos();
@@ -303,7 +309,10 @@ final class HuntCommand extends FaultlineCommand {
     return status;
   }
 
-  /** Keeps a hunt before anything is run: a place that cannot be written would cost its hours. */
+  /**
+   * Saves the hunt before any run starts, so that an unwritable directory does not lose hours of
+   * results.
+   */
   private static void keep(HuntFile hunt, Path out) throws EnvironmentException {
     try {
       hunt.write(out);

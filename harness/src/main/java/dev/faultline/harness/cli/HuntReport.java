@@ -127,7 +127,10 @@ record HuntReport(
     print(String.join("\n  ", rows) + "\n");
   }
 
-  /** Returns the commands that repeat a run; number 0 is one of an earlier hunt, and whole. */
+  /**
+   * Returns the commands that reproduce a run. Number 0 denotes a regression run from an earlier
+   * hunt, whose options are complete without those of this hunt.
+   */
   static List<String> again(
       HuntFile hunt, long number, SequencedMap<ScenarioKey<?>, String> options) {
     return number == 0
@@ -197,7 +200,7 @@ record HuntReport(
       }
     }
     if (lines.isEmpty()) {
-      Files.deleteIfExists(others()); // Of an earlier hunt.
+      Files.deleteIfExists(others()); // Left over from an earlier hunt.
     } else {
       Files.write(others(), lines);
     }

@@ -62,12 +62,15 @@ final class HuntScreen {
     }
   }
 
-  /** Says what the run of a number has found. */
+  /**
+   * Returns the line that reports the finding of run {@code number}, where 0 denotes a regression
+   * run.
+   */
   static String found(long number, String summary) {
     return (number == 0 ? "regression run: " : "run " + number + ": ") + summary;
   }
 
-  /** The hunt is over; what is printed next stands in the place of its progress. */
+  /** Erases the progress line and saves the finished hunt. */
   void end() throws IOException {
     live.erase();
     hunt.record().lasted(Duration.ofNanos(huntedNanos + System.nanoTime() - startNanos));

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code faultline jar}: makes a plugin of a folder of Java files, which needs no build tool and no
- * knowledge of where Faultline's classes are.
+ * {@code faultline jar}: compiles a directory of Java sources into a plugin jar, without a build
+ * tool and without the user having to locate Faultline's classes.
  */
 @Command(
     name = "jar",

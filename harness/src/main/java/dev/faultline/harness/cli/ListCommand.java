@@ -106,7 +106,7 @@ final class ListCommand extends FaultlineCommand {
     return 0;
   }
 
-  /** Returns the faults that plugins and the system bring which the user names. */
+  /** Returns the custom faults of the system given with {@code --system} and of the plugins. */
   private List<FaultProvider> ownFaults(ClassLoader loader) {
     List<FaultProvider> faults = new ArrayList<>();
     if (system != null) {
@@ -123,7 +123,7 @@ final class ListCommand extends FaultlineCommand {
     return faults;
   }
 
-  /** Says in which clusters a fault can be used. */
+  /** Returns the cluster kinds that support {@code fault}, as text for the listing. */
   private static String usable(FaultProvider fault) {
     return Arrays.stream(ClusterKind.values())
         .map(ClusterKind::word)
@@ -166,7 +166,7 @@ final class ListCommand extends FaultlineCommand {
       case DEVIATIONS -> {
         for (SystemUnderTest system : Systems.in(loader).all()) {
           for (SystemUnderTest.KnownBug known : system.deviations()) {
-            // raft-server has those of raft.
+            // raft-server has the same deviations as raft.
             rows.putIfAbsent(known.name(), known.summary() + switchedOnIn(system));
           }
         }

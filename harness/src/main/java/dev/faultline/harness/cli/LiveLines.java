@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
- * A few lines at the end of a terminal that are drawn again in place. A line that is wider than the
- * terminal is cut: one that went on in a second row could not be taken away again.
+ * A block of lines at the bottom of the terminal that is redrawn in place. Lines wider than the
+ * terminal are truncated, because a wrapped line could not be erased reliably.
  */
 final class LiveLines {
 
@@ -24,11 +24,10 @@ final class LiveLines {
     this.width = width;
   }
 
-  /** Draws {@code lines} in place of those that stand there. */
+  /** Replaces the previously drawn lines with {@code lines}. */
   void draw(List<String> lines) {
     takeAway();
-    int most =
-        Math.max(1, columns - 1); // A filled last column begins another row in some terminals.
+    int most = Math.max(1, columns - 1); // Some terminals wrap once the last column is filled.
     drawn =
         lines.stream()
             .map(line ->
@@ -38,7 +37,7 @@ final class LiveLines {
     out.flush();
   }
 
-  /** Takes the lines away, so that what is printed next stands in their place. */
+  /** Erases the lines, so that subsequent output takes their place. */
   void erase() {
     takeAway();
     out.flush();
@@ -53,7 +52,10 @@ final class LiveLines {
     drawn = List.of();
   }
 
-  /** A terminal that was made narrower since then has broken lines into several rows. */
+  /**
+   * Returns the number of rows that {@code line} occupies, which exceeds one if the terminal has
+   * been narrowed since it was drawn.
+   */
   private int rows(String line) {
     return Math.max(1, Math.ceilDiv(ScreenText.columns(line), columns));
   }

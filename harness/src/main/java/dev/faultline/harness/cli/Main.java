@@ -21,12 +21,18 @@ import picocli.CommandLine.Model.CommandSpec;
 
 public final class Main {
 
-  /** The status of {@link ExitCode#NOT_READY}, which is known even if that cannot be loaded. */
+  /**
+   * The status of {@link ExitCode#NOT_READY}, duplicated so that it is available even if that class
+   * cannot be loaded.
+   */
   private static final int NOT_READY = 4;
 
   private Main() {}
 
-  /** A command of the maintainers, found on the class path of a checkout. Releases have none. */
+  /**
+   * Marks a subcommand for maintainers. These are discovered on the class path of a source
+   * checkout, and are not part of releases.
+   */
   public interface MaintainersCommand {}
 
   @Command(
@@ -44,7 +50,7 @@ public final class Main {
         "",
         "Run 'faultline COMMAND --help' for the options of a command."
       },
-      subcommands = { // In the order in which a new user comes to need them.
+      subcommands = { // In the order in which a new user needs them.
         RunCommand.class,
         InitCommand.class,
         HuntCommand.class,
@@ -70,19 +76,19 @@ public final class Main {
   }
 
   /**
-   * What {@code main} does not catch ends as exit code 1, which is INVALID. Where files or memory
-   * are short, what tells of a failure may fail too, so at last nothing is used that would have to
-   * be loaded.
+   * Runs the command line and exits. It catches every throwable, because an uncaught one would exit
+   * with code 1, which means INVALID. When memory or file descriptors are exhausted, error
+   * reporting can fail too, so the last-resort handler needs no class loading.
    */
   @SuppressWarnings("CatchThrowable")
   public static void main(String[] args) {
     try {
-      // Else Persian digits, or a Turkish i, get into what systems read.
+      // Keeps locale-specific digits and case mapping (Persian, Turkish) out of the systems' input.
       Locale.setDefault(Locale.ROOT);
       HarnessLogging.configure();
       PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-      System.setOut(TerminalWriter.filter(System.out)); // For the log, drivers and libraries.
+      System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
       System.setErr(TerminalWriter.filter(System.err));
       System.exit(OtherJvm.told(executeAnyhow(out, err, args)));
     } catch (Throwable e) {
@@ -94,7 +100,10 @@ public final class Main {
     }
   }
 
-  /** The command line catches exceptions, and leaves errors such as a full heap. */
+  /**
+   * Runs the command line and also handles errors such as {@code OutOfMemoryError}, since picocli
+   * catches only exceptions.
+   */
   @SuppressWarnings("CatchThrowable")
   private static int executeAnyhow(PrintWriter out, PrintWriter err, String... args) {
     try {
@@ -134,9 +143,9 @@ public final class Main {
   }
 
   /**
-   * Returns the command line.
+   * Builds the picocli command line with all subcommands.
    *
-   * @param ofPlugins the keys that workloads in plugins have
+   * @param ofPlugins the scenario keys that workloads in plugins define
    */
   private static CommandLine commandLine(List<ScenarioKey<?>> ofPlugins) {
     CommandLine commandLine = new CommandLine(new Root());
@@ -158,7 +167,7 @@ public final class Main {
     return commandLine;
   }
 
-  /** Says in a line what is wrong with the command line, and where to read what would be right. */
+  /** Prints a usage error with a pointer to the command's help, and returns the exit status. */
   private static int complain(CommandLine.ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
     String help =
@@ -172,7 +181,8 @@ public final class Main {
   }
 
   /**
-   * Says what a user can act on in a sentence, and shows a stack trace only for defects of ours.
+   * Prints a failure and returns its exit status. A stack trace is printed only for internal
+   * errors.
    */
   private static int complain(Exception failure, PrintWriter err) {
     ExitCode code = ErrorReport.exitCode(failure);
@@ -185,7 +195,7 @@ public final class Main {
     return code.status();
   }
 
-  /** A terminal would break the line inside of a word. */
+  /** Prints an error message, wrapped at word boundaries because the terminal would split words. */
   private static void say(String text, PrintWriter err) {
     ("faultline: " + text)
         .lines()

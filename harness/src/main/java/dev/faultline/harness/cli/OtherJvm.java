@@ -17,27 +17,36 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Runs a whole command line again in a JVM whose own classes are rewritten, which unmodified
- * servers are simulated in.
+ * Re-executes a command line in a child JVM whose JDK classes are instrumented. Unmodified servers
+ * can be simulated only in such a JVM.
  */
 final class OtherJvm {
 
-  /** The exit code of a hunt that is to go on in a new JVM; people never see it. */
+  /** Internal exit code by which a hunt asks to be continued in a new JVM. Users never see it. */
   static final int GO_ON = 75;
 
-  /** Stands for {@link ExitCode#INVALID}, as which a JVM that cannot begin exits too. */
+  /**
+   * The child's exit code for {@link ExitCode#INVALID}. The usual code is ambiguous, because a JVM
+   * that fails to start exits with it too.
+   */
   private static final int BROKEN_PROMISE = 76;
 
-  /** The exit code of a process that the system has ended, as it does for want of memory. */
+  /** The exit code of a process killed by SIGKILL, for example by the OOM killer. */
   private static final int KILLED = 137;
 
-  /** How many runs of unmodified servers a JVM makes at most: it keeps something of each. */
+  /** Maximum number of runs of unmodified servers per JVM, since each run leaks some memory. */
   static final int MOST_RUNS = 100;
 
-  /** The second compiler pays from the fifth run of Linux programs on. */
+  /**
+   * Minimum hunt size at which C2 is enabled for Linux programs, where it pays off from the fifth
+   * run.
+   */
   private static final Effort LONG_FOR_LINUX = new Effort(10, Duration.ofMinutes(2));
 
-  /** Servers in Java give it minutes of work, which only all runs of a JVM repay. */
+  /**
+   * Minimum hunt size at which C2 is enabled for Java servers. Compiling them takes minutes, which
+   * pays off only over a JVM's full number of runs.
+   */
   private static final Effort LONG_FOR_JAVA = new Effort(MOST_RUNS, Duration.ofMinutes(10));
 
   private record Effort(long runs, Duration time) {
@@ -49,12 +58,18 @@ final class OtherJvm {
 
   private OtherJvm() {}
 
-  /** Tells whether {@code system} is simulated as it is released. */
+  /**
+   * Returns whether {@code system} is simulated as an unmodified program, as opposed to in-process
+   * through {@code SimulatedSystem}.
+   */
   static boolean isUnmodified(SystemUnderTest system) {
     return !(system instanceof SimulatedSystem);
   }
 
-  /** Chooses for a hunt of at most {@code runs} in at most {@code time}. */
+  /**
+   * Chooses the JIT compilers (C1 only, or C1 and C2) for a hunt that is limited to {@code runs}
+   * and {@code time}.
+   */
   static Compilers compilers(Scenario common, long runs, Duration time) {
     Effort most = new Effort(runs, time);
     boolean isLong =
@@ -70,7 +85,7 @@ final class OtherJvm {
           try {
             return servers.kind(system, scenario.cluster().options()) == ProgramKind.LINUX;
           } catch (EnvironmentException unused) {
-            return false; // The other JVM says why.
+            return false; // The child JVM reports the error.
           }
         });
   }
@@ -79,7 +94,10 @@ final class OtherJvm {
     return UnmodifiedServers.find().filter(UnmodifiedServers::isReady).isPresent();
   }
 
-  /** Returns what this JVM exits with for {@code status}; the one that started it reads that. */
+  /**
+   * Returns the code that this JVM must exit with for {@code status}. In a child JVM, INVALID is
+   * mapped to an internal code, which the parent maps back.
+   */
   static int told(int status) {
     return status == ExitCode.INVALID.status() && isHere() ? BROKEN_PROMISE : status;
   }
@@ -100,7 +118,7 @@ final class OtherJvm {
                 ParentDeath.endsInOrder(servers.command(Main.class.getName(), words, compilers)))
             .inheritIO()
             .start();
-    // It shows what it has found by then; Ctrl-C has reached it too.
+    // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
     try (GracefulExit unused = new GracefulExit(jvm::destroy)) {
       int status = jvm.onExit().join().exitValue();
       if (status == ExitCode.INVALID.status() || status == KILLED) {

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/** The progress of a run as lines that make sense in a log file. */
+/** Prints the progress of a run line by line, in a form that suits log files. */
 final class PlainProgress implements RunListener {
 
   private static final Duration EVERY = Duration.ofSeconds(10);
@@ -27,7 +27,7 @@ final class PlainProgress implements RunListener {
     out.println(timed(sinceStart, what));
   }
 
-  /** Returns {@code what} with the time at which it happened: {@code " 12.4s heal all"}. */
+  /** Returns {@code what} prefixed with the elapsed time, such as {@code " 12.4s heal all"}. */
   static String timed(Duration sinceStart, String what) {
     return String.format(Locale.ROOT, "%7.1fs %s", sinceStart.toMillis() / 1e3, what);
   }

@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code faultline report}: writes the pages of stored runs, without judging them again, and of
- * histories from anywhere.
+ * {@code faultline report}: generates the HTML report of a stored run or comparison from its stored
+ * results, or checks a history from any source and generates its report.
  */
 @Command(
     name = "report",
@@ -106,8 +106,9 @@ final class ReportCommand extends FaultlineCommand {
   }
 
   /**
-   * Tells whether {@code path} is a history by itself, or the folder of one that no run of ours
-   * left. Where the file system knows no links, {@code latest} is a file that names a directory.
+   * Returns whether {@code path} is a standalone history, or a history directory that Faultline did
+   * not create. On file systems without symbolic links, {@code latest} is a regular file that names
+   * a run directory, so it does not count as a history.
    */
   private static boolean isHistory(Path path) throws IOException {
     if (!Files.isDirectory(path)) {
@@ -138,8 +139,9 @@ final class ReportCommand extends FaultlineCommand {
   }
 
   /**
-   * Writes the page of a history, which is anything that {@code check} takes, and returns where it
-   * is: beside a file, in a folder, and in the working directory for what came through a pipe.
+   * Checks a history in any form that {@code check} accepts, writes its report, and returns the
+   * report's path. The report goes next to a file, inside a directory, or into the working
+   * directory for piped input.
    */
   private static Path writeHistory(
       Path path,

@@ -108,7 +108,10 @@ final class RunCommand extends FaultlineCommand {
     }
   }
 
-  /** A file that is missing now is no mistake of the user's: it was there when the run began. */
+  /**
+   * Executes the run. File system errors are wrapped so that they are not reported as invalid
+   * input, since the files existed when the run began.
+   */
   private static RunReport execute(Run run) throws IOException, EnvironmentException {
     try {
       return run.execute();
@@ -118,7 +121,7 @@ final class RunCommand extends FaultlineCommand {
     }
   }
 
-  /** The options of commands that make runs, beside those of the scenario. */
+  /** Options shared by commands that start runs, in addition to the scenario options. */
   static final class RunOptions {
 
     @Option(

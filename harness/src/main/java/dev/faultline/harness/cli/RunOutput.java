@@ -37,7 +37,9 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     return asked.matches("[1-9]\\d{0,3}") ? Integer.parseInt(asked) : ScreenText.WIDTH;
   }
 
-  /** Returns how wide a printed line may be; a program that reads the output gets whole lines. */
+  /**
+   * Returns the maximum line width: that of the terminal, or unlimited if the output is redirected.
+   */
   static int columns() {
     return isTerminal() ? TerminalWidth.columns() : CheckScreen.ENDLESS;
   }
@@ -50,9 +52,8 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     return new ScreenStyle(width(), isWatched() && System.getenv("NO_COLOR") == null);
   }
 
-  /** Tells whether a person reads what is printed. */
-  @SuppressWarnings(
-      "SystemConsoleNull") // The launcher sees to it that JDK 22 to 24 answer null too.
+  /** Returns whether the JVM is attached to an interactive terminal other than a dumb one. */
+  @SuppressWarnings("SystemConsoleNull") // The launcher makes JDK 22 to 24 return null too.
   static boolean isTerminal() {
     return System.console() != null && !"dumb".equals(System.getenv("TERM"));
   }
@@ -60,7 +61,7 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
   /** Prints the scenario with its seed, so that even a run that gets killed can be reproduced. */
   void opening(Scenario scenario, List<String> remarks) {
     scenario.cluster().options().deviation().ifPresent(this::banner);
-    // A key stays beside its value wherever a line ends.
+    // Never wrap a line between a key and its value.
     String pairs =
         scenario
             .usedLines()
@@ -112,18 +113,18 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     return Files.readString(report.directory().runJson()).strip() + "\n";
   }
 
-  /** The ways to show a run's progress; the words of {@code --progress}. */
+  /** The values of {@code --progress}. */
   enum ProgressMode {
     /** Live on a terminal, plain elsewhere. */
     auto,
-    /** One block that is drawn again and again. */
+    /** One block that is redrawn in place. */
     live,
-    /** A line for each event and every ten seconds. */
+    /** One line per event, and a status line every ten seconds. */
     plain,
     none
   }
 
-  /** The progress of a run as one block on a terminal, drawn again in place. */
+  /** Displays the progress of a run on a terminal as one block that is redrawn in place. */
   static final class LiveProgress implements RunListener {
 
     private static final int EVENTS_SHOWN = 6;

@@ -108,7 +108,10 @@ final class ScenarioOptions {
         : key.help();
   }
 
-  /** Returns the options of {@code file}, if there is one, with {@code stronger} ones over them. */
+  /**
+   * Returns the options from the scenario {@code file}, if it is not null, overridden by {@code
+   * stronger}.
+   */
   static GivenOptions given(Map<ScenarioKey<?>, String> stronger, @Nullable Path file)
       throws IOException {
     GivenOptions options = GivenOptions.ofOptions(stronger);
@@ -141,9 +144,10 @@ final class ScenarioOptions {
   }
 
   /**
-   * Returns the command that runs the same again, with what was {@code drawn}, the seed at least.
-   * None if that needs a file which may not be there, or not be the same, another time or on
-   * another machine: the run then has to be repeated from its own record.
+   * Returns the command that reproduces a run, including the randomly chosen options in {@code
+   * drawn} (at least the seed). Returns an empty list if the command would depend on a file that
+   * may be missing or different later or on another machine. Such a run must be reproduced from its
+   * run directory.
    */
   static List<String> again(
       Map<ScenarioKey<?>, String> given, @Nullable Path file, Map<ScenarioKey<?>, String> drawn) {
@@ -162,17 +166,21 @@ final class ScenarioOptions {
     return List.of(ShellCommand.of(words));
   }
 
-  /** What runs have left lies in the checkout too, but only in this one. */
+  /**
+   * Returns whether {@code file} can be expected in every checkout: it is below the working
+   * directory, but not in {@code results}.
+   */
   private static boolean isOfCheckout(Path file) {
     Path portable = Path.of(ShellCommand.portable(file));
     return !portable.isAbsolute() && !portable.startsWith("..") && !portable.startsWith("results");
   }
 
   /**
-   * Returns the keys of workloads in the plugins that {@code arguments} name, themselves or by
-   * their scenario file. Only then can the command line be understood, or {@code --help} be whole.
+   * Returns the scenario keys defined by workloads in the plugins that {@code arguments} name,
+   * directly or through a scenario file. They are needed before the command line can be parsed or
+   * {@code --help} can list all options.
    *
-   * @throws UserError if a plugin cannot be used
+   * @throws UserError if a plugin cannot be loaded
    */
   static List<ScenarioKey<?>> ofPlugins(String... arguments) {
     if (arguments.length == 0 || !LEFT_OUT.containsKey(arguments[0])) {
@@ -193,11 +201,13 @@ final class ScenarioOptions {
       Path file = found.matchedOptionValue("--file", null);
       return WorkloadCatalog.keysBeside(file == null ? given : read(file).overlaidWith(given));
     } catch (ParameterException unused) {
-      return List.of(); // The command says what is wrong.
+      return List.of(); // The full parse reports the error.
     }
   }
 
-  /** What is wrong with the file is said by the command that needs it. */
+  /**
+   * Reads a scenario file, ignoring errors. The command reports them when it reads the file itself.
+   */
   private static GivenOptions read(Path file) {
     try {
       return GivenOptions.read(file);

@@ -45,7 +45,7 @@ final class ServeCommand extends FaultlineCommand {
     }
     try (RunServer server = new RunServer(directory, port)) {
       out().println("serving " + directory + " at " + server.address());
-      new CountDownLatch(1).await(); // Until the JVM is told to end.
+      new CountDownLatch(1).await(); // Blocks until the JVM is terminated.
       return 0;
     } catch (BindException e) {
       throw new EnvironmentException(

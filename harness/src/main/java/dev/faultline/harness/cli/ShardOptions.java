@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which part of a campaign or a hunt this machine makes. */
+/** Options that select the shard of a campaign or hunt that this machine runs. */
 final class ShardOptions {
 
   @Option(
@@ -25,7 +25,7 @@ final class ShardOptions {
     return shard != null || shardIndex != null;
   }
 
-  /** Names the parts without which the whole was put together. */
+  /** Prints a note about the shards that were missing from a merge, if any. */
   static void tellMissing(List<Shard> missing, RunOutput screen) {
     if (!missing.isEmpty()) {
       screen.line("note: missing shards: " + missing);

@@ -5,10 +5,10 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import dev.faultline.harness.ledger.ProcessTable;
 
-/** Tells how many columns the terminal has now, also after its window was resized. */
+/** Queries the terminal's current width, so that a resized window is noticed. */
 final class TerminalWidth {
 
-  /** What a terminal has that does not tell. */
+  /** The width to assume if the terminal does not report one. */
   static final int STANDARD = 80;
 
   private static final long TIOCGWINSZ = ProcessTable.IS_MAC_OS ? 0x40087468L : 0x5413L;
@@ -23,13 +23,13 @@ final class TerminalWidth {
   private TerminalWidth() {}
 
   static int columns() {
-    short[] size = new short[4]; // Rows, columns, and both in pixels.
+    short[] size = new short[4]; // struct winsize: rows, columns, and size in pixels.
     try {
       for (int stream = STANDARD_ERROR; stream >= 0 && size[1] == 0; stream--) {
         LibC.INSTANCE.ioctl(stream, new NativeLong(TIOCGWINSZ), size);
       }
     } catch (LinkageError unused) {
-      // A system that has another way to tell.
+      // No libc or ioctl on this platform; use the default.
     }
     return size[1] > 0 ? size[1] : STANDARD;
   }

@@ -66,9 +66,9 @@ final class TransactionCheckOptions {
   @Nullable Path svg;
 
   /**
-   * Returns the checker that these options ask for.
+   * Returns the transaction checker that these options configure.
    *
-   * @throws UserError if a name is unknown
+   * @throws UserError if a workload, model or anomaly name is unknown
    */
   TransactionChecker checker() {
     Workload chosen =

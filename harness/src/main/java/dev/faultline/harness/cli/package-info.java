@@ -1,11 +1,11 @@
 /**
- * The command line: every command, its options, what it prints and the code it exits with.
+ * The command-line interface: commands, their options, their output and their exit codes.
  *
- * <p>Commands read words, call what does the work, and print; they decide nothing. Standard output
- * carries results, standard error carries progress and complaints, so that {@code --json} can be
- * piped.
+ * <p>Commands parse arguments, delegate the work to other packages, and print the result. Results
+ * go to standard output; progress and errors go to standard error, so that {@code --json} output
+ * can be piped.
  *
- * <p>{@code MainTest} and {@code CheckCommandTest} hold options, words and exit codes.
+ * <p>{@code MainTest} and {@code CheckCommandTest} test the options, messages and exit codes.
  */
 @NullMarked
 package dev.faultline.harness.cli;

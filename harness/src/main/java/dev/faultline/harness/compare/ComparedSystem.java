@@ -12,15 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of the systems compared, as users write it: {@code [NAME=]SYSTEM[:DEVIATION][@PROGRAM][
+ * One system in a comparison, as specified by the user: {@code [NAME=]SYSTEM[:DEVIATION][@PROGRAM][
  * ARGUMENTS]}.
  *
  * <ul>
  *   <li>{@code raft}, {@code etcd}, {@code systems/mine.yaml}
- *   <li>{@code zookeeper:3.9.3}: a version, which begins with a digit
- *   <li>{@code broken=raft:apply-twice}: with a known bug, under a name of one's own
- *   <li>{@code old=etcd@/opt/etcd-3.5/etcd}: another release's program, or, of containers, image
- *   <li>{@code slow-disk=raft --fsync-delay 100}: with more arguments
+ *   <li>{@code zookeeper:3.9.3}: a version, which starts with a digit
+ *   <li>{@code broken=raft:apply-twice}: with an injected bug, under a custom name
+ *   <li>{@code old=etcd@/opt/etcd-3.5/etcd}: another version's program or container image
+ *   <li>{@code slow-disk=raft --fsync-delay 100}: with extra arguments
  * </ul>
  */
 public record ComparedSystem(
@@ -41,9 +41,9 @@ public record ComparedSystem(
               + "(?:\\s+(?<arguments>-.*))?");
 
   /**
-   * Reads what a user wrote.
+   * Parses a system specification.
    *
-   * @throws UserError if it names no system
+   * @throws UserError if it is malformed
    */
   public static ComparedSystem parse(String text) {
     Matcher parts = WRITTEN.matcher(text.strip());
@@ -73,11 +73,11 @@ public record ComparedSystem(
     Map<ScenarioKey<?>, String> own = new HashMap<>();
     own.put(ClusterSettings.SYSTEM, system);
     if (system.equals(BUNDLED)) {
-      own.put(ClusterSettings.PROGRAM, ""); // One that is named for all is meant for the others.
+      own.put(ClusterSettings.PROGRAM, ""); // A common --program is meant for the other systems.
     }
     deviation.ifPresent(bug -> own.put(ClusterSettings.DEVIATION, bug));
     program.ifPresent(file -> {
-      // Each kind of cluster looks at one of them.
+      // Each kind of cluster uses only one of the two.
       own.put(ClusterSettings.PROGRAM, file);
       own.put(ClusterSettings.IMAGE, file);
     });

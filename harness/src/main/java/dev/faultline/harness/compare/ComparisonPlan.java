@@ -33,11 +33,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * A comparison with everything decided, and nothing started: every system gets runs of one
- * scenario, with the same seeds and faults.
+ * A validated comparison that has not started yet. Every system runs the same scenario, with the
+ * same seeds and faults.
  *
- * @param drawer draws what rounds differ in, if servers are simulated as they are released: only
- *     their promises can be compared then, so that each round is one that a hunt would make
+ * @param drawer varies the scenario between rounds as a hunt does; present if unmodified servers
+ *     are simulated, where only correctness can be compared
  */
 public record ComparisonPlan(
     SequencedMap<String, ComparedSystem> systems,
@@ -49,13 +49,13 @@ public record ComparisonPlan(
   private static final ScenarioKey<?> SLEEPERS = Scenario.key("sleepers").orElseThrow();
 
   /**
-   * Plans a comparison, and refuses one that cannot be made before anything is started.
+   * Plans a comparison and validates it before anything is started.
    *
    * @param systems the systems, at least two
-   * @param options the scenario, without its system; its seed is what the seeds of the rounds are
-   *     forked from
-   * @throws UserError if a scenario is wrong, two systems bear one name, or there is no way to give
-   *     all systems the same faults
+   * @param options the scenario without its system; the seeds of the rounds are derived from its
+   *     seed
+   * @throws UserError if a scenario is invalid, two systems have the same name, or the systems
+   *     cannot be given the same faults
    */
   public static ComparisonPlan of(List<ComparedSystem> systems, GivenOptions options) {
     GivenOptions shared = shared(systems, options);
@@ -75,7 +75,10 @@ public record ComparisonPlan(
         named(systems, all, links), all, seed, drawer(systems, options, scenarios));
   }
 
-  /** Returns what draws runs that all systems can have; nothing if none is as it was released. */
+  /**
+   * Returns a scenario generator that suits all systems; empty if none of them is a simulated
+   * unmodified server.
+   */
   private static Optional<ScenarioDrawer> drawer(
       List<ComparedSystem> systems, GivenOptions options, List<Scenario> scenarios) {
     int first = 0;
@@ -99,7 +102,10 @@ public record ComparisonPlan(
         scenario, system -> UnmodifiedServers.areIn(scenario.cluster().kind(), system));
   }
 
-  /** Nodes and faults that only a system's file asks for are drawn too; the workload stays. */
+  /**
+   * Returns the scenario generator for one system. It also varies node counts and faults that only
+   * the system file specifies, but not the workload.
+   */
   private static ScenarioDrawer drawer(
       ComparedSystem system, GivenOptions options, Scenario scenario) {
     return ScenarioDrawer.of(system.in(options).with(Workloads.WORKLOAD, scenario.workload()));
@@ -110,9 +116,9 @@ public record ComparisonPlan(
   }
 
   /**
-   * Adds to {@code options} what the systems' files say of runs, the first before the others, so
-   * that it holds for all. Holders of locks do not sleep unless that is asked for: what they would
-   * break then is no system's fault.
+   * Adds the run defaults of all system files to {@code options}, so that they apply to every
+   * system. Earlier systems take precedence. Stalled lock holders are disabled unless requested,
+   * because no system is to blame for the violations that they cause.
    */
   private static GivenOptions shared(List<ComparedSystem> systems, GivenOptions options) {
     GivenOptions shared = options;
@@ -125,7 +131,7 @@ public record ComparisonPlan(
     return mayBeAsleep && shared.text(SLEEPERS).isEmpty() ? shared.with(SLEEPERS, "0") : shared;
   }
 
-  /** Returns the systems by the names that they get, if all can suffer the same faults. */
+  /** Returns the systems by display name, after verifying that all support the same faults. */
   private static SequencedMap<String, ComparedSystem> named(
       List<ComparedSystem> systems, GivenOptions options, LinkBackend links) {
     SequencedMap<String, ComparedSystem> named = new LinkedHashMap<>();
@@ -156,7 +162,7 @@ public record ComparisonPlan(
     return named;
   }
 
-  /** Returns what a system can suffer of each kind that was asked for. */
+  /** Returns the variants that a system supports for each requested fault kind. */
   private static Map<FaultKind, List<Variant>> faults(
       Scenario scenario, LinkBackend links, RunRequest request) {
     SupportedFaults supported = request.supportedFaults(links);
@@ -168,7 +174,9 @@ public record ComparisonPlan(
     return faults;
   }
 
-  /** Refuses a program that is not there now, and not when all others have run for minutes. */
+  /**
+   * Rejects a missing program up front, rather than after the other systems have run for minutes.
+   */
   private static void checkProgram(String name, ClusterSettings cluster) {
     Optional<String> program =
         cluster.kind() == ClusterKind.PROCESS ? cluster.options().program() : Optional.empty();
@@ -182,7 +190,10 @@ public record ComparisonPlan(
     return List.copyOf(systems.keySet());
   }
 
-  /** Returns what to call the whole comparison: the scenario's name if it has one, or theirs. */
+  /**
+   * Returns the name of the comparison: the scenario's name if it has one, otherwise the joined
+   * names of the systems.
+   */
   public String name() {
     return options
         .text(Scenario.NAME)
@@ -190,8 +201,8 @@ public record ComparisonPlan(
   }
 
   /**
-   * Returns the systems in the order in which they run in {@code round}: each time another one is
-   * first, so that none has the machine always as another left it.
+   * Returns the order in which the systems run in {@code round}. It rotates every round, so that no
+   * system always inherits the machine's state from another.
    */
   List<String> order(int round) {
     List<String> order = new ArrayList<>(systems.keySet());
@@ -200,8 +211,8 @@ public record ComparisonPlan(
   }
 
   /**
-   * Prepares a short run that is not compared. Clients and proxies are slowest in the first run of
-   * a JVM, which would always be that of the first system.
+   * Prepares a short warm-up run that is excluded from the comparison. Clients and proxies are
+   * slowest in a JVM's first run, which would otherwise always penalize the first system.
    */
   Preparation warmUp(Path runs) {
     Map<ScenarioKey<?>, String> own = new HashMap<>();

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Makes the runs of a comparison, one after another. {@link #execute} is called once and blocks;
- * {@link #interrupt} may be called from any thread meanwhile.
+ * Executes the runs of a comparison in sequence. {@link #execute} is called once and blocks.
+ * Meanwhile {@link #interrupt} may be called from any thread.
  */
 public final class ComparisonRunner {
 
@@ -55,17 +55,17 @@ public final class ComparisonRunner {
     }
 
     /**
-     * Returns what shows the progress of the run that begins.
+     * Called when a run starts. Returns the listener that displays its progress.
      *
-     * @param system the name under which the system is compared
+     * @param system the system's name in the comparison
      */
     RunListener runBegins(int round, int rounds, String system, Scenario scenario);
 
     /**
-     * Tells how a run ended.
+     * Called when a run has finished.
      *
-     * @param soFar what follows from all runs until now
-     * @throws IOException if that cannot be kept
+     * @param soFar the comparison of all runs so far
+     * @throws IOException if the comparison cannot be saved
      */
     void runEnded(ComparedRun run, SystemComparison soFar) throws IOException;
   }
@@ -73,9 +73,9 @@ public final class ComparisonRunner {
   /**
    * Creates a runner.
    *
-   * @param untilSettled whether they get more, up to {@value #MOST_ROUNDS}, while it is undecided
-   *     whether a limit was missed. Looking again only after twice as many rounds keeps chance from
-   *     being asked until it says yes
+   * @param untilSettled whether to add rounds, up to {@value #MOST_ROUNDS}, while it is undecided
+   *     whether a limit was exceeded. The test is repeated only after the number of rounds has
+   *     doubled, because testing after every round would inflate the false positive rate
    */
   public ComparisonRunner(
       ComparisonPlan plan,
@@ -91,11 +91,10 @@ public final class ComparisonRunner {
   }
 
   /**
-   * Carries out every run, or as many as there were before an interruption or a system that cannot
-   * be started.
+   * Executes all runs. Stops early on an interruption, or if a simulation hangs.
    *
-   * @return what was found; empty if there was an interruption before anything was
-   * @throws EnvironmentException if not one run could be carried out
+   * @return the comparison; empty if it was interrupted before any run finished
+   * @throws EnvironmentException if no run could be executed
    */
   public Optional<SystemComparison> execute(Path runs) throws EnvironmentException, IOException {
     EnvironmentException notReady = null;
@@ -113,7 +112,7 @@ public final class ComparisonRunner {
         } catch (EnvironmentException e) {
           notReady = e;
           if (e instanceof UnmodifiedServers.StandstillException) {
-            planned = 0; // This JVM can make no other run.
+            planned = 0; // This JVM cannot execute any more runs.
             break;
           }
         }
@@ -129,7 +128,10 @@ public final class ComparisonRunner {
     return soFar;
   }
 
-  /** Returns the code of the worst run or limit; only meaningful after {@link #execute}. */
+  /**
+   * Returns the worst exit code of all runs and limit checks. Only meaningful after {@link
+   * #execute}.
+   */
   public ExitCode exitCode() {
     if (series.isInterrupted()) {
       codes.add(ExitCode.INTERRUPTED);
@@ -137,7 +139,7 @@ public final class ComparisonRunner {
     return ExitCode.worst(codes);
   }
 
-  /** Ends the run that is going on in order, and begins no other. */
+  /** Cleanly stops the run in progress, and prevents further runs from starting. */
   public void interrupt() {
     series.interrupt();
   }
@@ -148,14 +150,16 @@ public final class ComparisonRunner {
           series.execute(
               new Run(preparation.request(), listener.warmUpBegins(), new MetricsCollector()));
       if (report.exitCode() == ExitCode.INVALID) {
-        codes.add(ExitCode.INVALID); // A broken promise counts whenever it was seen.
+        codes.add(ExitCode.INVALID); // A violation counts even during the warm-up.
       }
     } catch (EnvironmentException unused) {
-      // The first round meets the same, and tells it.
+      // The first round hits the same error and reports it.
     }
   }
 
-  /** Returns how many rounds there should be; {@code planned} if these decide everything. */
+  /**
+   * Returns the number of rounds needed for a decision; {@code planned} if those are sufficient.
+   */
   private int roundsToSettle(int planned) {
     OptionalInt needed = soFar.map(SystemComparison::roundsToSettle).orElseGet(OptionalInt::empty);
     return needed.isEmpty() ? planned : Math.max(2 * planned, needed.getAsInt());
@@ -212,10 +216,9 @@ public final class ComparisonRunner {
   }
 
   /**
-   * Returns what a system runs with, by name: a reader sees whether systems were compared like for
-   * like.
+   * Returns a system's settings by name, so that readers can verify that the comparison was fair.
    *
-   * @param version the version that the system tells, if it does
+   * @param version the version that the system reported, if any
    */
   private static Map<String, String> settings(Preparation preparation, Optional<String> version) {
     Scenario scenario = preparation.request().scenario();

@@ -1,13 +1,13 @@
 /**
- * Systems side by side: the same workload, the same fault plan, the same client, two systems or
- * more.
+ * Compares two or more systems under the same workload, fault plan and client.
  *
- * <p>A round gives every system one run with the same seed, one after the other, so that what the
- * machine does meanwhile is spread over all of them: A, B, A, B… The plan is drawn from the seed
- * for what all of them can suffer, and is the same for all. What was found is put into one {@link
- * dev.faultline.results.compare.SystemComparison}, which is where figures are worked out and shown.
+ * <p>In each round, every system gets one run with the same seed. The runs are interleaved (A, B,
+ * A, B…) so that background load on the machine affects all systems alike. The fault plan is
+ * generated from the seed, uses only faults that all systems support, and is the same for all. The
+ * results are collected in a {@link dev.faultline.results.compare.SystemComparison}, which computes
+ * and displays the statistics.
  *
- * <p>{@code ComparisonPlanTest} and {@code StoredRunsTest} hold it.
+ * <p>Tested by {@code ComparisonPlanTest} and {@code StoredRunsTest}.
  */
 @NullMarked
 package dev.faultline.harness.compare;

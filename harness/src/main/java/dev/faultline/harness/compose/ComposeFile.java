@@ -20,17 +20,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A compose file: what its services are, and what it says for Faultline under {@code x-faultline}.
+ * A parsed Docker Compose file: its services, and Faultline's settings under {@code x-faultline}.
  *
  * @param path the file
- * @param name what its system is called
- * @param services by their names, in the order of the file; without those of profiles that are off
- * @param said what it says by the keys of a system's file
+ * @param name the name of the system
+ * @param services the services by name, in file order, excluding those of inactive profiles
+ * @param said the {@code x-faultline} section, which uses the keys of a system file
  */
 public record ComposeFile(
     Path path, String name, Map<String, Service> services, YamlNode.Mapping said) {
 
-  /** Where test commands lie in a container, by a folder for each template. */
+  /**
+   * The directory in a container that holds the test commands, with a subdirectory for each
+   * template.
+   */
   public static final String COMMANDS = "/opt/antithesis/test/v1";
 
   private static final String SERVICES = "services";
@@ -40,17 +43,17 @@ public record ComposeFile(
   private static final List<String> KEYS =
       List.of("version", "name", SERVICES, "volumes", "networks", "configs", "secrets");
 
-  /** What the images of services tell before anything runs. */
+  /** Queries about the images of services, answered without running them. */
   public interface Images {
 
-    /** Tells whether there are {@linkplain #COMMANDS test commands} in the image of a service. */
+    /** Returns whether the service's image contains {@linkplain #COMMANDS test commands}. */
     boolean haveCommands(Service service);
 
-    /** Tells whether the image of a service says that it opens ports. */
+    /** Returns whether the service's image declares exposed ports. */
     boolean openPorts(Service service);
   }
 
-  /** Tells whether {@code file} describes services, and not a system in our own way. */
+  /** Returns whether {@code file} is a Compose file, as opposed to a Faultline system file. */
   public static boolean is(Path file) throws IOException {
     return Files.isRegularFile(file)
         && YamlNode.read(file) instanceof YamlNode.Mapping content
@@ -58,12 +61,13 @@ public record ComposeFile(
   }
 
   /**
-   * Reads {@code file}. Variables are those of {@code arguments}, of this process, and of the file
-   * {@code .env} beside it, the first before the others.
+   * Reads {@code file}. Variables come from {@code arguments}, the process's environment and the
+   * {@code .env} file next to it, in that order of precedence.
    *
-   * @param arguments each {@code NAME=value}
+   * @param arguments variable definitions of the form {@code NAME=value}
    * @throws IOException if a file cannot be read
-   * @throws UserError if something in it cannot be kept to; says where it is
+   * @throws UserError if the file contains an invalid or unsupported setting; the message gives its
+   *     location
    */
   public static ComposeFile read(Path file, List<String> arguments) throws IOException {
     YamlNode.Mapping content = YamlNode.read(file).mapping("a Compose file", List.of());
@@ -139,7 +143,10 @@ public record ComposeFile(
     return variables.fillIn(content.within(key, List.of())).mapping("'" + key + "'", List.of());
   }
 
-  /** Returns what the engine would call each network; names of services are known with it, too. */
+  /**
+   * Returns the name that Docker would give each network. Services can also be resolved by names
+   * qualified with it.
+   */
   private static Map<String, String> networks(YamlNode.Mapping said, String project) {
     Map<String, String> networks = new LinkedHashMap<>();
     networks.put("default", project + "_default");
@@ -206,28 +213,28 @@ public record ComposeFile(
     return false;
   }
 
-  /** Returns the system that the services make together. */
+  /** Returns the services as one system under test. */
   public ComposedSystem system(ClassLoader loader) throws IOException {
     SystemUnderTest spoken = SystemFile.spokenTo(path, name, said, loader);
     return new ComposedSystem(spoken, services);
   }
 
-  /** Tells whether clients of ours know how to speak to its nodes. */
+  /** Returns whether the file configures how Faultline's clients talk to the nodes. */
   public boolean isSpokenTo() {
     return SystemFile.saysHowToSpeak(said);
   }
 
-  /** Returns what the file says of runs, as keys of a scenario. */
+  /** Returns the file's default scenario options, if it has any. */
   public Optional<YamlNode> run() {
     return SystemFile.run(said);
   }
 
   /**
-   * Guesses which services are nodes, to be broken. Those that end by themselves are none, nor are
-   * clients: services with test commands, if there are others without; and those that wait for
-   * others, while nobody waits for them and they have no port.
+   * Infers which services are nodes, that is, targets of fault injection. One-shot services are
+   * excluded, and so are clients. A service counts as a client if it has test commands while other
+   * services do not, or if it depends on others, has no dependents and exposes no port.
    *
-   * @param images what is in the images of services
+   * @param images answers queries about the services' images
    */
   public List<String> nodes(Images images) {
     Set<String> awaited = new LinkedHashSet<>();

@@ -8,12 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The keys of a service: which are read, which cannot matter here, and which are refused, and why.
- */
+/** Classifies the keys of a Compose service as supported, ignored or rejected. */
 final class ComposeKeys {
 
-  /** Those that {@link ServiceReader} reads. */
+  /** Keys that {@link ServiceReader} reads. */
   private static final List<String> READ =
       List.of(
           "image",
@@ -38,7 +36,9 @@ final class ComposeKeys {
           "deploy",
           "scale");
 
-  /** Those that say how people and machines look after a container, not what it does. */
+  /**
+   * Keys that are ignored, because they affect how a container is managed and not how it behaves.
+   */
   private static final List<String> IGNORED =
       List.of(
           "annotations",
@@ -56,7 +56,10 @@ final class ComposeKeys {
 
   private static final String FILES = "mount the file with 'volumes' instead";
 
-  /** Those without which a system would be another one, with what to do. */
+  /**
+   * Unsupported keys that cannot be ignored without changing the system, each with advice for the
+   * user.
+   */
   private static final Map<String, String> REFUSED = new LinkedHashMap<>();
 
   static {
@@ -75,7 +78,7 @@ final class ComposeKeys {
 
   private ComposeKeys() {}
 
-  /** Returns every key that is kept to, or changes nothing here. */
+  /** Returns all keys that are supported or ignored. */
   static List<String> known() {
     List<String> known = new ArrayList<>(READ);
     known.addAll(IGNORED);
@@ -84,9 +87,9 @@ final class ComposeKeys {
   }
 
   /**
-   * Checks the keys of a service.
+   * Validates the keys of a service.
    *
-   * @throws UserError naming the first that cannot be kept to
+   * @throws UserError for the first unsupported key
    */
   static void check(YamlNode.Mapping service) {
     List<String> known = known();

@@ -22,19 +22,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A system whose containers a compose file describes.
+ * A system under test whose containers are defined by a Compose file.
  *
- * @param spoken how its nodes are spoken to, as far as the file says it
- * @param services its containers, by their names, in the order of the file
+ * @param spoken supplies the clients and probes for the nodes, as far as the file configures them
+ * @param services the services by name, in file order
  */
 public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> services)
     implements SystemUnderTest {
 
   /**
-   * Returns its containers with the image that {@code options} name: it takes the place of others
-   * of that name, whatever their tags are.
+   * Returns the services, with the image in {@code options}, if any, replacing every image of the
+   * same repository regardless of its tag.
    *
-   * @throws UserError if no service has an image of that name
+   * @throws UserError if no service uses an image of that repository
    */
   public Map<String, Service> services(SystemOptions options) {
     if (options.image().isEmpty()) {
@@ -130,7 +130,10 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
     return spoken.version(endpoints);
   }
 
-  /** Where nothing is known of a node's ports, that its container runs has to do. */
+  /**
+   * Checks the node's health. If its client port is unknown, the check always passes, so a running
+   * container counts as healthy.
+   */
   @Override
   public CompletionStage<Void> checkHealth(
       InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {

@@ -21,14 +21,17 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The keys of a service that a container engine is told as they are. */
+/** The keys of a Compose service that are passed directly to the container engine. */
 final class ContainerSettings {
 
   private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([bkmg]?)b?");
   private static final Pattern TIME = Pattern.compile("(\\d+(?:\\.\\d+)?)(us|ms|s|m|h)");
   private static final List<String> CHECK_KINDS = List.of("CMD", "CMD-SHELL", "NONE");
 
-  /** What each key makes of its value: something to tell of a container that is to be made. */
+  /**
+   * For each key, a parser that turns its value into a modification of the create-container
+   * command.
+   */
   private static final Map<String, Function<YamlNode, Consumer<CreateContainerCmd>>> KEYS =
       new LinkedHashMap<>();
 
@@ -89,7 +92,9 @@ final class ContainerSettings {
     return KEYS.keySet();
   }
 
-  /** Returns what {@code service} says, to be told of its container before that is made. */
+  /**
+   * Returns a function that applies the settings of {@code service} to a create-container command.
+   */
   static Consumer<CreateContainerCmd> of(YamlNode.Mapping service) {
     List<Consumer<CreateContainerCmd>> all = new ArrayList<>();
     KEYS.forEach((key, reader) -> service.value(key).map(reader).ifPresent(all::add));
@@ -103,7 +108,10 @@ final class ContainerSettings {
     };
   }
 
-  /** What is wrong is told while the file is read, so that a container of no cluster is tried. */
+  /**
+   * Returns the parser for a host setting. It first applies the value to a scratch configuration,
+   * so that errors are reported while the file is read.
+   */
   private static Function<YamlNode, Consumer<CreateContainerCmd>> host(HostSetting setting) {
     return value -> {
       setting.set(value, HostConfig.newHostConfig());
@@ -118,14 +126,14 @@ final class ContainerSettings {
     throw value.wrong("expected a single value, not a list or mapping");
   }
 
-  /** Returns the elements of a list; a text is a list of one. */
+  /** Returns the elements of a list. A scalar is treated as a list of one element. */
   static List<String> words(String key, YamlNode value) {
     return new YamlNode.Mapping(
             value.where(), Map.of(key, new YamlNode.Entry(value.where(), value)))
         .list(key).stream().map(YamlNode.Text::value).toList();
   }
 
-  /** Returns pairs that are written as a mapping or as a list of {@code NAME=value}. */
+  /** Parses name-value pairs written either as a mapping or as a list of {@code NAME=value}. */
   static Map<String, String> pairs(String key, YamlNode value) {
     Map<String, String> pairs = new LinkedHashMap<>();
     if (value instanceof YamlNode.Mapping mapping) {
@@ -180,7 +188,7 @@ final class ContainerSettings {
     return Math.round(Double.parseDouble(parts.group(1)) * (1L << (10 * Math.max(0, power))));
   }
 
-  /** Reads times such as {@code 1m30s}. */
+  /** Parses a duration such as {@code 1m30s}. */
   private static Duration time(YamlNode value) {
     String text = plain(value).value().strip();
     List<MatchResult> parts = TIME.matcher(text).results().toList();

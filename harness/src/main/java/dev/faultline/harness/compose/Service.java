@@ -14,18 +14,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A container of a cluster, as it is made: a node of the system under test, or one beside them.
+ * The specification of one container of a cluster: a node of the system under test, or a supporting
+ * service.
  *
- * @param image what it is made of. A port that is not known is 0
+ * @param image the image and its ports; an unknown port is 0
  * @param mayPull whether a missing image may be pulled from a registry
- * @param launch its command, or none for that of the image, and its environment
- * @param settings what else its container is told when it is made
- * @param mounts its volumes and bind mounts
- * @param hostName what it calls itself; empty for its own name
- * @param names what others call it, by the networks that it is on
- * @param hosts addresses that only it knows, by their names
- * @param startsAfter what it waits for when the cluster starts
- * @param restart when it is started again after it has ended by itself
+ * @param launch the command and environment; an empty command means the image's default
+ * @param settings applies further settings to the create-container command
+ * @param mounts the volumes and bind mounts
+ * @param hostName the container's host name; empty to use the service's name
+ * @param names the names under which other services resolve this one, for each network that it is
+ *     on
+ * @param hosts extra host names and their addresses, visible only to this service
+ * @param startsAfter the services that it depends on, with the state that each must reach before
+ *     this one starts
+ * @param restart the restart policy
  */
 public record Service(
     String name,
@@ -40,19 +43,22 @@ public record Service(
     Map<String, Milestone> startsAfter,
     Restart restart) {
 
-  /** When a container that has ended by itself is started again. */
+  /** The restart policy for a container that exits on its own. */
   public enum Restart {
     NEVER,
     ON_FAILURE,
     ALWAYS;
 
-    /** Tells whether one that has ended with {@code exitCode} is started again. */
+    /** Returns whether a container that exited with {@code exitCode} is restarted. */
     public boolean follows(int exitCode) {
       return this == ALWAYS || (this == ON_FAILURE && exitCode != 0);
     }
   }
 
-  /** Returns a node that is told by its command and environment all that it needs. */
+  /**
+   * Returns a node that is configured entirely by its command and environment, with no mounts, host
+   * names or dependencies.
+   */
   public static Service plain(String node, ContainerImage image) {
     return new Service(
         node,
@@ -68,14 +74,17 @@ public record Service(
         Restart.NEVER);
   }
 
-  /** Tells whether it finds others by their names, and must not find anybody else. */
+  /**
+   * Returns whether the service resolves other services by name, as Compose services do. It must
+   * then not resolve any other name.
+   */
   public boolean usesNames() {
     return !names.isEmpty();
   }
 
   /**
-   * Returns the lines of its hosts file, as container engines take them: those of services that are
-   * on a network with it, and its own.
+   * Returns the service's extra hosts entries in Docker's {@code NAME:ADDRESS} format: the names of
+   * all services that share a network with it, and its own {@code hosts}.
    *
    * @param addresses the address of each service
    */
@@ -95,7 +104,7 @@ public record Service(
     return lines;
   }
 
-  /** Returns the same service made of {@code reference}. */
+  /** Returns a copy of this service that uses the image {@code reference}. */
   Service of(String reference) {
     ContainerImage other =
         new ContainerImage(

@@ -21,13 +21,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads one service of a compose file.
+ * Parses one service of a Compose file.
  *
- * @param project what the file's system is called
- * @param directory where paths begin
- * @param networks the names that the file's networks have for the engine, by those in the file
- * @param volumes reads what is mounted
- * @param ports those of clients, peers and metrics, where the file says them for all nodes
+ * @param project the Compose project name
+ * @param directory the base of relative paths
+ * @param networks maps the network names in the file to their names in Docker
+ * @param volumes parses the service's mounts
+ * @param ports the client, peer and metrics ports, if the file sets them for all nodes
  */
 record ServiceReader(
     String project,
@@ -77,15 +77,18 @@ record ServiceReader(
   }
 
   /**
-   * Without {@code image}, the name is derived from the project, and an image of that name in a
-   * registry would be a stranger's.
+   * Returns whether the image may be pulled. Without {@code image}, the name is derived from the
+   * project, and a registry image of that name would belong to someone else.
    */
   private static boolean mayPull(YamlNode.Mapping service) {
     String policy = service.text("pull_policy").map(YamlNode.Text::value).orElse("");
     return service.text("image").isPresent() && !policy.equals("never") && !policy.equals("build");
   }
 
-  /** One that would be several containers has no name of its own for each. */
+  /**
+   * Rejects {@code scale} and {@code replicas} other than 1, because each container needs its own
+   * service name.
+   */
   private static void refuseCopies(YamlNode.Mapping said) {
     Optional<YamlNode> copies =
         said.value("scale")
@@ -108,13 +111,13 @@ record ServiceReader(
             : List.of(value.get());
   }
 
-  /** One that is empty takes that of the image away. */
+  /** Returns the entry point. An explicitly empty one clears the image's entry point. */
   private static List<String> entryPoint(YamlNode.Mapping said) {
     List<String> words = command(said, "entrypoint");
     return words.isEmpty() && said.value("entrypoint").isPresent() ? List.of("") : words;
   }
 
-  /** Returns a command that is written as a list, or as a shell would read it. */
+  /** Parses a command written as a list, or as a string that is split by shell quoting rules. */
   private static List<String> command(YamlNode.Mapping said, String key) {
     Optional<YamlNode> command = said.value(key);
     if (command.isEmpty() || !(command.get() instanceof YamlNode.Text text)) {
@@ -191,7 +194,10 @@ record ServiceReader(
     return all;
   }
 
-  /** Returns the port inside of the container of the first that is open to others; 0 if none is. */
+  /**
+   * Returns the container port of the first TCP entry in {@code ports} or {@code expose}, or 0 if
+   * there is none.
+   */
   private static int firstPort(YamlNode.Mapping said) {
     List<YamlNode> open = new ArrayList<>(items(said.value("ports")));
     open.addAll(items(said.value("expose")));
@@ -212,7 +218,10 @@ record ServiceReader(
     return 0;
   }
 
-  /** Names are known with that of the network behind a dot, too. */
+  /**
+   * Returns the names of the service on each of its networks. Each name is also available with a
+   * dot and the network's name appended.
+   */
   private Map<String, Set<String>> names(String service, YamlNode.Mapping said) {
     Set<String> everywhere = new LinkedHashSet<>(List.of(service));
     said.text("container_name").ifPresent(name -> everywhere.add(name.value()));

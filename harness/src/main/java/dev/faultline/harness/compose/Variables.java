@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Variables as compose files use them: {@code $A}, {@code ${A}}, {@code ${A:-otherwise}}, {@code
- * ${A:?why it is needed}}, {@code ${A:+instead}}, and {@code $$} for a dollar. Without the colon an
- * empty value counts as one. One that is not set is empty.
+ * Variable interpolation in Compose files: {@code $A}, {@code ${A}}, {@code ${A:-default}}, {@code
+ * ${A:?error}}, {@code ${A:+replacement}}, and {@code $$} for a literal dollar sign. Without the
+ * colon, an empty variable counts as set. An unset variable expands to the empty string.
  */
 record Variables(Map<String, String> values) {
 
@@ -25,14 +25,14 @@ record Variables(Map<String, String> values) {
   private static final Pattern LINE =
       Pattern.compile("\\s*(?:export\\s+)?([^\\s=#]+)\\s*(?:=\\s*(.*?)\\s*)?");
 
-  /** Returns these variables, and those of {@code others} that they lack. */
+  /** Returns the union of these variables and {@code others}, with these taking precedence. */
   Variables over(Map<String, String> others) {
     Map<String, String> all = new LinkedHashMap<>(others);
     all.putAll(values);
     return new Variables(all);
   }
 
-  /** Returns {@code node} with everything filled in; keys stay as they are. */
+  /** Returns {@code node} with variables interpolated in all values, but not in keys. */
   YamlNode fillIn(YamlNode node) {
     return switch (node) {
       case YamlNode.Text text ->
@@ -49,9 +49,9 @@ record Variables(Map<String, String> values) {
   }
 
   /**
-   * Fills {@code text} in.
+   * Interpolates the variables in {@code text}.
    *
-   * @throws UserError if a variable is written wrongly, or one that has to be set is not
+   * @throws UserError if a reference is malformed, or a required variable is not set
    */
   String fillIn(String text, String where) {
     StringBuilder filled = new StringBuilder();
@@ -125,8 +125,8 @@ record Variables(Map<String, String> values) {
   }
 
   /**
-   * Reads a file of variables, such as {@code .env}: a line {@code NAME=value} for each. One
-   * without a value has that of these variables, if they know it.
+   * Reads a file such as {@code .env}, with one {@code NAME=value} per line. A name without a value
+   * takes its value from these variables, and is omitted if it is not set here.
    */
   Map<String, String> read(Path file) throws IOException {
     Map<String, String> read = new LinkedHashMap<>();
@@ -153,7 +153,10 @@ record Variables(Map<String, String> values) {
     return read;
   }
 
-  /** Single quotes keep everything as it is; else a blank and a {@code #} begin a remark. */
+  /**
+   * Parses a value from a variable file. Single-quoted text is literal, and other text is
+   * interpolated. Outside quotes, whitespace followed by {@code #} starts a comment.
+   */
   private String unquoted(String value, String where) {
     if (value.matches("'[^']*'(\\s+#.*)?")) {
       return value.substring(1, value.indexOf('\'', 1));

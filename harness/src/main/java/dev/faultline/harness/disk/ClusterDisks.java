@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The disks of a cluster, which stay while its nodes come and go. */
+/** The disks of a cluster's nodes. They persist across node restarts. */
 public final class ClusterDisks implements Closeable {
 
   private final RunLedger ledger;
@@ -19,7 +19,10 @@ public final class ClusterDisks implements Closeable {
     this.ledger = ledger;
   }
 
-  /** Makes the disk of a node, such as the cluster is to have. */
+  /**
+   * Creates the disk of {@code node}: a FUSE mount if {@code layout} calls for disk faults,
+   * otherwise a plain directory.
+   */
   public NodeDisk add(ClusterLayout layout, String node) throws IOException {
     NodeDisk disk =
         layout.disksCanFail()
@@ -33,9 +36,10 @@ public final class ClusterDisks implements Closeable {
   }
 
   /**
-   * Takes all disks away; the data stay.
+   * Unmounts all disks, keeping their data.
    *
-   * @throws IOException if one is left, which the next run's sweep takes away
+   * @throws IOException if a disk cannot be unmounted; the ledger is then kept, so that the next
+   *     run cleans up
    */
   @Override
   public void close() throws IOException {

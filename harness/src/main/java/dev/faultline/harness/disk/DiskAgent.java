@@ -23,35 +23,46 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A {@link NodeDisk} as a program, for a node on another machine. It says that it is ready, answers
- * a request on each line of its input with a line, and takes the disk away when the input ends.
+ * A standalone program that serves a {@link NodeDisk} for a node on a remote host. It prints a line
+ * when it is ready, answers each request line on standard input with one line, and unmounts the
+ * disk at end of input.
  */
 public final class DiskAgent {
 
-  /** What can be asked for, by its name and with its arguments after blanks. */
+  /**
+   * The requests. A request line consists of the constant's name and its space-separated arguments.
+   */
   public enum Request {
-    /** The node is about to be started, unless it runs. Answers with the number of its life. */
+    /**
+     * Announces that the node is about to start, unless it is already running. Returns the number
+     * of its incarnation.
+     */
     BEGINS,
-    /** Whether the disk has refused something to the node in the life of that number. */
+    /**
+     * Asks whether the disk returned an injected error to the incarnation with the given number.
+     */
     IS_TO_BLAME,
-    /** The node has been killed. */
+    /** Reports that the node has been killed. */
     IS_GONE,
-    /** Puts the disk into a {@linkplain #words state}. */
+    /** Sets the disk's fault {@linkplain #words state}. */
     BECOME,
-    /** Answers with the state that the disk is seen to have. */
+    /** Probes the disk and returns the observed state. */
     TRY_OUT
   }
 
-  /** An answer begins with this. All else that it prints is the JVM's, such as a warning. */
+  /**
+   * Prefix of a successful response. Lines without a known prefix come from the JVM, such as
+   * warnings.
+   */
   public static final String DONE = "done: ";
 
-  /** A line that says why something cannot be done begins with this. */
+  /** Prefix of an error response, which is followed by the reason. */
   public static final String FAILED = "failed: ";
 
   private final NodeDisk disk;
   private final BooleanSupplier nodeRuns;
 
-  /** For each life of the node, whether the disk is to blame for its end. */
+  /** For each incarnation of the node, whether the disk returned an injected error to it. */
   private final List<BooleanSupplier> lives = new ArrayList<>();
 
   private DiskAgent(NodeDisk disk, BooleanSupplier nodeRuns) {
@@ -59,7 +70,7 @@ public final class DiskAgent {
     this.nodeRuns = nodeRuns;
   }
 
-  /** Returns the jars on this machine that the program takes, as a class path. */
+  /** Returns the class path of the local jars that the agent needs. */
   public static String classPath() {
     return Stream.of(
             DiskAgent.class, FailingDisks.class, DiskState.class, Native.class, ImmutableMap.class)
@@ -77,10 +88,10 @@ public final class DiskAgent {
   }
 
   /**
-   * Mounts the disk, and serves.
+   * Mounts the disk and serves requests until standard input ends.
    *
-   * @param arguments the directory of the data; a file that is there while the node runs; a seed
-   *     for what power cuts leave
+   * @param arguments the data directory; the path of a file that exists while the node is running;
+   *     and a seed that determines which unsynced writes survive a power loss
    */
   public static void main(String[] arguments) throws IOException {
     Optional<String> missing = FailingDisks.missing(ClusterKind.PROCESS);
@@ -138,12 +149,12 @@ public final class DiskAgent {
     };
   }
 
-  /** Returns {@code state} as requests and answers have it. */
+  /** Encodes {@code state} for requests and responses. */
   public static String words(DiskState state) {
     return state.syncDelay() + " " + state.full() + " " + state.failing() + " " + state.forgetful();
   }
 
-  /** Reads what {@link #words} has written. */
+  /** Decodes a state that {@link #words} encoded. */
   public static DiskState state(String words) {
     List<String> parts = Splitter.on(' ').splitToList(words);
     return new DiskState(

@@ -18,12 +18,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file or directory on a node's disk, and how to take back what was not synced: the size that the
- * file had, and what stood in the blocks that were written over. Names are durable at once, and so
- * is it when a file is cut off.
+ * A file or directory on a node's disk, with an undo log of its unsynced writes: the previous size,
+ * and the previous content of overwritten blocks. Directory changes and truncations are durable
+ * immediately.
  *
- * <p>A sync that fails is none for what was written before it, and neither is the next one: Linux
- * takes those blocks for written, and writes them only once they have changed again.
+ * <p>After a failed sync, the preceding writes are not durable, and a later successful sync does
+ * not make them so. This matches Linux, which marks those pages clean and writes them only if they
+ * are modified again.
  */
 final class DiskFile {
 
@@ -34,10 +35,13 @@ final class DiskFile {
   final long id;
   final Map<String, DiskFile> children = new TreeMap<>();
 
-  /** Where it is found, by one name or by several that are linked to it; never empty. */
+  /** The directory entries that refer to this file, one per hard link; never empty. */
   private final List<Name> names = new ArrayList<>();
 
-  /** What it is besides a file, a directory or a link, as in stat(2): a socket or a pipe. */
+  /**
+   * The stat(2) file type if this is a socket or a FIFO; 0 for a regular file, directory or
+   * symbolic link.
+   */
   private int special;
 
   private boolean deleted;
@@ -46,20 +50,26 @@ final class DiskFile {
   private int opens;
   private long durableBytes = ALL;
 
-  /** What the disk has in place of blocks that the next sync writes, by their numbers. */
+  /** The durable content of the dirty blocks, which the next sync writes, by block number. */
   private final NavigableMap<Long, byte[]> before = new TreeMap<>();
 
-  /** The same for blocks whose sync has failed: no sync writes them until they change. */
+  /**
+   * The durable content of blocks whose sync failed. No sync writes them until they are modified
+   * again.
+   */
   private final NavigableMap<Long, byte[]> lost = new TreeMap<>();
 
-  /** A name in a directory; that of the root is its whole path. */
+  /** A directory entry. The root has no parent, and its text is the full path. */
   private record Name(@Nullable DiskFile parent, String text) {
     Path path() {
       return parent == null ? Path.of(text) : parent.path().resolve(text);
     }
   }
 
-  /** Knows the file called {@code name} in {@code parent}; the root's name is its whole path. */
+  /**
+   * Creates the record for the file {@code name} in {@code parent}. For the root, {@code parent} is
+   * null and {@code name} is the full path.
+   */
   DiskFile(long id, @Nullable DiskFile parent, String name) {
     this.id = id;
     names.add(new Name(parent, name));
@@ -89,7 +99,7 @@ final class DiskFile {
     names.add(new Name(directory, name));
   }
 
-  /** Takes a name away; returns false if it was the last one. */
+  /** Removes a hard link. Returns false, and keeps the entry, if it is the last one. */
   boolean unlink(DiskFile directory, String name) {
     return names.size() > 1 && names.remove(new Name(directory, name));
   }
@@ -98,7 +108,7 @@ final class DiskFile {
     names.set(names.indexOf(new Name(from, name)), new Name(to, newName));
   }
 
-  /** The file has no name any more; its content is there for as long as it is open. */
+  /** Marks the file as having no links left. Its content remains accessible while it is open. */
   void delete() {
     deleted = true;
   }
@@ -189,7 +199,7 @@ final class DiskFile {
       write(ByteBuffer.allocate(1), bytes - 1);
     } else if (bytes < size) {
       channel().truncate(bytes);
-      durableBytes = Math.min(durableBytes, bytes); // All that is left, if all was.
+      durableBytes = Math.min(durableBytes, bytes); // ALL is negative, so it is preserved.
       cutOff(before, bytes);
       cutOff(lost, bytes);
     }
@@ -215,9 +225,10 @@ final class DiskFile {
   }
 
   /**
-   * Takes back what was not synced, but for what {@code kept} draws, which stands for the blocks
-   * that had been written anyhow: any of those that the file had, and the first of those at its
-   * end. So Linux leaves it, which tells a file's new size only with what is in it.
+   * Simulates a power loss by undoing unsynced writes, except for blocks that {@code kept} picks at
+   * random as already written back: any subset of the overwritten blocks, and a prefix of the
+   * appended ones. This matches Linux, which persists a file's new size only together with the
+   * data.
    */
   void loseUnsynced(RandomGenerator kept) throws IOException {
     if (durableBytes == ALL && lost.isEmpty()) {

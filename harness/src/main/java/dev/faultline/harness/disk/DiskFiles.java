@@ -22,24 +22,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one node's disk, which are those of a real directory, and what is wrong with the
- * disk. What was synced is not forced to the machine's own disk: it has to outlive the node, not
- * the machine. The kernel's requests are answered by threads that hold its lock; what the harness
- * does with the disk takes it by itself.
+ * The files of one node's disk, backed by a real directory, and the disk's current faults. A sync
+ * is not forwarded to the host's disk, because the data must survive only a crash of the node, not
+ * of the host.
+ *
+ * <p>Threads that serve FUSE requests must hold this object's monitor. The methods that the harness
+ * calls acquire it themselves.
  */
 final class DiskFiles {
 
-  /** A file that the harness writes to see how the disk is; nodes find it in no listing. */
+  /**
+   * Name of the file that the harness writes to probe the disk. It is hidden from directory
+   * listings.
+   */
   static final String PROBE = ".faultline-probe";
 
   static final long ROOT = 1;
 
-  /** Draws no block that stays. */
+  /** A generator that always returns zero, so that no unsynced block survives. */
   private static final RandomGenerator NOTHING = () -> 0;
 
   private static final String MODE = "unix:mode";
 
-  /** The mode of a file without a name that is still open. */
+  /** The mode reported for a file that is unlinked but still open. */
   private static final int DELETED = 0100600;
 
   private static final int REGULAR = 0100000;
@@ -50,12 +55,18 @@ final class DiskFiles {
   private long lastId = ROOT;
   private DiskState state = DiskState.GOOD;
 
-  /** When the disk last refused something to the node in its present life; nothing if never. */
+  /**
+   * When the node's current incarnation last received an injected error; holds null if it never
+   * has.
+   */
   private AtomicReference<Long> refusedNanos = new AtomicReference<>();
 
   private final RandomGenerator random;
 
-  /** Keeps the files in {@code directory}; {@code random} says what a power cut leaves of them. */
+  /**
+   * Creates a disk backed by {@code directory}. {@code random} determines which unsynced writes
+   * survive a power loss.
+   */
   DiskFiles(Path directory, RandomGenerator random) {
     this.random = random;
     files.put(ROOT, new DiskFile(ROOT, null, directory.toString()));
@@ -69,14 +80,17 @@ final class DiskFiles {
     state = next;
   }
 
-  /** Tells whether the disk has refused something to the node not longer ago than that. */
+  /**
+   * Returns whether the node received an injected error within the last {@code nanos} nanoseconds.
+   */
   synchronized boolean hasRefusedWithin(long nanos) {
     Long last = refusedNanos.get();
     return last != null && System.nanoTime() - last < nanos;
   }
 
   /**
-   * Returns what tells whether the disk has refused something to the node in the life that begins.
+   * Starts a new incarnation of the node. The returned supplier reports whether that incarnation
+   * has received an injected error.
    */
   synchronized BooleanSupplier beginLife() {
     AtomicReference<Long> inThisLife = new AtomicReference<>();
@@ -93,9 +107,9 @@ final class DiskFiles {
   }
 
   /**
-   * What is known of a file.
+   * The attributes of a file.
    *
-   * @param mode its type and who may do what, as stat(2) has it
+   * @param mode the file type and permissions, as in stat(2)
    */
   record Attributes(int mode, long sizeBytes, FileTime changed) {}
 
@@ -122,7 +136,7 @@ final class DiskFiles {
         .setTimes(changed, null, null);
   }
 
-  /** Finds a file by its name. */
+  /** Looks up {@code name} in {@code directory}. */
   DiskFile find(DiskFile directory, String name) throws IOException {
     DiskFile known = directory.children.get(name);
     if (known != null) {
@@ -142,10 +156,10 @@ final class DiskFiles {
   }
 
   /**
-   * Makes a file, or a socket or a pipe. The kernel makes the latter work; in the real directory a
-   * file holds their place.
+   * Creates a regular file, a socket or a FIFO. The kernel implements the latter two, so the
+   * backing directory has only a regular file as a placeholder.
    *
-   * @param mode its type and who may do what, as stat(2) has it
+   * @param mode the file type and permissions, as in stat(2)
    */
   DiskFile create(DiskFile directory, String name, int mode) throws IOException {
     requireRoom(name);
@@ -162,7 +176,7 @@ final class DiskFiles {
     return add(directory, name);
   }
 
-  /** Gives {@code file} one more name. */
+  /** Creates a hard link to {@code file}. */
   void link(DiskFile file, DiskFile directory, String name) throws IOException {
     requireRoom(name);
     Files.createLink(directory.path().resolve(name), file.path());
@@ -183,7 +197,7 @@ final class DiskFiles {
     forget(directory.children.remove(name), directory, name);
   }
 
-  /** A file that has lost its last name is there until it is closed. */
+  /** Records the removal of a directory entry. A file without links is kept until it is closed. */
   private void forget(@Nullable DiskFile file, DiskFile directory, String name) {
     if (file != null && !file.unlink(directory, name)) {
       file.delete();
@@ -205,7 +219,7 @@ final class DiskFiles {
     Path target = to.path().resolve(newName);
     Files.move(from.path().resolve(name), target, StandardCopyOption.ATOMIC_MOVE);
     if (file == to.children.get(newName)) {
-      return; // Both names stay, as rename(2) has it.
+      return; // Hard links to the same file: both remain. See rename(2).
     }
     from.children.remove(name);
     forget(to.children.put(newName, file), to, newName);
@@ -227,7 +241,7 @@ final class DiskFiles {
     file.write(data, position);
   }
 
-  /** Lets the file be at least so long. */
+  /** Extends the file to at least {@code bytes}, as fallocate(2) does. */
   void reserve(DiskFile file, long bytes) throws IOException {
     requireRoom(file.name());
     if (bytes > file.size()) {
@@ -235,7 +249,7 @@ final class DiskFiles {
     }
   }
 
-  /** Puts zeros where a hole is to be; the real file keeps its blocks. */
+  /** Emulates hole punching by writing zeros. The backing file keeps its blocks. */
   void punch(DiskFile file, long position, long length) throws IOException {
     long end = Math.min(position + length, file.size());
     for (long at = position; at < end; at += ZEROS_AT_ONCE) {
@@ -251,7 +265,10 @@ final class DiskFiles {
     file.sync();
   }
 
-  /** A full disk takes nothing, not even what goes in place of something else. */
+  /**
+   * Throws ENOSPC if the disk is full. A full disk rejects even writes that overwrite existing
+   * data.
+   */
   private void requireRoom(String name) {
     if (state.full()) {
       throw refusal(name, ErrorNumber.NO_SPACE);
@@ -270,8 +287,9 @@ final class DiskFiles {
   }
 
   /**
-   * Takes back what was written and not synced, if the disk is forgetful: all of it or, half of the
-   * time, a part. The probe shows that the disk forgets, and so is never spared.
+   * Simulates a power loss if the disk is set to lose unsynced writes. With equal probability, it
+   * discards all of them or a random part. The probe file always loses all, because it is used to
+   * verify the fault.
    */
   synchronized void nodeIsGone() throws IOException {
     if (!state.forgetful()) {

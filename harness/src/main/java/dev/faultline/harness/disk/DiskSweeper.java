@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Unmounts disks that a killed harness has left: nothing below them answers any more. */
+/** Unmounts the dead FUSE mounts that a killed harness left behind. */
 public final class DiskSweeper implements Sweeper {
 
   private static final String KIND = "disk";
@@ -40,7 +40,10 @@ public final class DiskSweeper implements Sweeper {
     Files.deleteIfExists(place);
   }
 
-  /** Asks the table of mounts, in which some letters of names are written as numbers. */
+  /**
+   * Returns whether a node's disk is mounted at {@code place}. {@code /proc/self/mounts} writes
+   * whitespace and backslashes in paths as octal escapes.
+   */
   private static boolean isMounted(Path place) throws IOException {
     String written =
         place

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers that Linux has for errors ({@code asm-generic/errno.h}). Java keeps only their texts,
- * which are in the user's language.
+ * Maps Java exceptions to Linux errno values ({@code asm-generic/errno.h}). Java keeps only the
+ * localized error message, so the number is recovered by matching it against strerror(3).
  */
 final class ErrorNumber {
 

@@ -15,13 +15,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory whose files are this JVM's to make up: the kernel asks for everything that is done
- * below it (FUSE, {@code linux/fuse.h}). Who may not mount has {@code fusermount3} do it, which
- * hands the kernel's end over.
+ * A FUSE mount that this JVM serves, with the {@code /dev/fuse} descriptor on which requests
+ * arrive; see {@code linux/fuse.h}. Without the privilege to mount, {@code fusermount3} performs
+ * the mount and passes back the descriptor.
  */
 final class FuseMount {
 
-  /** Say in the table of mounts whose it is. */
+  /** The source name that identifies Faultline's mounts in the mount table. */
   static final String SOURCE = "faultline";
 
   static final String TYPE = "fuse." + SOURCE;
@@ -38,10 +38,16 @@ final class FuseMount {
   private static final int EINTR = 4;
   private static final int EAGAIN = 11;
 
-  /** Mounts for users who may not, and says so over a socket. */
+  /**
+   * The helper program that mounts for unprivileged users and passes the descriptor over a Unix
+   * socket.
+   */
   private static final String HELPER = FailingDisks.HELPER.name();
 
-  /** Where in memory the parts of a message lie that brings a descriptor. */
+  /**
+   * Offsets of the iovec, the data byte and the control message in the buffer that receives the
+   * descriptor. The buffer starts with a {@code struct msghdr}.
+   */
   private static final int VECTOR = 56;
 
   private static final int WORD = 72;
@@ -87,7 +93,10 @@ final class FuseMount {
     this.device = device;
   }
 
-  /** Mounts over {@code directory}: for every user of this machine, or for this one alone. */
+  /**
+   * Mounts a FUSE file system on {@code directory}. A privileged mount is accessible to all users,
+   * and an unprivileged one only to the current user.
+   */
   static FuseMount over(Path directory) throws IOException {
     try {
       return new FuseMount(FailingDisks.mayMount() ? mount(directory) : haveMounted(directory));
@@ -113,7 +122,10 @@ final class FuseMount {
     }
   }
 
-  /** Java lets a child inherit no descriptors, so that the helper is started without it. */
+  /**
+   * Mounts through the helper and returns the FUSE descriptor. It uses posix_spawnp(3), because a
+   * child started by Java cannot inherit the socket.
+   */
   private static int haveMounted(Path directory) throws IOException {
     int[] ends = new int[2];
     LibC.INSTANCE.socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
@@ -150,7 +162,7 @@ final class FuseMount {
     }
   }
 
-  /** Unmounts {@code directory}; programs that still use it get errors, and are not waited for. */
+  /** Unmounts {@code directory} lazily. Programs that still use it get errors. */
   static void unmount(Path directory) throws IOException {
     if (FailingDisks.mayMount()) {
       try {
@@ -169,7 +181,10 @@ final class FuseMount {
     }
   }
 
-  /** Waits for the next request, and returns its length; -1 once nothing is mounted any more. */
+  /**
+   * Blocks until the next request arrives and returns its length, or -1 once the file system is
+   * unmounted.
+   */
   int receive(Pointer request, int most) {
     while (true) {
       try {
@@ -182,16 +197,16 @@ final class FuseMount {
     }
   }
 
-  /** Sends an answer, which is dropped if its request was interrupted. */
+  /** Sends a reply. It is dropped if the request was interrupted. */
   void send(Pointer answer, int length) {
     try {
       LibC.INSTANCE.write(device, answer, new NativeLong(length));
     } catch (LastErrorException unused) {
-      // The request was interrupted, or nothing is mounted any more.
+      // The request was interrupted, or the file system is unmounted.
     }
   }
 
-  /** Lets everything that still waits for an answer fail. */
+  /** Closes the FUSE descriptor, which fails all pending requests. */
   void abandon() {
     LibC.INSTANCE.close(device);
   }

@@ -18,11 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers what the kernel asks about the files of a disk. Requests and answers are laid out as
- * {@code linux/fuse.h} has it, version 7.31; what is not known here is refused as not implemented,
- * for which the kernel and programs have other ways.
+ * Serves the kernel's FUSE requests for a node's disk. Messages are laid out as in {@code
+ * linux/fuse.h}, protocol version 7.31. Unknown requests fail with ENOSYS, for which the kernel and
+ * programs have fallbacks.
  *
- * <p>One thread answers all. Only a sync that is to take long is answered by another, later.
+ * <p>A single thread handles all requests, except that delayed syncs complete later on another
+ * thread.
  */
 final class FuseServer implements Runnable {
 
@@ -61,7 +62,7 @@ final class FuseServer implements Runnable {
   private static final int BLOCK_BYTES = 4096;
   private static final long NANOS = 1_000_000_000;
 
-  /** Where the parts of a request lie. */
+  /** Byte offsets of the fields in a request. */
   private static final int OPCODE = 4;
 
   private static final int UNIQUE = 8;
@@ -98,7 +99,7 @@ final class FuseServer implements Runnable {
         in.clear().limit(length);
         out.clear().position(ANSWER_HEADER);
         switch (in.getInt(OPCODE)) {
-          case FORGET, BATCH_FORGET, INTERRUPT -> {} // They want no answer.
+          case FORGET, BATCH_FORGET, INTERRUPT -> {} // These requests take no reply.
           case FSYNC, FSYNCDIR -> sync(in.getLong(FILE), in.getLong(UNIQUE));
           default -> {
             int error = perform(() -> answer(in, out));
@@ -107,7 +108,7 @@ final class FuseServer implements Runnable {
         }
       }
     } finally {
-      mount.abandon(); // Also after an error of this JVM: no node must wait for ever.
+      mount.abandon(); // Even after an error here, so that no node hangs forever.
     }
   }
 
@@ -131,7 +132,7 @@ final class FuseServer implements Runnable {
     void perform() throws IOException;
   }
 
-  /** Returns 0, or the number of the error that it ended with. */
+  /** Runs {@code act} under the disk's lock. Returns 0 on success, or the errno of the failure. */
   private int perform(Act act) {
     synchronized (files) {
       try {
@@ -243,7 +244,7 @@ final class FuseServer implements Runnable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Reads a text that ends with a zero. */
+  /** Reads a NUL-terminated string. */
   private static String text(ByteBuffer in) {
     int start = in.position();
     while (in.get() != 0) {}
@@ -266,14 +267,20 @@ final class FuseServer implements Runnable {
     }
   }
 
-  /** The kernel is to remember neither name nor attributes: all of it may be taken back. */
+  /**
+   * Writes a {@code fuse_entry_out} with zero cache timeouts. The kernel must not cache entries or
+   * attributes, because a simulated power loss can roll them back.
+   */
   private void putEntry(ByteBuffer in, ByteBuffer out, DiskFile file) throws IOException {
     out.putLong(file.id);
     out.put(new byte[32]);
     putAttributes(in, out, file);
   }
 
-  /** Every file belongs to the user who asks, so that any can be that of a node. */
+  /**
+   * Writes a {@code fuse_attr}. The requesting user is reported as the owner of every file, so that
+   * a node can run as any user.
+   */
   private void putAttributes(ByteBuffer in, ByteBuffer out, DiskFile file) throws IOException {
     DiskFiles.Attributes known = files.attributes(file);
     long changedNanos = known.changed().to(TimeUnit.NANOSECONDS);

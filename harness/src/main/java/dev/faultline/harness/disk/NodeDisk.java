@@ -19,13 +19,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk on which a node keeps its data. One that can be made to fail is mounted beside the
- * directory in which the data really are, and stays there for all lives of the node. Used by the
- * node's own thread.
+ * The disk that holds a node's data. If it supports fault injection, it is a FUSE mount next to the
+ * backing data directory, and stays mounted across restarts of the node. Used from the node's own
+ * thread.
  */
 public final class NodeDisk {
 
-  /** Where a disk is mounted: the name of the directory of its data, and this. */
+  /** Suffix that is appended to the name of the data directory to form the mount point. */
   public static final String SUFFIX = ".disk";
 
   private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -39,15 +39,16 @@ public final class NodeDisk {
     this.files = files;
   }
 
-  /** Returns the machine's own disk, which cannot be made to fail. */
+  /** Returns a disk that is a plain directory on the host, without fault injection. */
   public static NodeDisk ofTheMachine(Path data) {
     return new NodeDisk(data.toAbsolutePath(), null);
   }
 
   /**
-   * Mounts a disk that can be made to fail, and keeps what is written to it in {@code data}.
+   * Mounts a disk that supports fault injection and is backed by {@code data}, and records the
+   * mount in the ledger.
    *
-   * @param random says what a power cut leaves of what was not synced
+   * @param random determines which unsynced writes survive a power loss
    */
   public static NodeDisk mount(Path data, RunLedger ledger, RandomGenerator random)
       throws IOException {
@@ -55,13 +56,18 @@ public final class NodeDisk {
     return mount(data, random);
   }
 
-  /** The table of mounts knows no links. */
+  /**
+   * Creates the mount point and returns its real path, since the mount table has symbolic links
+   * resolved.
+   */
   private static Path placeFor(Path data) throws IOException {
     Files.createDirectories(data);
     return Files.createDirectories(data.resolveSibling(data.getFileName() + SUFFIX)).toRealPath();
   }
 
-  /** Mounts one where somebody else sees to it that it is not left behind. */
+  /**
+   * Mounts a disk without recording it in a ledger. The caller is responsible for unmounting it.
+   */
   static NodeDisk mount(Path data, RandomGenerator random) throws IOException {
     Path place = placeFor(data);
     FuseMount mount = FuseMount.over(place);
@@ -73,7 +79,7 @@ public final class NodeDisk {
     return new NodeDisk(place, files);
   }
 
-  /** Returns where the node is to keep its data, wherever it goes itself. */
+  /** Returns the absolute path of the directory in which the node must store its data. */
   public Path place() {
     return place;
   }
@@ -90,14 +96,17 @@ public final class NodeDisk {
   }
 
   /**
-   * The node begins a new life. Returns what tells any thread whether the disk is to blame for its
-   * end: whether it has refused something to the node in that life.
+   * Starts a new incarnation of the node. The returned supplier, which any thread may call, reports
+   * whether that incarnation has received an injected disk error, which would explain its exit.
    */
   public BooleanSupplier nodeBegins() {
     return files == null ? () -> false : files.beginLife();
   }
 
-  /** The node is down: a forgetful disk loses what was not synced. */
+  /**
+   * Notifies the disk that the node is down. If the disk is set to lose unsynced writes, it
+   * discards them now.
+   */
   public void nodeIsGone() throws IOException {
     if (files != null) {
       files.nodeIsGone();
@@ -105,8 +114,9 @@ public final class NodeDisk {
   }
 
   /**
-   * Puts the disk into {@code state}. A node to which it refused something a moment ago may be
-   * about to stop because of that: then this waits until it has, or goes on after all.
+   * Sets the disk's fault state. A node that has just received an injected error may be about to
+   * exit because of it. If the new state injects no errors, this therefore blocks until the node
+   * has exited or has survived the error by three seconds.
    */
   public void become(DiskState state, BooleanSupplier nodeRuns) throws IOException {
     files().become(state);
@@ -121,8 +131,8 @@ public final class NodeDisk {
   }
 
   /**
-   * Finds out how the disk is by writing to it. Only while the node is down can it be seen to lose
-   * what was not synced.
+   * Probes the disk by writing and syncing a file, and returns the observed state. The loss of
+   * unsynced writes can be observed only while the node is down.
    */
   public DiskState tryOut(boolean nodeRuns) throws IOException {
     Path probe = place.resolve(DiskFiles.PROBE);
@@ -142,7 +152,7 @@ public final class NodeDisk {
     return new DiskState(taken, false, false, Files.size(probe) == 1);
   }
 
-  /** Takes the disk away; the data stay. */
+  /** Unmounts the disk, keeping its data. */
   public void close() throws IOException {
     if (files != null) {
       DiskSweeper.takeAway(place);

@@ -1,25 +1,24 @@
 /**
- * Disks of real nodes that can be made to fail.
+ * Disk fault injection for real nodes.
  *
- * <p><b>Problem.</b> A process that is killed leaves its writes to the operating system, so a
- * server that never syncs passes every test. And a disk that is full, slow or broken for one node
- * only is nothing that a machine offers: device mappers need modules and block devices, preloaded
- * libraries a compiler, and neither reaches a program that calls the kernel without libc.
+ * <p><b>Problem.</b> The writes of a killed process survive in the page cache, so a server that
+ * never calls fsync passes every crash test. Nor is there a simple way to make the disk full, slow
+ * or faulty for just one node. Device mapper needs kernel modules and block devices. {@code
+ * LD_PRELOAD} libraries need a compiler, and miss programs that make system calls without libc.
  *
- * <p><b>Design.</b> Linux lets a process answer what others do below a directory (FUSE). {@link
- * dev.faultline.harness.disk.NodeDisk} mounts one for a node. {@code FuseServer} speaks the
- * kernel's protocol and does with the files of a real directory what it is asked for; {@code
- * DiskFiles} first looks how the disk is. {@code DiskFile} remembers of each file what it takes to
- * undo the writes since the last sync. However the harness ends, no program waits for its answers
- * any more. The directory stays mounted then, stands in the ledger, and is unmounted by {@link
- * dev.faultline.harness.disk.DiskSweeper}. On another machine {@link
- * dev.faultline.harness.disk.DiskAgent} does all that in the harness's place.
+ * <p><b>Design.</b> {@link dev.faultline.harness.disk.NodeDisk} mounts a FUSE file system for each
+ * node. {@code FuseServer} implements the FUSE protocol and passes requests through to a backing
+ * directory, and {@code DiskFiles} applies the current faults to them. {@code DiskFile} keeps an
+ * undo log of each file's writes since its last sync. However the harness exits, pending requests
+ * fail, so no program hangs. The mount then remains, but it is recorded in the ledger, and {@link
+ * dev.faultline.harness.disk.DiskSweeper} unmounts it later. On a remote host, {@link
+ * dev.faultline.harness.disk.DiskAgent} serves the mount instead of the harness.
  *
- * <p><b>Example.</b> n2 writes a record and syncs it, writes another, and the power fails ({@code
- * disk:lost-writes}). n2 is killed, the file is cut back to the first record, or to some part of
- * the second one, and n2 starts with that.
+ * <p><b>Example.</b> n2 writes a record and syncs it, writes a second record, and loses power
+ * ({@code disk:lost-writes}). n2 is killed, the file is truncated to the first record or to some
+ * part of the second, and n2 restarts from that state.
  *
- * <p>Held by {@code NodeDiskIT}.
+ * <p>Tested by {@code NodeDiskIT}.
  */
 @NullMarked
 package dev.faultline.harness.disk;

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The network of one cluster: a bridge with a subnet of its own, so that every node has an address
- * for good. An address that the engine hands out may go to another container while a node is down.
+ * A cluster's Docker network: a bridge with its own subnet, so that every node has a static
+ * address. An address assigned by the engine could go to another container while the node is down.
  */
 record ClusterNetwork(String id, String prefix) {
 
-  /** Engines put this file into every container. */
+  /** A file that container engines create in every container. */
   private static final Path IN_A_CONTAINER = Path.of("/.dockerenv");
 
   private static final int TRIES = 30;
@@ -63,7 +63,7 @@ record ClusterNetwork(String id, String prefix) {
                 .exec()
                 .getId();
         return new ClusterNetwork(id, prefix);
-      } catch (RuntimeException e) { // The client's own, or one of its connection.
+      } catch (RuntimeException e) { // From the Docker client or its transport.
         if (String.valueOf(e.getMessage()).contains("already exists")) {
           throw new NameTakenException(runId, e);
         }
@@ -78,17 +78,18 @@ record ClusterNetwork(String id, String prefix) {
   }
 
   /**
-   * Returns the engine's own address on the network. Where the engine shares this machine's
-   * network, containers reach there what listens on this machine.
+   * Returns the network's gateway address. If the engine shares this machine's network namespace,
+   * containers can reach this machine's listening ports at that address.
    */
   String gateway() {
     return prefix + ".1";
   }
 
   /**
-   * Tells whether this machine is on the network, and reaches containers at their own addresses. It
-   * is not where the engine has a network of its own: a rootless one, one in a virtual machine as
-   * Docker Desktop's, or one that serves a harness in a container.
+   * Returns whether this machine is attached to the network and can reach containers by their
+   * addresses. That is not so if the engine has its own network namespace: a rootless engine, one
+   * in a virtual machine as with Docker Desktop, or one used by a harness that itself runs in a
+   * container.
    */
   boolean isOnThisMachine() {
     try {
@@ -99,8 +100,8 @@ record ClusterNetwork(String id, String prefix) {
   }
 
   /**
-   * Tells whether the harness is in a container of its own that is neither on the network nor where
-   * the engine publishes ports.
+   * Returns whether the harness runs in a container from which it can reach neither the network nor
+   * the ports that the engine publishes.
    */
   boolean isOutOfReach() {
     return Files.exists(IN_A_CONTAINER) && !isOnThisMachine();

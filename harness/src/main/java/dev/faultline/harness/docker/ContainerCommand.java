@@ -8,15 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A command that is run inside a container that is at work, as {@code docker exec} does. */
+/** A command to run inside a running container, as with {@code docker exec}. */
 record ContainerCommand(List<String> words) {
 
   private static final long SECONDS = 8;
 
   /**
-   * Runs it in {@code container} and returns what it said. Blocks.
+   * Runs the command in {@code container}, blocks until it exits, and returns its combined output.
    *
-   * @throws IOException if it fails, with what it said, or is not over in time
+   * @throws IOException if it fails or times out; the message contains its output
    */
   String run(DockerClient client, String container) throws IOException {
     StringBuilder said = new StringBuilder();
@@ -48,7 +48,7 @@ record ContainerCommand(List<String> words) {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
-    } catch (RuntimeException e) { // The client's own, or one of its connection.
+    } catch (RuntimeException e) { // From the Docker client or its transport.
       throw new IOException(e.getMessage(), e);
     }
   }

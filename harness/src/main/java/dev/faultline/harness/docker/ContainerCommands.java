@@ -30,13 +30,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * The test commands in the container of a service, which are run there beside its own program.
+ * Lists and runs the test commands in a service's container, alongside the service's own program.
  *
- * @param name that of the service
- * @param container that of its container
- * @param labels of containers that are made for a moment
- * @param workers for what blocks
- * @param started how many commands were started
+ * @param name the name of the service
+ * @param container the name of its container
+ * @param labels the labels for short-lived helper containers
+ * @param workers the executor for blocking calls
+ * @param started the number of commands started so far
  */
 record ContainerCommands(
     DockerClient client,
@@ -49,12 +49,14 @@ record ContainerCommands(
 
   private static final int EXECUTABLE = 0111;
 
-  /** Tells the processes of a command, and those that they start, from all others. */
+  /**
+   * The environment variable that identifies the processes of one command and their descendants.
+   */
   private static final String MARK = "FAULTLINE_COMMAND";
 
   /**
-   * Ends all who have the mark, until none is left that was started meanwhile. The first may not be
-   * there yet.
+   * A script that kills all marked processes, and repeats until it finds none, since they may fork
+   * meanwhile. It keeps trying for two seconds if the first process has not started yet.
    */
   private static final String END_MARKED =
       """
@@ -92,7 +94,10 @@ record ContainerCommands(
         workers);
   }
 
-  /** Returns the command in {@code v1/TEMPLATE/NAME}, if it can be executed. */
+  /**
+   * Returns the command for an archive entry {@code v1/TEMPLATE/NAME}, or empty if the entry is not
+   * an executable at that depth.
+   */
   private static Optional<TestCommand> command(TarArchiveEntry file) {
     Path path = Path.of(file.getName());
     boolean isExecutable =
@@ -141,7 +146,7 @@ record ContainerCommands(
                 .getId();
         client.execStartCmd(id).exec(this);
         begun.complete(this);
-      } catch (RuntimeException e) { // The client's own, or one of its connection.
+      } catch (RuntimeException e) { // From the Docker client or its transport.
         end.completeExceptionally(
             new IOException("cannot run " + command + ": " + e.getMessage(), e));
       }
@@ -170,7 +175,10 @@ record ContainerCommands(
       workers.execute(this::tellEnd);
     }
 
-    /** What ends with its container says nothing of the system. */
+    /**
+     * Completes the result with the exit code and output. A command that failed because its
+     * container stopped says nothing about the system, so it completes exceptionally.
+     */
     private void tellEnd() {
       try {
         Long code = client.inspectExecCmd(id).exec().getExitCodeLong();
@@ -194,7 +202,10 @@ record ContainerCommands(
       return end.minimalCompletionStage();
     }
 
-    /** Engines end no command: somebody who sees the container's processes has to do that. */
+    /**
+     * Kills the command. The Docker API cannot stop an exec, so a helper container in the same PID
+     * namespace does it.
+     */
     @Override
     public void cancel() {
       var unused = begun.thenAcceptAsync(Execution::endProcesses, workers);

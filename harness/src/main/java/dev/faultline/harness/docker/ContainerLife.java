@@ -16,9 +16,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
- * One life of a node's container, from before it is started: what it says goes into the node's log,
- * and an end that the harness did not ask for is told. Whether it was asked for is a matter of this
- * life alone: the news of an end may come when the next life has begun.
+ * One incarnation of a node's container, created before the container starts. It appends the
+ * container's output to the node's log and reports an unexpected exit. Whether an exit is expected
+ * is tracked per incarnation, because the notification may arrive after the next one has started.
  */
 final class ContainerLife {
 
@@ -35,9 +35,10 @@ final class ContainerLife {
   private volatile boolean endBelieved;
 
   /**
-   * Begins a life.
+   * Creates an incarnation.
    *
-   * @param mayEndWith told of an exit code that nobody asked for; tells whether it is no news
+   * @param mayEndWith called with the exit code of an exit that the harness did not request;
+   *     returns whether that exit is acceptable
    */
   ContainerLife(
       DockerClient client,
@@ -57,7 +58,10 @@ final class ContainerLife {
     this.output = new NodeLogWriter(log);
   }
 
-  /** Begins to write down what the container says, which need not run yet. */
+  /**
+   * Attaches to the container's output and starts logging it. The container need not be running
+   * yet.
+   */
   void listen() {
     client
         .attachContainerCmd(id)
@@ -72,7 +76,7 @@ final class ContainerLife {
     }
   }
 
-  /** Sees to it that the end of the container, which runs, is heard of. Does not block. */
+  /** Registers a callback for the exit of the running container. Does not block. */
   void awaitEnd() {
     client.waitContainerCmd(id).exec(new EndCallback());
   }
@@ -104,17 +108,20 @@ final class ContainerLife {
     }
   }
 
-  /** Says whether the end of this life is no news from now on. */
+  /** Sets whether an exit of this incarnation is expected from now on. */
   void mayEnd(boolean may) {
     mayEnd = may;
   }
 
-  /** Tells whether the end is no news, or is the disk's fault. */
+  /** Returns whether an exit is expected, or is explained by an injected disk error. */
   boolean isEndExcused() {
     return mayEnd || diskIsToBlame.getAsBoolean();
   }
 
-  /** Tells whether it is certain that the container has ended by its own doing. */
+  /**
+   * Returns whether it has been confirmed that the container exited on its own, and not because the
+   * engine shut down.
+   */
   boolean isEndBelieved() {
     return endBelieved;
   }
@@ -134,7 +141,7 @@ final class ContainerLife {
     output.close();
   }
 
-  /** Appends what a container says, on either stream, to its node's log file. */
+  /** Appends a container's standard output and standard error to its node's log file. */
   static final class NodeLogWriter extends ResultCallback.Adapter<Frame> {
 
     private final OutputStream file;

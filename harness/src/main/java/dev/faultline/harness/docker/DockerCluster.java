@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 
-/** Makes clusters of containers. */
+/** Factory for clusters whose nodes run in Docker containers. */
 public final class DockerCluster {
 
   private static final Duration NODES_END_WITHIN = Duration.ofSeconds(60);
@@ -33,10 +33,11 @@ public final class DockerCluster {
   private DockerCluster() {}
 
   /**
-   * Lays out a cluster: network, pods and links are up, the nodes' containers made, none started.
+   * Creates a cluster. On return, the network, pods and links are up, and the nodes' containers
+   * exist but have not been started.
    *
-   * @param random draws the subnet; should differ from run to run
-   * @throws EnvironmentException if there is no engine, or an image that cannot be had
+   * @param random chooses the subnet; should differ between runs
+   * @throws EnvironmentException if there is no engine, or an image is unavailable
    */
   public static ManagedCluster create(
       ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
@@ -48,7 +49,7 @@ public final class DockerCluster {
     ClusterLinks links = null;
     try {
       links = infrastructure.links(layout);
-      Map<String, Integer> ports = layout.system().morePorts(); // Each container has all of them.
+      Map<String, Integer> ports = layout.system().morePorts(); // The same in every container.
       Map<String, Map<String, Integer>> more =
           FirstStart.morePorts(
               layout.system(), layout.nodes(), (port, node) -> ports.getOrDefault(port, 0));
@@ -89,7 +90,10 @@ public final class DockerCluster {
     }
   }
 
-  /** Returns where the harness reaches a port of each node, and of nothing that is beside them. */
+  /**
+   * Returns the address at which the harness reaches {@code port} of each node. Supporting services
+   * are excluded.
+   */
   private static Map<String, InetSocketAddress> seenFromHere(
       ClusterLayout layout,
       DockerInfrastructure infrastructure,
@@ -104,8 +108,9 @@ public final class DockerCluster {
   }
 
   /**
-   * Returns where {@code node} lives, as it sees that itself. It listens on every address: one that
-   * is started while it is unplugged has none of the network's, and could not bind it.
+   * Returns the addresses of {@code node} from its own point of view. It listens on the wildcard
+   * address, because a node that starts while disconnected from the network could not bind its
+   * network address.
    */
   private static NodeAddresses addresses(
       String node, Map<String, Pod> pods, Map<String, Service> services, ClusterLinks links) {

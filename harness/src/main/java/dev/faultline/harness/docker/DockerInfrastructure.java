@@ -32,9 +32,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The part of a cluster of containers that stays while its nodes come and go: the network, a pod
- * for each node, and the proxies or packet filters in the links. Safe for use by several threads
- * once it is made.
+ * The parts of a Docker cluster that persist across node restarts: the network, a pod for each
+ * node, and the link proxies or packet filter. Thread-safe once created.
  */
 final class DockerInfrastructure implements Closeable {
 
@@ -43,7 +42,7 @@ final class DockerInfrastructure implements Closeable {
   final Engine engine;
   final EngineWatch watch;
 
-  /** Every container of the cluster, those beside its nodes included. */
+  /** All services of the cluster by name, including supporting services that are not nodes. */
   final Map<String, Service> services;
 
   private final List<String> nodes;
@@ -101,7 +100,10 @@ final class DockerInfrastructure implements Closeable {
     }
   }
 
-  /** The nodes of most systems are all alike. */
+  /**
+   * Returns the services of a Compose file or, for other systems, an identical service for each
+   * node.
+   */
   private static Map<String, Service> services(ClusterLayout layout) throws EnvironmentException {
     if (layout.system() instanceof ComposedSystem composed) {
       return composed.services(layout.options());
@@ -141,7 +143,7 @@ final class DockerInfrastructure implements Closeable {
             node,
             CompletableFuture.supplyAsync(
                 () -> startPod(network, service, addresses, free), workers)));
-    // Also of those that fail every one has ended by then, and can be taken away.
+    // Waits for all attempts, even if some fail, so that cleanup finds every pod.
     CompletableFuture.allOf(starting.values().toArray(CompletableFuture<?>[]::new)).join();
     starting.forEach((node, pod) -> pods.put(node, pod.join()));
   }
@@ -167,7 +169,10 @@ final class DockerInfrastructure implements Closeable {
     return "faultline-" + ledger.id() + "-" + node;
   }
 
-  /** Tells whether {@code node} is one of those that faults are for, and not beside them. */
+  /**
+   * Returns whether {@code node} is a target of fault injection, as opposed to a supporting
+   * service.
+   */
   boolean isBroken(String node) {
     return nodes.contains(node);
   }
@@ -176,27 +181,27 @@ final class DockerInfrastructure implements Closeable {
     return Engine.labels(ledger.id());
   }
 
-  /** Returns the test commands in the container of {@code node}, which need not have any. */
+  /** Returns the runner for test commands in the container of {@code node}, which may have none. */
   CommandPlace commands(String node) {
     return new ContainerCommands(
         engine.client(), node, containerName(node), labels(), workers, new AtomicInteger());
   }
 
-  /** Does {@code task} in {@code delay}, unless the cluster is closed by then. */
+  /** Runs {@code task} after {@code delay}, unless the cluster has been closed by then. */
   void later(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
         .execute(() -> {
           try {
             workers.execute(task);
           } catch (RejectedExecutionException unused) {
-            // There is nothing left to do it to.
+            // The cluster has been closed.
           }
         });
   }
 
   /**
-   * Takes everything away, because {@code failure} keeps the cluster from being made, and returns
-   * what to tell the user. What cannot be taken away stays in the ledger.
+   * Removes all resources after {@code failure} has prevented the cluster's creation, and returns
+   * the exception to report to the user. Resources that cannot be removed stay in the ledger.
    */
   EnvironmentException giveUp(String what, Exception failure) {
     EnvironmentException told =
@@ -236,8 +241,8 @@ final class DockerInfrastructure implements Closeable {
   }
 
   /**
-   * Takes everything of the run away, nodes' containers and the packet filter included; over in
-   * time even if the engine hangs.
+   * Removes all of the run's resources, including the nodes' containers and the packet filter.
+   * Times out if the engine hangs.
    */
   @Override
   public void close() throws IOException {

@@ -20,32 +20,37 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes away the containers, volumes, the network and the packet filter of runs whose harness was
- * killed, found by their label, and no others.
+ * Removes the containers, volumes, network and packet filter of runs whose harness was killed.
+ * Resources are selected by the run's label, so nothing else is touched.
  *
- * <p>Everything is tried, and what fails is told at the end. What stays in a container engine is in
- * no other run's way: it is left for later, with a remark, and keeps no run from going on.
+ * <p>Every removal is attempted, and failures are reported at the end. Leftovers in a container
+ * engine do not interfere with other runs, so a failure only postpones the cleanup with a note, and
+ * does not stop the current run.
  */
 public final class DockerSweeper implements Sweeper {
 
   private static final String KIND = "docker";
   private static final String FILTER = "filter";
 
-  /** The label of a sweeper's own helper: it must not look like something of the dead run. */
+  /**
+   * The label of the sweeper's helper container, which must not be mistaken for a resource of the
+   * dead run.
+   */
   private static final String HELPER_LABEL = "dev.faultline.sweeper";
 
   private static final long FILTER_SECONDS = 20;
   private static final long GONE_SECONDS = 20;
   private static final long LOOK_AGAIN_MILLIS = 50;
 
-  /** Notes in {@code ledger} that its run is about to use the engine. */
+  /** Records in {@code ledger} that its run is about to use the engine. */
   static void note(RunLedger ledger) throws IOException {
     ledger.note(KIND, ledger.id());
   }
 
   /**
-   * Notes that the run has installed a packet filter; not before it has, for where none can be
-   * installed none can be taken away. One that was just installed drops nothing.
+   * Records that the run has installed a packet filter. This is recorded only after the
+   * installation, because where a filter cannot be installed, its removal would fail too. A newly
+   * installed filter drops nothing, so the gap is harmless.
    */
   static void noteFilter(RunLedger ledger) throws IOException {
     ledger.note(KIND, ledger.id(), FILTER);
@@ -59,7 +64,7 @@ public final class DockerSweeper implements Sweeper {
   @Override
   public List<String> sweep(List<String> words) throws IOException {
     if (words.isEmpty() || words.getFirst().isEmpty()) {
-      return List.of(); // Torn when the harness was killed, before anything was made.
+      return List.of(); // A torn record: the harness died before it created anything.
     }
     String run = words.getFirst();
     try {
@@ -80,17 +85,18 @@ public final class DockerSweeper implements Sweeper {
   }
 
   /**
-   * Takes away every container, volume and network of {@code run}; idempotent.
+   * Removes every container, volume and network of {@code run}, and returns their descriptions.
+   * Idempotent.
    *
-   * @throws IOException if something is left; everything was tried
+   * @throws IOException if a resource remains after all removals have been attempted
    */
   static List<String> sweep(DockerClient client, String run) throws IOException {
     List<String> ended = new ArrayList<>();
     List<String> label = List.of(Engine.RUN_LABEL + "=" + run);
-    try (Closer removals = Closer.create()) { // Tries all, the last one first.
+    try (Closer removals = Closer.create()) { // Attempts all, in reverse order.
       @Nullable List<InspectVolumeResponse> volumes =
           client.listVolumesCmd().withFilter("label", label).exec().getVolumes();
-      if (volumes != null) { // What engines say if there is none.
+      if (volumes != null) { // Engines return null if there are none.
         volumes.forEach(volume -> removals.register(() -> remove(client, volume, ended)));
       }
       for (Network network : client.listNetworksCmd().withFilter("label", label).exec()) {
@@ -110,9 +116,9 @@ public final class DockerSweeper implements Sweeper {
       client.removeContainerCmd(container.getId()).withForce(true).withRemoveVolumes(true).exec();
       ended.add("container " + container.getNames()[0].substring(1));
     } catch (NotFoundException unused) {
-      // Another sweeper was quicker.
+      // Another sweeper has already removed it.
     } catch (ConflictException unused) {
-      awaitGone(client, container); // Another sweeper is at it.
+      awaitGone(client, container); // Another sweeper is removing it.
     }
   }
 
@@ -121,7 +127,7 @@ public final class DockerSweeper implements Sweeper {
       client.removeNetworkCmd(network.getId()).exec();
       ended.add("network " + network.getName());
     } catch (NotFoundException unused) {
-      // Another sweeper was quicker.
+      // Another sweeper has already removed it.
     }
   }
 
@@ -131,7 +137,7 @@ public final class DockerSweeper implements Sweeper {
       client.removeVolumeCmd(volume.getName()).exec();
       ended.add("volume " + volume.getName());
     } catch (NotFoundException unused) {
-      // Another sweeper was quicker.
+      // Another sweeper has already removed it.
     }
   }
 
@@ -150,8 +156,8 @@ public final class DockerSweeper implements Sweeper {
   }
 
   /**
-   * Takes away the packet filter of {@code run}, if it is there. The sidecar that had made it may
-   * be gone; a new one does as well.
+   * Removes the packet filter of {@code run}, if it exists. It uses a new helper container, because
+   * the sidecar that installed the filter may be gone.
    */
   static void removeFilter(DockerClient client, String run) throws IOException {
     String table = PacketFilter.table(run);
@@ -173,12 +179,12 @@ public final class DockerSweeper implements Sweeper {
     }
   }
 
-  /** Takes away a container that the harness has made a moment ago. */
+  /** Forcibly removes a container that the harness created, with its anonymous volumes. */
   static void remove(DockerClient client, String id) {
     try {
       client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
     } catch (NotFoundException | ConflictException unused) {
-      // It is gone, or about to be.
+      // It has been removed, or is being removed.
     }
   }
 }

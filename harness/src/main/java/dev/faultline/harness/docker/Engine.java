@@ -20,8 +20,8 @@ import java.util.concurrent.TimeoutException;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * The container engine of this machine, found by Testcontainers: by {@code DOCKER_HOST}, the
- * current context, or the usual sockets. Safe for use by several threads.
+ * The container engine, as Testcontainers discovers it from {@code DOCKER_HOST}, the current Docker
+ * context or the default sockets. Thread-safe.
  */
 public final class Engine {
 
@@ -35,7 +35,10 @@ public final class Engine {
       "Install Docker (Debian: apt-get install docker.io) and start it (systemctl start docker),"
           + " or use another --cluster.";
 
-  /** A call that never ends must keep neither another one nor the JVM. */
+  /**
+   * Runs each call on a new daemon thread, so that a hung call blocks neither other calls nor JVM
+   * exit.
+   */
   private static final Executor CALLER =
       call -> Thread.ofPlatform().daemon().name("docker-connect").start(call);
 
@@ -46,9 +49,9 @@ public final class Engine {
   }
 
   /**
-   * Finds the engine.
+   * Discovers the engine and connects to it.
    *
-   * @throws EnvironmentException if none answers
+   * @throws EnvironmentException if no engine responds
    */
   public static Engine connect() throws EnvironmentException {
     try {
@@ -73,7 +76,10 @@ public final class Engine {
     }
   }
 
-  /** Testcontainers goes on to the usual sockets when the engine that was named does not answer. */
+  /**
+   * Verifies that the engine is the one in {@code DOCKER_HOST}, if that is set. Testcontainers
+   * falls back to the default sockets when that engine does not respond.
+   */
   private static void checkItIsTheOneAskedFor() throws EnvironmentException {
     String asked = System.getenv("DOCKER_HOST");
     String found =
@@ -85,7 +91,7 @@ public final class Engine {
     }
   }
 
-  /** Returns where the engine listens, as {@code DOCKER_HOST} would name it. */
+  /** Returns the engine's address, in the format of {@code DOCKER_HOST}. */
   public String host() {
     return String.valueOf(DockerClientFactory.instance().getTransportConfig().getDockerHost());
   }
@@ -94,7 +100,7 @@ public final class Engine {
     return String.valueOf(client.versionCmd().exec().getVersion());
   }
 
-  /** Tells whether the engine still answers. Blocks for a few seconds at most. */
+  /** Returns whether the engine still responds. Blocks for at most a few seconds. */
   boolean answers() {
     return listens()
         && CompletableFuture.runAsync(() -> client.pingCmd().exec(), CALLER)
@@ -104,8 +110,8 @@ public final class Engine {
   }
 
   /**
-   * Tells whether the engine takes new connections. One that is being stopped does not, but still
-   * answers on those that it has.
+   * Returns whether the engine accepts new connections. An engine that is shutting down does not,
+   * although it still responds on existing ones.
    */
   private static boolean listens() {
     URI host = DockerClientFactory.instance().getTransportConfig().getDockerHost();
@@ -120,7 +126,7 @@ public final class Engine {
                 (int) TimeUnit.SECONDS.toMillis(PING_SECONDS));
           }
         }
-        default -> {} // Such as a pipe of Windows: the ping has to tell.
+        default -> {} // Such as a Windows named pipe; rely on the ping.
       }
       return true;
     } catch (IOException unused) {
@@ -135,8 +141,9 @@ public final class Engine {
   static Map<String, String> labels(String id) {
     Map<String, String> labels = new LinkedHashMap<>();
     if (!Boolean.parseBoolean(Optional.ofNullable(System.getenv(RYUK_DISABLED)).orElse(""))) {
-      // Ryuk removes what has these labels once this JVM is gone. Without Ryuk Testcontainers does
-      // so itself in a shutdown hook, while we may still be healing and reading logs.
+      // Ryuk removes resources with these labels after this JVM exits. Without Ryuk, Testcontainers
+      // would remove them in a shutdown hook, while we may still be healing faults and reading
+      // logs.
       labels.putAll(DockerClientFactory.DEFAULT_LABELS);
     }
     labels.put(RUN_LABEL, id);

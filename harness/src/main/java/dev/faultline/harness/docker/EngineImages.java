@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The images of a container engine, the registries that it pulls from, and our own recipes. */
+/**
+ * Inspects and pulls images through the container engine, and builds Faultline's own with {@code
+ * docker/build-images}.
+ */
 record EngineImages(DockerClient client, Consumer<String> progress) implements Images.Sources {
 
   private static final Duration PULL_WITHIN = Duration.ofSeconds(60);
@@ -37,7 +40,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
       return true;
     } catch (NotFoundException unused) {
       return false;
-    } catch (RuntimeException e) { // The client's own, or one of its connection.
+    } catch (RuntimeException e) { // From the Docker client or its transport.
       throw new EnvironmentException(
           "cannot inspect the image " + reference + ": " + e.getMessage(),
           "Run '" + ShellCommand.of(List.of("doctor")) + "' to check this machine.",
@@ -74,7 +77,10 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
         : reference + ":latest";
   }
 
-  /** The script is beside the sources; an installation without them pulls. */
+  /**
+   * Returns the image build script. It exists only in a source checkout; other installations pull
+   * images.
+   */
   private static Optional<Path> builder() {
     return Optional.ofNullable(System.getProperty("faultline.home"))
         .map(home -> Path.of(home, "docker", "build-images"))

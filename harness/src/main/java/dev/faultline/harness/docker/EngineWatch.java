@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A watch over the container engine that tells its end apart from the ends of nodes.
+ * Monitors the container engine, to distinguish an engine shutdown from node crashes.
  *
- * <p>An engine that is stopped in order ends the nodes' containers first, and the streams by which
- * it tells of them as if all were well. So it is asked again and again, and the end of a node is
- * believed only when the engine has outlived it for a while. Safe for use by several threads.
+ * <p>During a graceful shutdown, the engine first stops the containers, and closes their event
+ * streams normally. This class therefore polls the engine, and attributes an exit to the node only
+ * if the engine keeps responding for a while afterwards. Thread-safe.
  */
 final class EngineWatch implements AutoCloseable {
 
@@ -45,10 +45,10 @@ final class EngineWatch implements AutoCloseable {
   }
 
   /**
-   * Tells of a node's end, or else that the engine was stopped; blocks for seconds. A code below
-   * zero is no node's, but the engine's word for not knowing.
+   * Reports either a node's exit or an engine shutdown. Blocks for a few seconds. A negative exit
+   * code means that the engine does not know the real one, and is treated as a shutdown.
    *
-   * @return whether the end was the node's own doing
+   * @return whether the node exited on its own
    */
   boolean exited(NodeExit exit) {
     boolean engineStays = exit.exitCode() >= 0 && engine.answers();

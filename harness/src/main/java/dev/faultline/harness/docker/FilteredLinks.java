@@ -20,10 +20,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Links that packets pass or do not pass. Nodes dial one another directly.
+ * Links whose faults are injected by a packet filter. Nodes connect to each other directly.
  *
- * <p>When a link is healed the connections that had waited in vain are reset: else TCP would send
- * again only after a back-off about as long as the cut had lasted.
+ * <p>When a partition is healed, the stalled connections across it are reset. Otherwise TCP's
+ * exponential backoff would delay retransmission for about as long as the partition had lasted.
  */
 final class FilteredLinks implements ClusterLinks {
 
@@ -39,9 +39,9 @@ final class FilteredLinks implements ClusterLinks {
   private CompletableFuture<?> lastEdit = CompletableFuture.completedFuture(null);
 
   /**
-   * Makes links between {@code pods}.
+   * Creates the links between {@code pods}.
    *
-   * @param filter installed already
+   * @param filter a filter that is already installed
    */
   FilteredLinks(PacketFilter filter, Map<String, Pod> pods, Executor workers) {
     this.filter = filter;
@@ -55,9 +55,9 @@ final class FilteredLinks implements ClusterLinks {
   }
 
   /**
-   * All links change in one transaction, so that there is no time between the first and the last.
-   * The next change waits for this transaction, not for the connections to be reset, which takes
-   * seconds where an agent is silent.
+   * Applies {@code states} to all links atomically, in one nftables transaction. The next change
+   * waits for this transaction but not for the connection resets, which take seconds if an agent
+   * does not respond.
    */
   @Override
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
@@ -89,8 +89,8 @@ final class FilteredLinks implements ClusterLinks {
   }
 
   /**
-   * Connections of other links are left alone. A node whose agent does not answer, because it is
-   * unplugged, has nothing to be cleansed.
+   * Resets the connections on both ends of the {@code healed} links, and no others. Failures are
+   * ignored: a node whose agent does not respond because it is disconnected has nothing to reset.
    */
   private CompletionStage<Long> cleanse(Set<Link> healed) {
     Set<Link> ends = new LinkedHashSet<>(healed);
@@ -109,7 +109,10 @@ final class FilteredLinks implements ClusterLinks {
     return CompletableFuture.allOf(cleansed).thenApply(unused -> 0L);
   }
 
-  /** A connection needs packets in both directions, even if its data flow in one. */
+  /**
+   * Returns both directions of {@code link}, because a TCP connection needs both even if its data
+   * flows in one.
+   */
   @Override
   public Set<Link> probePath(Link link) {
     return new LinkedHashSet<>(List.of(link, link.reverse()));
@@ -125,7 +128,7 @@ final class FilteredLinks implements ClusterLinks {
     return Objects.requireNonNull(pods.get(node), node);
   }
 
-  /** The filter goes with everything else of the run; see {@link DockerSweeper}. */
+  /** Does nothing. {@link DockerSweeper} removes the filter with the run's other resources. */
   @Override
   public void close() {}
 }

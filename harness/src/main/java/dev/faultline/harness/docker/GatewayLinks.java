@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Links that lead through proxies in the harness: nodes dial the proxies at their network's gateway
- * or, where the engine has a network of its own, at the address that it forwards to this machine;
- * and the proxies dial the nodes.
+ * Links that pass through proxies in the harness. Nodes connect to the proxies at the network's
+ * gateway or, if the engine has its own network namespace, at the address that it forwards to this
+ * machine. The proxies in turn connect to the nodes.
  */
 record GatewayLinks(
     SystemUnderTest system,
@@ -37,7 +37,7 @@ record GatewayLinks(
   private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(3);
 
   /**
-   * Brings up the proxies.
+   * Starts the proxies.
    *
    * @throws EnvironmentException if the engine does not let containers reach them
    */

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes sure that the engine has an image. A missing image is built if it is one of Faultline's and
- * the sources are at hand, and is pulled otherwise.
+ * Ensures that the engine has an image. A missing image is built if it is one of Faultline's and
+ * the sources are available, and is pulled otherwise.
  *
- * <p>An image that exists is left alone, unless it is one of Faultline's and was built from other
- * sources than those of this checkout. If the rebuild fails, the old image is used with a warning.
+ * <p>An existing image is left alone, unless it is one of Faultline's and was built from different
+ * sources than this checkout's. If the rebuild fails, the old image is used with a warning.
  */
 record Images(Sources sources, Consumer<String> progress) {
 
@@ -21,7 +21,7 @@ record Images(Sources sources, Consumer<String> progress) {
     /** Returns whether this installation has the sources of Faultline's images. */
     boolean canBuild();
 
-    /** Returns whether the local image was built from today's sources. Changes nothing. */
+    /** Returns whether the local image was built from the current sources. Has no side effects. */
     boolean isCurrent(String recipe, String reference) throws EnvironmentException;
 
     void build(String recipe, String reference) throws EnvironmentException;

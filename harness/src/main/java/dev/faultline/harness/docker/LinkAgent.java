@@ -12,25 +12,25 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Speaks to the agent in a node's network namespace: a line asked, a line answered, over a
- * connection each. Its methods block.
+ * Client for the agent in a node's network namespace. Each request uses a new connection, and
+ * consists of one request line and one response line. All methods block.
  *
- * @param address where the agent listens, as seen from here
+ * @param address the address at which the harness reaches the agent
  */
 record LinkAgent(InetSocketAddress address) {
 
   private static final String DONE = "ok";
 
-  /** How much longer than its own deadline the agent may take to say that nothing came. */
+  /** Extra time, beyond a probe's own timeout, for the agent to report that timeout. */
   private static final Duration BEYOND = Duration.ofMillis(500);
 
   /**
-   * Connects from the node's place to {@code target}, and returns the nanoseconds that took. A
-   * connection that is refused has gone there and back as well, in no more than the time that this
-   * took as seen from here: no server listens there, but the way is open.
+   * Connects from the node's network namespace to {@code target}, and returns the round-trip time
+   * in nanoseconds. A refused connection also proves that the link works; in that case the duration
+   * of this call is returned as an upper bound.
    *
-   * @throws SocketTimeoutException if nothing came back within {@code timeout}
-   * @throws IOException if that cannot be told
+   * @throws SocketTimeoutException if {@code target} does not respond within {@code timeout}
+   * @throws IOException if the result cannot be determined
    */
   long probe(InetSocketAddress target, Duration timeout) throws IOException {
     long begunNanos = System.nanoTime();
@@ -74,7 +74,9 @@ record LinkAgent(InetSocketAddress address) {
     }
   }
 
-  /** Connecting and waiting for the answer share one deadline. */
+  /**
+   * Sends one request and returns the response. {@code timeout} covers both connecting and reading.
+   */
   String ask(String question, Duration timeout) throws IOException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     try (var connection = new Socket()) {
@@ -90,12 +92,15 @@ record LinkAgent(InetSocketAddress address) {
       }
       return answer.strip();
     } catch (SocketTimeoutException e) {
-      // Of the agent's silence, which must not be taken for that of a probe's target.
+      // The agent's own timeout must not be mistaken for a timeout of the probe's target.
       throw new IOException("the link agent at " + NodeAddresses.text(address) + " timed out", e);
     }
   }
 
-  /** At least one: zero would be for ever. */
+  /**
+   * Returns the milliseconds until the deadline, but at least 1, because a socket timeout of 0 is
+   * infinite.
+   */
   private static int millisUntil(long deadlineNanos) {
     return (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
   }

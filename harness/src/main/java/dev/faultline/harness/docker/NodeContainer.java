@@ -38,10 +38,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The container of one node, through all its lives, with the data that it has. */
+/** The container of one node, with its data, across all restarts of the node. */
 final class NodeContainer implements ClusterNode {
 
-  /** Where a container finds the directory in which Faultline reads what it says. */
+  /**
+   * The mount point, inside the container, of the directory from which Faultline reads the
+   * program's output files.
+   */
   static final String OUTPUT = "/faultline";
 
   private static final int STOP_SECONDS = 3;
@@ -71,12 +74,13 @@ final class NodeContainer implements ClusterNode {
   private volatile @Nullable ContainerLife life;
 
   /**
-   * Makes a node's container in the network namespace of its pod, and does not start it.
+   * Creates a node's container in the network namespace of its pod, without starting it.
    *
-   * @param commands gives the command of a node that joins these members; of one that begins with
-   *     the cluster if there are none
+   * @param commands returns the launch command for joining the given members or, for an empty list,
+   *     for an initial member of the cluster
    * @param certificates a directory to copy into the container; null without TLS
-   * @param disk has the node's data if it can fail; else the container has them
+   * @param disk holds the node's data if it supports fault injection; otherwise the data stays in
+   *     the container
    */
   NodeContainer(
       DockerInfrastructure infrastructure,
@@ -104,7 +108,7 @@ final class NodeContainer implements ClusterNode {
     }
   }
 
-  /** Makes a container that has no name yet, and returns its id. */
+  /** Creates an unnamed container and returns its id. */
   private String make(Launch launch) throws IOException {
     ProgramOutput output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     output.create(/* withHistories= */ service.usesNames());
@@ -140,8 +144,9 @@ final class NodeContainer implements ClusterNode {
   }
 
   /**
-   * Unlike a mount, a bind also works if the engine is on another machine, where the directory does
-   * not exist. But a bind is sent as {@code SOURCE:TARGET}, so its source cannot have a colon.
+   * Returns the host configuration. The output directory is passed as a bind where possible,
+   * because, unlike a mount, that also works with a remote engine on which the directory does not
+   * exist. A bind is sent as {@code SOURCE:TARGET}, so a path with a colon needs a mount.
    */
   private HostConfig hostConfig(String outputDirectory) {
     HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.id());
@@ -218,7 +223,10 @@ final class NodeContainer implements ClusterNode {
     return true;
   }
 
-  /** Also starts it again, if it is such a service. What is beside the nodes may be done. */
+  /**
+   * Returns whether an unrequested exit is acceptable. That is so if the service's restart policy
+   * applies, in which case a restart is scheduled, or if a supporting service exited with code 0.
+   */
   private boolean mayEndWith(int exitCode, @Nullable ContainerLife ended) {
     if (service.restart().follows(exitCode)) {
       infrastructure.later(START_AGAIN_AFTER, () -> startAgain(ended));
@@ -227,7 +235,7 @@ final class NodeContainer implements ClusterNode {
     return exitCode == 0 && !infrastructure.isBroken(node);
   }
 
-  /** Unless it was killed meanwhile, or started. */
+  /** Restarts the container, unless the harness has killed or started it in the meantime. */
   private synchronized void startAgain(@Nullable ContainerLife ended) {
     if (life == ended && !isWantedDown) {
       try {
@@ -258,7 +266,7 @@ final class NodeContainer implements ClusterNode {
     try {
       client.startContainerCmd(id).exec();
     } catch (NotModifiedException unused) {
-      // It runs already.
+      // It is already running.
     } catch (DockerException e) {
       next.close();
       throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
@@ -273,13 +281,13 @@ final class NodeContainer implements ClusterNode {
     ContainerLife current = life;
     if (current == null || !isRunning()) {
       disk.nodeIsGone();
-      return; // One that has ended by itself before it was asked has ended unasked.
+      return; // An exit before the kill still counts as unexpected.
     }
     current.mayEnd(true);
     try {
       client.killContainerCmd(id).exec();
     } catch (ConflictException unused) {
-      // It has ended in this very moment.
+      // It exited just before the kill.
     }
     long giveUp = System.nanoTime() + GONE_WITHIN_NANOS;
     while (isRunning()) {
@@ -291,7 +299,10 @@ final class NodeContainer implements ClusterNode {
     disk.nodeIsGone();
   }
 
-  /** Changes nothing about a life that is over, even if its end has not been told yet. */
+  /**
+   * Sets whether an exit is expected. This does not affect an incarnation that has already exited,
+   * even if its exit has not been reported yet.
+   */
   @Override
   public void mayEnd(boolean may) {
     mayEnd = may;
@@ -311,7 +322,10 @@ final class NodeContainer implements ClusterNode {
     }
   }
 
-  /** What the node has written stays: it may have joined already, and have promised something. */
+  /**
+   * Starts the node as a joining member. Its data is preserved, because it may already have joined
+   * and persisted state that others rely on.
+   */
   @Override
   public void join(List<String> members) throws IOException {
     if (isRunning()) {
@@ -324,7 +338,10 @@ final class NodeContainer implements ClusterNode {
     start();
   }
 
-  /** A container has one command for life, so that another one takes the place of this. */
+  /**
+   * Replaces the container with one that runs {@code next}, since a container's command cannot be
+   * changed.
+   */
   private void replace(Launch next, boolean withData) throws IOException {
     ContainerLife last = life;
     if (last != null) {
@@ -350,7 +367,7 @@ final class NodeContainer implements ClusterNode {
     try {
       data = client.copyArchiveFromContainerCmd(id, directory).exec();
     } catch (NotFoundException unused) {
-      return; // It has written nothing yet.
+      return; // The node has not written any data yet.
     }
     try (data) {
       client
@@ -362,8 +379,8 @@ final class NodeContainer implements ClusterNode {
   }
 
   /**
-   * Freezes every process of the container. With cgroups of version 1 the runtime gives up ("unable
-   * to freeze") when a process of a busy machine does not stop at once; it is tried again.
+   * Freezes all processes of the container. With cgroups v1, the runtime fails with "unable to
+   * freeze" if a process on a busy machine does not stop promptly, so the call is retried.
    */
   @Override
   public void pause() throws IOException {
@@ -395,7 +412,10 @@ final class NodeContainer implements ClusterNode {
     }
   }
 
-  /** Asks the engine. Whether an end was the node's own doing takes a moment to tell. */
+  /**
+   * Queries the engine for the node's state. Shortly after an unexpected exit it throws, until a
+   * crash has been distinguished from an engine shutdown.
+   */
   @Override
   public NodeCondition condition() throws IOException {
     InspectContainerResponse.ContainerState state = state();
@@ -444,14 +464,17 @@ final class NodeContainer implements ClusterNode {
     pod.unplug();
   }
 
-  /** What was open before is reset, or TCP's back-off would keep the node away for longer. */
+  /**
+   * Reconnects the node to the network and resets its old connections. Otherwise TCP's backoff
+   * would prolong the outage.
+   */
   @Override
   public void plugIn() {
     pod.plugIn();
     try {
       pod.cleanse(service.image().clientPort(), CLEANSE_WITHIN);
     } catch (IOException unused) {
-      // It comes back by itself, later.
+      // The connections recover on their own, only later.
     }
   }
 
@@ -474,7 +497,7 @@ final class NodeContainer implements ClusterNode {
       }
       client.stopContainerCmd(id).withTimeout(STOP_SECONDS).exec();
     } catch (NotModifiedException | NotFoundException unused) {
-      // It has ended already.
+      // It has already exited.
     }
   }
 }

@@ -16,18 +16,18 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * One rule set on the cluster's bridge that drops packets between nodes: all of a directed link's,
- * or a random share of them.
+ * An nftables rule set on the cluster's bridge that drops all packets of a directed link between
+ * nodes, or a random fraction of them.
  *
- * <p>The table is of the bridge family and looks at every packet by itself, so connections that are
- * open already are cut like new ones. Every change is one transaction of {@code nft}: no moment
- * lies between the first link's change and the last's. What the harness and clients exchange with a
- * node does not pass from port to port of the bridge, and is never touched.
+ * <p>The table is in the bridge family and is stateless, so it affects established connections as
+ * well as new ones. Each change is a single {@code nft} transaction, so all links change
+ * atomically. Traffic between a node and the harness or the clients is not forwarded between bridge
+ * ports, and is never affected.
  *
- * <p>To drop what n1 sends to n2 is not to mute n1: TCP's acknowledgements are dropped too, so that
- * soon n2 cannot speak to n1 either. All of its methods that change it block.
+ * <p>Dropping packets from n1 to n2 is not a one-way partition for TCP: acknowledgements are
+ * dropped too, so n2 soon cannot send to n1 either. All methods that change the filter block.
  *
- * @param sidecar the id of a container on the host's network that may edit the filter
+ * @param sidecar the id of a container on the host's network that is allowed to edit the filter
  */
 record PacketFilter(
     DockerClient client, String sidecar, String table, Map<String, String> addresses) {
@@ -36,12 +36,12 @@ record PacketFilter(
     return "faultline_" + Integer.toHexString(id.hashCode());
   }
 
-  /** Returns the command that takes away the rule set of a run, whether it is there or not. */
+  /** Returns the nft command that deletes {@code table}, and succeeds even if it does not exist. */
   static String removal(String table) {
     return "add table bridge " + table + "; delete table bridge " + table;
   }
 
-  /** Installs a filter that drops nothing yet between {@code pods}. */
+  /** Installs a filter between {@code pods} that initially drops nothing. */
   static PacketFilter install(DockerClient client, String run, Map<String, Pod> pods)
       throws IOException {
     String sidecar =
@@ -61,7 +61,10 @@ record PacketFilter(
     return filter;
   }
 
-  /** Prepares a container that may edit the filter of the engine's host. */
+  /**
+   * Returns a command that creates a container with permission to edit the nftables rules of the
+   * engine's host.
+   */
   static CreateContainerCmd editor(DockerClient client, Map<String, String> labels) {
     return client
         .createContainerCmd(Pod.IMAGE)
@@ -78,7 +81,7 @@ record PacketFilter(
     edit(String.join("; ", edits(states)));
   }
 
-  /** Returns the commands of the transaction that brings the links into {@code states}. */
+  /** Returns the nft commands of the transaction that applies {@code states} to the links. */
   List<String> edits(Map<Link, LinkState> states) {
     List<String> cuts = new ArrayList<>();
     Map<Link, Double> losses = new TreeMap<>();

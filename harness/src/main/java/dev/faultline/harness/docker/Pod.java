@@ -28,13 +28,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The container that holds a node's network namespace: its address outlives the node's own
- * container, and the link agent in it looks at the network from where the node stands. Its methods
- * block for a moment.
+ * The container that owns a node's network namespace. Its address outlives the node's own
+ * container, and it runs the link agent, which probes the network from the node's position. Its
+ * methods block briefly.
  *
- * @param published the ports that are reached on this machine's loopback address, from the port
- *     inside to the one outside; empty where containers are reached at their own addresses
- * @param peerPort where the node listens for its peers; 0 if that may be anywhere
+ * @param published maps container ports to the ports published on this machine's loopback address;
+ *     empty if containers are reached at their own addresses
+ * @param peerPort the port on which the node listens for its peers; 0 if unknown
  */
 record Pod(
     DockerClient client,
@@ -49,7 +49,7 @@ record Pod(
 
   private static final int AGENT_PORT = 7999;
 
-  /** Nobody listens at it. */
+  /** A port on which nothing listens, so that connections are refused. */
   private static final int REFUSING_PORT = 1;
 
   private static final Duration AGENT_UP_WITHIN = Duration.ofSeconds(20);
@@ -57,12 +57,15 @@ record Pod(
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int PORT_TRIES = 5;
 
-  /** Set to {@code published} to reach containers through published ports everywhere. */
+  /**
+   * Environment variable. The value {@code published} forces the use of published ports on any
+   * engine.
+   */
   private static final String OVERRIDE = "FAULTLINE_DOCKER_PORTS";
 
   /**
-   * Answers no question for a name, and at once. Else the engine would ask this machine's name
-   * server for what is in no hosts file.
+   * A DNS server address at which lookups fail immediately. Otherwise the engine would forward
+   * names that are not in the hosts file to this machine's DNS server.
    */
   private static final String NOBODY = "127.0.0.1";
 
@@ -70,12 +73,12 @@ record Pod(
   private static final String HARNESS = "host.docker.internal";
 
   /**
-   * Makes and starts the pod of a node, and waits until its agent answers. A port that was free a
-   * moment ago may be taken by now; others are tried then.
+   * Creates and starts a node's pod, and waits until its agent responds. If a port has been taken
+   * since it was found free, it retries with other ports.
    *
-   * @param service the node that is to live in it
-   * @param hosts what the node finds in its hosts file
-   * @param free finds ports on this machine; shared by pods that are started side by side
+   * @param service the service that will run in the pod's namespace
+   * @param hosts extra entries for the node's hosts file
+   * @param free allocates ports on this machine; shared by pods that start concurrently
    */
   static Pod start(
       DockerClient client,
@@ -136,9 +139,9 @@ record Pod(
   }
 
   /**
-   * Chooses where ports are published on this machine: at fixed numbers, because the engine would
-   * draw new ones at each start. Nowhere if this machine is on the containers' network: it reaches
-   * them at their own addresses then, which outlast every kill and restart.
+   * Chooses the host ports on which to publish container ports. They are fixed, because the engine
+   * would assign new ones at each start. Returns an empty map if this machine is on the containers'
+   * network, since it then uses their own addresses, which survive kills and restarts.
    */
   private static Map<Integer, Integer> publish(
       ClusterNetwork network, Set<Integer> inside, Ports free) throws IOException {
@@ -154,7 +157,10 @@ record Pod(
     return published;
   }
 
-  /** Tells it from what the engine says, which has no code of its own for it. */
+  /**
+   * Returns whether {@code e} reports a port conflict. The engine has no error code for that, so
+   * the message is matched.
+   */
   private static boolean tellsOfATakenPort(DockerException e) {
     String said = String.valueOf(e.getMessage());
     return said.contains("port is already allocated") || said.contains("address already in use");
@@ -188,16 +194,17 @@ record Pod(
   }
 
   /**
-   * Returns where other nodes probe whether they reach this one. To be refused is an answer too,
-   * and costs a busy machine least.
+   * Returns the address that other nodes probe to test whether they can reach this one. If the peer
+   * port is unknown, it is a closed port: a refusal also proves reachability, and is the cheapest
+   * response on a busy machine.
    */
   InetSocketAddress peer() {
     return seenFromInside(peerPort == 0 ? REFUSING_PORT : peerPort);
   }
 
   /**
-   * Resets the connections that the node has with {@code peer}, which have waited in vain; where
-   * its ports are not known, all of them but the agent's.
+   * Resets the node's stalled connections to {@code peer}. If the peer port is unknown, it resets
+   * all connections to that address except the agent's.
    */
   void cleanse(Pod peer, Duration within) throws IOException {
     if (peerPort == 0) {
@@ -207,7 +214,10 @@ record Pod(
     }
   }
 
-  /** Resets the connections that the node has with anybody outside. */
+  /**
+   * Resets the node's connections to peers and clients. If the peer port is unknown, it resets all
+   * non-loopback connections except the agent's.
+   */
   void cleanse(int clientPort, Duration within) throws IOException {
     if (peerPort == 0) {
       resetAll("not dst 127.0.0.0/8");
@@ -225,20 +235,21 @@ record Pod(
             .run(client, id);
   }
 
-  /** Returns where the harness reaches {@code port} of the node. */
+  /** Returns the address at which the harness reaches {@code port} of the node. */
   InetSocketAddress seenFromHere(int port) {
     @Nullable Integer outside = published.get(port);
     return outside == null ? seenFromInside(port) : Loopback.at(outside);
   }
 
-  /** Returns where other nodes reach {@code port} of the node. */
+  /** Returns the address at which other nodes reach {@code port} of the node. */
   InetSocketAddress seenFromInside(int port) {
     return new InetSocketAddress(InetAddresses.forString(address), port);
   }
 
   /**
-   * Returns where the engine says that containers find the machine of the harness. The nodes are
-   * told this address and no name: some programs ask a name server before they look into a file.
+   * Returns the address at which containers reach the harness's machine, according to the engine.
+   * Nodes are given this address instead of a host name, because some programs query DNS before the
+   * hosts file.
    */
   InetAddress harness() throws IOException {
     String hosts = new ContainerCommand(List.of("cat", "/etc/hosts")).run(client, id);
@@ -246,7 +257,7 @@ record Pod(
         .lines()
         .filter(line -> line.endsWith(HARNESS))
         .map(line -> line.split("\\s", 2)[0])
-        .filter(host -> host.contains(".")) // Desktop's engine also has one of IPv6.
+        .filter(host -> host.contains(".")) // Docker Desktop also lists an IPv6 address.
         .findFirst()
         .map(InetAddresses::forString)
         .orElseThrow(

@@ -203,7 +203,10 @@ final class RunMounts {
     return Path.of(mount.source());
   }
 
-  /** Reads them from /proc/self/mounts; see fstab(5). Other systems have no such file. */
+  /**
+   * Returns the host's writable mount points from /proc/self/mounts (see fstab(5)), or none on
+   * systems without that file.
+   */
   private static List<Path> writableMountPoints() {
     try {
       return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8)

@@ -17,12 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Looks into the images of services, of which none is started. Where there is no engine, or an
- * image cannot be had, nothing is found: the run will tell.
+ * Inspects the images of Compose services without starting a container. If there is no engine or an
+ * image is unavailable, every query returns false, and the run reports the error later.
  */
 public final class ServiceImages implements ComposeFile.Images {
 
-  /** On containers that are made for a look: the process that removes them after it. */
+  /**
+   * The label of temporary inspection containers. Its value is the id of the process that must
+   * remove them.
+   */
   private static final String LABEL = "dev.faultline.look";
 
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
@@ -33,7 +36,10 @@ public final class ServiceImages implements ComposeFile.Images {
   private boolean isAsked;
   private Optional<DockerClient> client = Optional.empty();
 
-  /** Connects at the first question: who says which services are nodes needs no engine here. */
+  /**
+   * Connects on first use, so that no engine is needed here when the user lists the nodes
+   * explicitly.
+   */
   private Optional<DockerClient> client() {
     if (!isAsked) {
       isAsked = true;
@@ -104,12 +110,12 @@ public final class ServiceImages implements ComposeFile.Images {
           engine
               .createContainerCmd(image)
               .withLabels(Map.of(LABEL, SELF))
-              .withCmd("-") // An image need not have a command.
+              .withCmd("-") // The image may have no default command.
               .exec()
               .getId();
       engine.copyArchiveFromContainerCmd(id, folder).exec().close();
       return true;
-    } catch (IOException | DockerException unused) { // Such as that there is no such folder.
+    } catch (IOException | DockerException unused) { // For example, the directory does not exist.
       return false;
     } finally {
       if (!id.isEmpty()) {

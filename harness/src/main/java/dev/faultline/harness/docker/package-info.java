@@ -1,28 +1,30 @@
 /**
- * Clusters of containers, one for each node, on a network of the cluster's own.
+ * Clusters whose nodes run in containers on a dedicated Docker network.
  *
- * <p><b>Problem.</b> A node's container has to be killed, stopped, unplugged and started again many
- * times, keep its address and its data all the while, and must not need a tool inside for it. And
- * nothing of it may be left, however the harness ended.
+ * <p><b>Problem.</b> A node's container must be killed, paused, disconnected and restarted many
+ * times while it keeps its address and data, and without needing any tools in its image. Nothing
+ * may be left behind, however the harness exits.
  *
  * <p><b>Design.</b> A node consists of two containers. The {@linkplain
- * dev.faultline.harness.docker.Pod pod} holds the network namespace: it has the node's fixed
- * address, and runs the link agent, which probes links from where the node stands and cleans away
- * stale sockets after a cut. The {@linkplain dev.faultline.harness.docker.NodeContainer node's
- * container} runs the system's own image in the pod's namespace, and may come and go. Links are
- * either cut by one {@linkplain dev.faultline.harness.docker.PacketFilter packet filter} on the
- * bridge that all nodes share, or led through the link proxies that clusters of processes use too,
- * which then listen on the bridge's gateway address.
+ * dev.faultline.harness.docker.Pod pod} owns the network namespace and the node's fixed address. It
+ * runs the link agent, which probes links from the node's position and closes stale sockets after a
+ * partition. The {@linkplain dev.faultline.harness.docker.NodeContainer node's container} runs the
+ * system's image in the pod's namespace, and can be restarted freely. Network faults are injected
+ * either by a {@linkplain dev.faultline.harness.docker.PacketFilter packet filter} on the shared
+ * bridge, or by the same link proxies as in process clusters, which then listen on the bridge's
+ * gateway address.
  *
- * <p>Testcontainers finds the engine and gives us its client and, where Ryuk is at work, the labels
- * by which it cleans up. Containers are made with that client directly: a node lives many lives, is
- * listened to from before each of them, and must be there still when Ctrl-C has started the JVM's
- * shutdown hooks, of which Testcontainers' own would remove it under our hands.
+ * <p>Testcontainers locates the engine and provides the Docker client and, if Ryuk is enabled, the
+ * labels for Ryuk's cleanup. Containers are created with that client directly, for three reasons: a
+ * node is restarted many times, its output must be attached before each start, and it must still
+ * exist while the JVM's shutdown hooks run after Ctrl-C, when Testcontainers' own hook would remove
+ * it.
  *
- * <p>Everything carries the label {@code dev.faultline.run}. That label and the run's ledger are
- * what the {@linkplain dev.faultline.harness.docker.DockerSweeper sweeper} of the next run goes by.
+ * <p>Every resource has the label {@code dev.faultline.run}. The next run's {@linkplain
+ * dev.faultline.harness.docker.DockerSweeper sweeper} finds leftovers by that label and by the
+ * run's ledger.
  *
- * <p>{@code DockerClusterIT} holds it, against a real engine.
+ * <p>Tested by {@code DockerClusterIT} against a real engine.
  */
 @NullMarked
 package dev.faultline.harness.docker;

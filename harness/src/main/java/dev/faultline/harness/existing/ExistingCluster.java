@@ -139,7 +139,7 @@ public final class ExistingCluster implements ManagedCluster {
     return ClusterKind.EXISTING.capabilities(layout.links(), layout.system());
   }
 
-  /** A custom fault gets only the node's name and address. */
+  /** Returns the node as a custom fault sees it, with only its name and address. */
   @Override
   public CompletionStage<FaultedNode> faulted(String node) {
     InetSocketAddress own = address(node);
@@ -157,7 +157,7 @@ public final class ExistingCluster implements ManagedCluster {
     return address;
   }
 
-  /** The cluster's operator is responsible for restarting a node. */
+  /** Does nothing, because the cluster's operator is responsible for restarting nodes. */
   @Override
   public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
     return done();
@@ -193,7 +193,7 @@ public final class ExistingCluster implements ManagedCluster {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** A node counts as running if it accepts TCP connections. */
+  /** Reports a node as running if it accepts TCP connections, and as down otherwise. */
   @Override
   public CompletionStage<NodeCondition> condition(String node) {
     return BlockingProbe.ask(() -> {

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which methods of a released server have run in a hunt, in {@code code.txt} beside it. Those that
- * no run has reached come first: nothing has been said of them.
+ * The method coverage of an unmodified server in a hunt, stored as {@code code.txt} in the hunt's
+ * directory. Methods that never ran are listed first, because they are untested.
  */
 public final class CodeFile {
 
@@ -24,7 +24,7 @@ public final class CodeFile {
 
   private final Path file;
 
-  /** Stands for the file of the hunt that {@code directory} keeps. */
+  /** Creates a handle for the coverage file of the hunt in {@code directory}. */
   public CodeFile(Path directory) {
     this.file = directory.resolve("code.txt");
   }
@@ -48,13 +48,13 @@ public final class CodeFile {
   }
 
   /**
-   * Adds what some more runs have shown.
+   * Merges the coverage of further runs into the file.
    *
-   * @param methods the methods of all classes that were loaded, and whether each has run
+   * @param methods the methods of all loaded classes, and whether each has run
    */
   public void add(Map<String, Boolean> methods) throws IOException {
     if (methods.isEmpty()) {
-      return; // Its programs are none in Java.
+      return; // The servers are not Java programs.
     }
     SortedMap<String, Boolean> all = read();
     methods.forEach((name, ran) -> all.merge(name, ran, Boolean::logicalOr));
@@ -79,7 +79,10 @@ public final class CodeFile {
     return methods;
   }
 
-  /** Says in a line how much has run, and where the rest is named; nothing if nothing is known. */
+  /**
+   * Returns a one-line summary of how many methods never ran and where they are listed; empty if
+   * there is no coverage data.
+   */
   public Optional<String> summary() throws IOException {
     SortedMap<String, Boolean> methods = read();
     long never = methods.values().stream().filter(ran -> !ran).count();

@@ -34,36 +34,41 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many simulated runs, on several threads, until there is a reason to stop. What a run does follows
- * from the hunt's seed and the run's number, whichever thread makes it.
+ * A hunt: executes many randomized simulated runs on several threads until a limit is reached or it
+ * is stopped. Each run is determined by the hunt's seed and the run's number, regardless of which
+ * thread executes it.
  */
 public final class Hunt {
 
   /**
-   * How many runs of released servers one is made twice of: what their programs get from this
-   * machine could differ, and a seed would repeat nothing.
+   * One in this many runs of unmodified servers is executed twice as a determinism check. The
+   * programs could receive varying input from the host machine, and seeds would then not reproduce
+   * runs.
    */
   private static final int REPEATED_ONE_IN = 100;
 
   private static final int REPEATED_FIRST = 10;
 
   /**
-   * When a hunt ends.
+   * The conditions that end a hunt.
    *
-   * @param time how long it goes on at most
-   * @param runs the number of the last run that it makes at most
-   * @param untilFound whether the first finding ends it
+   * @param time the maximum duration
+   * @param runs the highest run number to execute
+   * @param untilFound whether to stop at the first violation
    */
   public record Limits(Duration time, long runs, boolean untilFound) {
 
-    /** The time of a hunt that something else ends. */
+    /** An effectively unlimited duration, for a hunt that ends on another condition. */
     public static final Duration AS_LONG_AS_IT_TAKES = Duration.ofDays(365);
   }
 
-  /** Told of each run that has ended, in their order. */
+  /** Receives finished runs in order of their numbers. */
   public interface Listener {
 
-    /** Takes the run; the hunt ends if it cannot be kept. */
+    /**
+     * Called for each finished run. An exception, such as a failure to store the run, ends the
+     * hunt.
+     */
     void ended(HuntedRun run) throws IOException;
   }
 
@@ -74,7 +79,7 @@ public final class Hunt {
   private final Listener listener;
   private final RunSeries series = new RunSeries();
 
-  /** Completes when the hunt is over: runs under way are given up then. */
+  /** Completes when the hunt ends, which abandons the runs in progress. */
   private final CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
 
   private final Set<String> compared = new HashSet<>();
@@ -82,10 +87,10 @@ public final class Hunt {
   private boolean found;
 
   /**
-   * Prepares a hunt.
+   * Creates a hunt.
    *
-   * @param given what all runs have in common
-   * @throws UserError if {@code given} make no sense
+   * @param given the options common to all runs
+   * @throws UserError if {@code given} is invalid
    */
   public Hunt(GivenOptions given, Seed seed, Limits limits, Listener listener) {
     this.given = given;
@@ -96,12 +101,13 @@ public final class Hunt {
   }
 
   /**
-   * What becomes of runs of released servers that found something.
+   * Configures how runs of unmodified servers that have findings are stored.
    *
-   * @param runs where they are kept
-   * @param again returns the commands that repeat the run of a number with these options
-   * @param beside another release, with which the first run of each kind is made too
-   * @param compared the kinds of which such a run was made before
+   * @param runs the directory in which they are stored
+   * @param again maps a run's number and options to the commands that reproduce it
+   * @param beside a baseline version of the system, with which the first run of each kind of
+   *     finding is repeated
+   * @param compared the kinds of findings that have already been compared with the baseline
    */
   public record Keeping(
       Path runs,
@@ -109,20 +115,23 @@ public final class Hunt {
       Optional<String> beside,
       Set<String> compared) {}
 
-  /** Tells whether the system's file allows no faults, and the user has asked for none either. */
+  /** Returns whether the system file allows no faults and the user has not specified any either. */
   public boolean lacksFaults() {
     return drawer.faults().isEmpty()
         && given.text(FaultSettings.FAULTS).isEmpty()
         && given.text(FaultSettings.PLAN).isEmpty();
   }
 
-  /** Has runs of released servers kept; others are as quickly made once more. */
+  /**
+   * Enables storing runs of unmodified servers. Other runs are not stored, because they are quick
+   * to repeat.
+   */
   public void keep(Keeping how) {
     keeping = how;
     compared.addAll(how.compared());
   }
 
-  /** Makes a run that an earlier hunt has left; number 0. The hunt's own limits hold. */
+  /** Repeats a run from an earlier hunt, as run number 0. This hunt's limits apply. */
   public void repeat(SequencedMap<ScenarioKey<?>, String> options)
       throws IOException, EnvironmentException {
     if (!series.isInterrupted()) {
@@ -133,24 +142,25 @@ public final class Hunt {
     }
   }
 
-  /** Hunts from the first run on; see {@link #run(int, Shard, long, Leads)}. */
+  /** Executes the whole hunt from its first run; see {@link #run(int, Shard, long, Leads)}. */
   public void run(int threads) throws IOException, EnvironmentException {
     run(threads, Shard.WHOLE, 0, new Leads());
   }
 
   /**
-   * Hunts; returns when a limit is reached or {@link #stop} was called. No run is far ahead of the
-   * slowest: all of them are in memory until that ends, and later ones follow it.
+   * Executes the hunt, and returns when a limit is reached or {@link #stop} is called. Runs never
+   * get far ahead of the slowest one, because their results stay in memory until it finishes, and
+   * later runs may branch from it.
    *
-   * @param part which of its runs are made here
-   * @param done the last of these that was made before; 0 if none was
-   * @param leads what they have led to; grows
-   * @throws UserError if the options do not go together
+   * @param part the shard of the hunt's runs to execute here
+   * @param done the number of the last run of this shard that was already executed; 0 if none was
+   * @param leads the corpus of runs to branch from; updated by this method
+   * @throws UserError if the options conflict
    */
   public void run(int threads, Shard part, long done, Leads leads)
       throws IOException, EnvironmentException {
-    // Released servers have the JVM for themselves, so that no run is under way beside another one,
-    // and each is planned when the last has ended.
+    // Unmodified servers need the JVM to themselves, so their runs never overlap, and each is
+    // planned after the previous one has finished.
     boolean alone =
         Preparation.ask(Scenario.resolve(given), system -> !(system instanceof SimulatedSystem));
     int behind = alone ? 1 : Leads.BEHIND;
@@ -184,18 +194,20 @@ public final class Hunt {
         });
   }
 
-  /** Tells whether the hunt has reached the end of its time, or was stopped. */
+  /** Returns whether the hunt has reached its time limit or was stopped. */
   public boolean isOutOfTime() {
     return end.isDone();
   }
 
-  /** Ends the hunt at once: runs under way are given up. Safe from any thread. */
+  /**
+   * Stops the hunt immediately and abandons the runs in progress. May be called from any thread.
+   */
   public void stop() {
     series.interrupt();
     end.complete(null);
   }
 
-  /** Makes a run; returns nothing if it was given up. */
+  /** Executes one run; returns empty if it was abandoned. */
   private Optional<HuntedRun> make(
       long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
       throws IOException, EnvironmentException {
@@ -230,7 +242,7 @@ public final class Hunt {
     }
   }
 
-  /** Makes a run in one of several ways. */
+  /** A strategy for executing a run. */
   private interface Way {
     Optional<SimulatedRun> carryOut() throws IOException, EnvironmentException;
   }
@@ -248,8 +260,9 @@ public final class Hunt {
   }
 
   /**
-   * Makes the first run of a kind that broke a promise with the other release too. Returns how that
-   * went, in a sentence, which is noted in {@code kept} as well; empty if it was not made.
+   * Repeats the first run with each kind of violation on the baseline version. Returns a sentence
+   * that describes the outcome, which is also added to {@code kept}; empty if the run was not
+   * repeated.
    */
   private Optional<String> compare(HuntedRun run, GivenOptions common, KeptRun kept)
       throws IOException, EnvironmentException {
@@ -270,8 +283,8 @@ public final class Hunt {
   }
 
   /**
-   * Makes a run of released servers that is not kept. It has a driver of its own, as it would in
-   * another process: one that has served a run may have counted something.
+   * Executes a run of unmodified servers without storing it. It gets a new driver, as it would in
+   * another process, because a driver may carry state over from an earlier run.
    */
   private Optional<HuntedRun> makeAfresh(
       long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
@@ -282,7 +295,10 @@ public final class Hunt {
     }
   }
 
-  /** What ends after the finding that ends the hunt was only made because threads were free. */
+  /**
+   * Reports a finished run. Runs after the finding that ends the hunt are ignored, since they were
+   * started only because threads were idle.
+   */
   private void report(HuntedRun run) throws IOException {
     if (!found) {
       listener.ended(run);

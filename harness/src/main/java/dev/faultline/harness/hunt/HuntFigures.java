@@ -16,36 +16,41 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The {@linkplain RunFigure figures} of a hunt's runs: how many runs had about which value. Not
+ * Histograms of the performance metrics ({@linkplain RunFigure figures}) of a hunt's runs. Not
  * thread-safe.
  *
- * <p>Runs of two hunts are drawn alike, so that they differ by chance alone unless the system does.
- * A rank test tells: it asks how often a run of one hunt has a greater value than a run of the
- * other, and needs to know nothing of how values are spread.
+ * <p>Two hunts draw their runs from the same distribution, so their metrics differ only by chance
+ * unless the system has changed. A rank test detects such a change. It counts how often a run of
+ * one hunt has a greater value than a run of the other, and assumes nothing about the distribution.
  */
 public final class HuntFigures {
 
-  /** Values within one in fifty of each other count as the same. */
+  /** The logarithmic bucket width. Values within 2% of each other count as equal. */
   private static final double STEP = Math.log(1.02);
 
-  /** With fewer runs in either hunt nothing is said. */
+  /** The minimum number of runs in each hunt for a comparison. */
   private static final long FEWEST_RUNS = 20;
 
   /**
-   * How many standard deviations the ranks have to be away from what chance has them at. It goes
-   * further in one hunt of 6,000 that is asked for all figures.
+   * The significance threshold of the rank test, in standard deviations. Across all metrics, about
+   * one hunt in 6,000 exceeds it by chance.
    */
   private static final double BEYOND_CHANCE = 4;
 
-  /** A smaller difference is not worth a word, however certain it is. */
+  /** The minimum ratio worth reporting, however significant a smaller one may be. */
   private static final double WORTH_TELLING = 1.05;
 
-  /** By figure, how many runs had a value of {@code exp(STEP * number)}. */
+  /**
+   * For each metric, the number of runs per bucket. A bucket stands for the value {@code exp(STEP *
+   * number)}.
+   */
   private final SortedMap<RunFigure, SortedMap<Integer, Long>> runs = new TreeMap<>();
 
   HuntFigures() {}
 
-  /** Reads what {@link #stored} returns; figures of a later release are passed over. */
+  /**
+   * Deserializes the output of {@link #stored}. Unknown metrics from later versions are ignored.
+   */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static HuntFigures of(Map<String, Map<Integer, Long>> stored) {
     HuntFigures figures = new HuntFigures();
@@ -65,13 +70,13 @@ public final class HuntFigures {
     return Collections.unmodifiableSequencedMap(stored);
   }
 
-  /** Adds a run. */
+  /** Adds the metrics of one run. */
   void add(Map<RunFigure, Double> run) {
     run.forEach((figure, value) ->
         values(figure).merge((int) Math.round(Math.log(value) / STEP), 1L, Long::sum));
   }
 
-  /** Adds the runs of another part of the same hunt. */
+  /** Adds the runs of another shard of the same hunt. */
   void add(HuntFigures other) {
     other.runs.forEach((figure, values) ->
         values.forEach((value, count) -> values(figure).merge(value, count, Long::sum)));
@@ -81,14 +86,14 @@ public final class HuntFigures {
     return runs.computeIfAbsent(figure, unused -> new TreeMap<>());
   }
 
-  /** Tells whether there are enough runs for another hunt to be compared with. */
+  /** Returns whether there are enough runs to serve as the baseline for another hunt. */
   boolean tell() {
     return runs.values().stream().anyMatch(values -> count(values) >= FEWEST_RUNS);
   }
 
   /**
-   * Returns, in sentences, what has become slower or more than in an {@code earlier} hunt of the
-   * same kind, where chance is no explanation.
+   * Returns a sentence for each metric that is significantly higher than in an {@code earlier} hunt
+   * with the same options.
    */
   public List<String> moreThan(HuntFigures earlier) {
     List<String> sentences = new ArrayList<>();
@@ -108,7 +113,7 @@ public final class HuntFigures {
     return sentences;
   }
 
-  /** Returns what things took in a typical run; empty if no run has told. */
+  /** Returns a summary of the metrics of a typical run; empty if no run reported any. */
   public Optional<String> summary() {
     SequencedMap<String, List<String>> taken = new LinkedHashMap<>();
     runs.forEach((figure, values) ->
@@ -124,7 +129,7 @@ public final class HuntFigures {
     return values.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Returns the geometric mean, to which a few extreme runs matter little. */
+  /** Returns the geometric mean, which is robust against a few outliers. */
   private static double mean(SortedMap<Integer, Long> values) {
     double sum = 0;
     for (Map.Entry<Integer, Long> value : values.entrySet()) {
@@ -134,12 +139,12 @@ public final class HuntFigures {
   }
 
   /**
-   * Returns by how many standard deviations {@code some} values rank higher than {@code others}
-   * than if all were drawn alike: the test of Mann and Whitney, corrected for ties.
+   * Returns the z-score of the Mann-Whitney U test, corrected for ties. It is positive if {@code
+   * some} ranks higher than {@code others}.
    */
   private static double deviations(SortedMap<Integer, Long> some, SortedMap<Integer, Long> others) {
     double all = (double) count(some) + count(others);
-    double greater = 0; // How many pairs there are with the greater value in some; ties are half.
+    double greater = 0; // The U statistic: pairs in which some is greater; ties count half.
     double ties = 0;
     double below = 0;
     TreeSet<Integer> values = new TreeSet<>(some.keySet());

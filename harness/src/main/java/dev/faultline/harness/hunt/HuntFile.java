@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * A hunt on disk, so that it can go on after it was ended.
+ * The stored state of a hunt, from which it can be resumed.
  *
- * @param seed what its runs follow from
- * @param scenario the scenario file that all runs have in common, if any
- * @param options the options that all runs have in common
- * @param part which of its runs are made here
- * @param record what came of it
- * @param leads what its next runs may follow
+ * @param seed the seed from which its runs are derived
+ * @param scenario the scenario file common to all runs, if any
+ * @param options the options common to all runs
+ * @param part the shard of the runs that is executed here
+ * @param record the results so far
+ * @param leads the corpus of runs from which later runs may branch
  */
 public record HuntFile(
     Seed seed,
@@ -43,7 +43,7 @@ public record HuntFile(
   private static final String NAME = "hunt.json";
   private static final int VERSION = 1;
 
-  /** The file's members. A hunt without {@code shard} is whole. */
+  /** The JSON structure of the file. {@code shard} is absent if the hunt is not sharded. */
   private record Stored(
       int version,
       String seed,
@@ -54,9 +54,9 @@ public record HuntFile(
       @JsonUnwrapped Leads leads) {}
 
   /**
-   * Reads the hunt that was kept in {@code directory}.
+   * Reads the hunt stored in {@code directory}.
    *
-   * @throws UserError if there is none that this release understands
+   * @throws UserError if there is none, or this version cannot read it
    */
   public static HuntFile read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
@@ -77,10 +77,10 @@ public record HuntFile(
   }
 
   /**
-   * Returns the hunt that {@code parts} are parts of. It goes on after the last run of them all.
+   * Merges the shards of a hunt. The merged hunt resumes after the last run of any shard.
    *
-   * @param parts by the directories in which they are kept
-   * @throws StoredResultsException if they are not parts of one hunt; says why
+   * @param parts the shards, by the directory in which each is stored
+   * @throws StoredResultsException if they are not shards of one hunt; the message explains why
    */
   public static HuntFile merge(Map<Path, HuntFile> parts) {
     List<HuntFile> inOrder =
@@ -98,8 +98,8 @@ public record HuntFile(
   }
 
   /**
-   * Has the figures of this hunt compared with those of the last one that {@code directory} keeps,
-   * if its runs had the same options.
+   * Uses the previous hunt stored in {@code directory} as the baseline for this hunt's metrics, if
+   * it had the same options.
    */
   public void follow(Path directory) {
     try {
@@ -108,7 +108,7 @@ public record HuntFile(
         record.follows(last.record);
       }
     } catch (UserError | IOException unused) {
-      // There is none that this release understands.
+      // There is no previous hunt that this version can read.
     }
   }
 
@@ -118,7 +118,7 @@ public record HuntFile(
     return unseeded;
   }
 
-  /** Keeps this in {@code directory}: whole, or as it was before. */
+  /** Writes this hunt to {@code directory} atomically. */
   public void write(Path directory) throws IOException {
     Files.createDirectories(directory);
     JsonFiles.write(

@@ -18,18 +18,20 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * What runs of one kind have found, and the shortest of them.
+ * All runs of a hunt with the same kind of finding, represented by the shortest of them.
  *
- * @param kind what they have in common; see {@link HuntedRun#kind}
- * @param broken whether a promise was broken; else the runs could not be decided
- * @param summary what the shortest run found, in a sentence
- * @param number which of the hunt's runs that was
- * @param options the options that it had beside those of all runs
- * @param events how long its history is
- * @param runs how many runs there were of this kind
- * @param kept the directory that the shortest run has left; null if it has to be made again
- * @param beside how another release did with the seed of one of them; null if none was asked
- * @param others the first of the other runs: two bugs may well show in the same way
+ * @param kind the kind of finding; see {@link HuntedRun#kind}
+ * @param broken true for a violation, false if the verdict was unknown
+ * @param summary the finding of the shortest run, in one sentence
+ * @param number the number of the shortest run
+ * @param options that run's options, in addition to the common ones
+ * @param events the length of that run's history
+ * @param runs the number of runs with this kind of finding
+ * @param kept the directory of the shortest run; null if it was not stored and must be repeated
+ * @param beside the outcome of the baseline version with the seed of one of these runs; null if it
+ *     was not compared
+ * @param others the earliest of the other runs, kept because different bugs can have the same
+ *     symptom
  */
 public record HuntFinding(
     String kind,
@@ -46,7 +48,7 @@ public record HuntFinding(
 
   private static final int MOST_OTHERS = 50;
 
-  /** Makes one that has left nothing. */
+  /** Creates a finding with no stored run. */
   HuntFinding(
       String kind,
       boolean broken,
@@ -59,7 +61,7 @@ public record HuntFinding(
   }
 
   public HuntFinding {
-    kind = FindingKind.parse(kind).toString(); // Earlier releases have kept it by its sentence.
+    kind = FindingKind.parse(kind).toString(); // Earlier versions stored a sentence here.
     options = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
     others = List.copyOf(others);
   }
@@ -78,7 +80,7 @@ public record HuntFinding(
         List.of());
   }
 
-  /** Returns what both found; they are of the same kind. */
+  /** Merges this finding with another of the same kind. */
   HuntFinding and(HuntFinding other) {
     boolean isShorter = other.events < events || (other.events == events && other.number < number);
     HuntFinding shortest = isShorter ? other : this;

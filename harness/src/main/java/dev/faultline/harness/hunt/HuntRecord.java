@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class HuntRecord {
 
   /**
-   * Numbers of a hunt.
+   * The totals of a hunt.
    *
-   * @param huntedMillis how long it has gone on
-   * @param last the number of the last run; runs of earlier hunts that were repeated have none
-   * @param runs how many runs were made, repeated ones included
-   * @param operations how many operations their clients made
-   * @param simulatedMillis how long they took in their own time
-   * @param broken how many broke a promise
-   * @param undecided how many could not be decided
+   * @param huntedMillis the elapsed real time
+   * @param last the number of the last run; repeated runs from earlier hunts have no number
+   * @param runs the number of runs executed, including repeated ones
+   * @param operations the number of client operations
+   * @param simulatedMillis the total simulated time
+   * @param broken the number of runs with a violation
+   * @param undecided the number of runs with an unknown verdict
    */
   public record Totals(
       long huntedMillis,
@@ -57,7 +57,7 @@ public final class HuntRecord {
           verdict instanceof Verdict.Unknown ? 1 : 0);
     }
 
-    /** Parts of a hunt go on side by side. */
+    /** Merges two totals. The elapsed time is the maximum, because shards run in parallel. */
     private Totals and(Totals other) {
       return new Totals(
           Math.max(huntedMillis, other.huntedMillis),
@@ -76,7 +76,7 @@ public final class HuntRecord {
   private final Map<String, HuntFinding> findings = new LinkedHashMap<>();
   private final HuntFigures figures;
 
-  /** Those of an earlier hunt of the same kind; null if there was none. */
+  /** The baseline metrics from an earlier hunt with the same options; null if there was none. */
   private @Nullable HuntFigures earlier;
 
   /** Null if no run has been counted, as in hunts that older releases stored. */
@@ -84,12 +84,12 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable Exercised counted;
 
-  /** Makes the record of a hunt that has not begun. */
+  /** Creates an empty record. */
   public HuntRecord() {
     this(new Totals(0, 0, 0, 0, 0, 0, 0), Map.of(), null, List.of(), null, null);
   }
 
-  /** Hunts of earlier releases have kept no figures. */
+  /** Deserializes a record. Hunts stored by earlier versions have no metrics. */
   @JsonCreator
   HuntRecord(
       @JsonUnwrapped Totals totals,
@@ -109,8 +109,8 @@ public final class HuntRecord {
   }
 
   /**
-   * Adds a run; returns whether it is the first with such a finding. Of each kind only the shortest
-   * run stays on disk.
+   * Adds a run, and returns whether it is the first with its kind of finding. Only the shortest run
+   * of each kind is kept on disk.
    */
   public boolean add(HuntedRun run) throws IOException {
     totals = totals.and(Totals.of(run));
@@ -143,7 +143,7 @@ public final class HuntRecord {
     return both.runs() == 1;
   }
 
-  /** Adds what other runs of the same hunt have come to. */
+  /** Adds the results of another shard of the same hunt. */
   void add(HuntRecord other) {
     totals = totals.and(other.totals);
     counted = other.counted == null ? counted : exercised().and(other.counted);
@@ -153,27 +153,27 @@ public final class HuntRecord {
     other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::and));
   }
 
-  /** Takes that the hunt has gone on for {@code time}. */
+  /** Records that the hunt has been running for {@code time}. */
   public void lasted(Duration time) {
     totals = totals.and(new Totals(time.toMillis(), 0, 0, 0, 0, 0, 0));
   }
 
-  /** Returns the numbers. */
+  /** Returns the hunt's totals. */
   @JsonUnwrapped
   public Totals totals() {
     return totals;
   }
 
   /**
-   * Returns how many runs have reached each moment; of those that none has, only assertions of the
-   * system's own are there.
+   * Returns the number of runs that reached each coverage point. An unreached point is included
+   * only if it is an assertion in the system's own code.
    */
   @JsonProperty
   public SortedMap<String, Long> moments() {
     return Collections.unmodifiableSortedMap(moments);
   }
 
-  /** Returns how near any run came to each thing that the system's programs have numbers for. */
+  /** Returns, for each numeric assertion, the closest that any run came to its target. */
   @JsonProperty
   public SortedMap<String, Nearness> nearest() {
     return Collections.unmodifiableSortedMap(nearest);
@@ -184,24 +184,27 @@ public final class HuntRecord {
     return counted == null ? Exercised.NOTHING : counted;
   }
 
-  /** Returns how long things took, and how many. */
+  /** Returns the performance metrics of the runs. */
   @JsonProperty
   public HuntFigures figures() {
     return figures;
   }
 
-  /** Returns the figures that these are compared with; null if there are none. */
+  /** Returns the baseline metrics from an earlier hunt; null if there are none. */
   @JsonProperty
   public @Nullable HuntFigures earlierFigures() {
     return earlier;
   }
 
-  /** Takes the hunt of the same kind that was made before this one. */
+  /**
+   * Takes the baseline metrics from the previous hunt with the same options, or from its baseline
+   * if it had too few runs.
+   */
   void follows(HuntRecord before) {
     earlier = before.figures.tell() ? before.figures : before.earlier;
   }
 
-  /** Returns what was found, one for each kind, in the order in which they were seen first. */
+  /** Returns one finding per kind, in order of first occurrence. */
   @JsonProperty
   public Collection<HuntFinding> findings() {
     return Collections.unmodifiableCollection(findings.values());

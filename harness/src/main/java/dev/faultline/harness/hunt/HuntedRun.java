@@ -20,13 +20,14 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * A run that a hunt has made.
+ * A finished run of a hunt.
  *
- * @param number which of the hunt's runs it is, from 1; 0 if it repeats one of an earlier hunt
- * @param drawn the options that it has beside those of all runs, its seed among them
- * @param run how it went
- * @param kept the directory that it has left; empty if it has to be made again to be seen
- * @param beside how another release did with the same seed, in a sentence; empty if none was asked
+ * @param number the run's number, starting at 1; 0 if it repeats a run from an earlier hunt
+ * @param drawn its options in addition to the common ones, including its seed
+ * @param run its result
+ * @param kept its directory; empty if it was not stored and must be repeated to be inspected
+ * @param beside a sentence on the outcome of the baseline version with the same seed; empty if it
+ *     was not compared
  * @param exercised its workload and faults
  */
 public record HuntedRun(
@@ -37,7 +38,7 @@ public record HuntedRun(
     Optional<String> beside,
     Exercised exercised) {
 
-  /** Makes one that has left nothing. */
+  /** Creates a run that was not stored. */
   public HuntedRun(long number, SequencedMap<ScenarioKey<?>, String> drawn, SimulatedRun run) {
     this(number, drawn, run, Optional.empty(), Optional.empty(), Exercised.NOTHING);
   }
@@ -51,7 +52,8 @@ public record HuntedRun(
   }
 
   /**
-   * Says how {@code other}, the run of {@code release} with the same seed, went beside this one.
+   * Returns a sentence that compares this run with {@code other}, the run of the baseline {@code
+   * release} with the same seed.
    */
   String beside(String release, HuntedRun other) {
     if (other.run.verdict() instanceof Verdict.Valid) {
@@ -63,8 +65,9 @@ public record HuntedRun(
   }
 
   /**
-   * Returns a run whose cluster did not come up. The machines are made up and do nothing wrong
-   * before clients begin: it is the system's own doing, unless it was not made for them.
+   * Returns a run whose cluster failed to start. Simulated machines have no faults before the
+   * clients start, so this counts as a violation. For an unmodified server, which was not written
+   * for the simulator, the verdict is unknown instead.
    */
   static HuntedRun neverReady(
       long number,
@@ -102,7 +105,10 @@ public record HuntedRun(
             Map.of()));
   }
 
-  /** Returns this run with what is to be said if {@code again}, of the same seed, differs. */
+  /**
+   * Returns this run, with a nondeterminism result added if its history differs from that of {@code
+   * again}, which had the same seed.
+   */
   HuntedRun comparedWith(SimulatedRun again) {
     History first = run.history();
     History second = again.history();
@@ -143,24 +149,27 @@ public record HuntedRun(
         exercised);
   }
 
-  /** Tells whether it was drawn like any other: it repeats none, and begins like none. */
+  /**
+   * Returns whether this run was generated independently, that is, neither repeats nor branches
+   * from another run.
+   */
   boolean isFresh() {
     return number > 0 && !drawn.containsKey(WorldOptions.BRANCH);
   }
 
-  /** Returns what it found, in a sentence. */
+  /** Returns the run's finding, in one sentence. */
   public String summary() {
     return worst().summary();
   }
 
-  /** Returns the name of the checker that found it. */
+  /** Returns the name of the checker that reported the finding. */
   public String checker() {
     return worst().displayName();
   }
 
   /**
-   * Returns what it found without what differs from run to run, such as names of keys and kinds of
-   * writes: two runs with the same kind of finding most likely show the same bug.
+   * Returns the kind of the finding, which omits details that vary between runs, such as keys and
+   * types of writes. Two runs with the same kind most likely show the same bug.
    */
   public String kind() {
     return FindingKind.of(worst()).toString();

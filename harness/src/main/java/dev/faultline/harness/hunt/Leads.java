@@ -29,30 +29,37 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * The runs of a hunt that got where none had been before. Later runs begin like one of them and
- * take another course from there: what is rare in fresh runs is then common.
+ * The corpus of a coverage-guided hunt: the runs that reached new coverage, called <em>leads</em>.
+ * Later runs replay a lead up to that point and then diverge, which makes rare states common.
  *
- * <p>Where runs are made side by side, one only follows leads that are {@value #BEHIND} runs older,
- * so that it is the same however many go on at once. It follows only those of its own block of
- * {@value #BLOCK} runs, so that blocks can be made on different machines. Not thread-safe.
+ * <p>When runs execute in parallel, a run branches only from leads that are at least {@value
+ * #BEHIND} runs older, so that it does not depend on the number of threads. It also branches only
+ * from leads in its own block of {@value #BLOCK} runs, so that blocks can run on different
+ * machines. Not thread-safe.
  */
 public final class Leads {
 
-  /** How many runs a block has. Longer ones get further; shorter ones are dealt out more evenly. */
+  /**
+   * The number of runs in a block. Larger blocks explore deeper; smaller ones are distributed more
+   * evenly over shards.
+   */
   public static final int BLOCK = 512;
 
-  /** How far runs may be ahead of the slowest one. */
+  /** The maximum number of runs by which the hunt may get ahead of its slowest run. */
   static final int BEHIND = 64;
 
-  /** For how many runs a lead is followed; when nothing is new any more, all runs are fresh. */
+  /**
+   * The number of runs for which a lead remains eligible. Once no new coverage is found, all runs
+   * start from new seeds.
+   */
   private static final int FOLLOWED = 256;
 
   /**
-   * A run that got where none had been.
+   * A run that reached new coverage.
    *
-   * @param number which of the hunt's runs it is
-   * @param options what it has beside the options of all runs
-   * @param atMillis when it got there, in its own time
+   * @param number the run's number
+   * @param options its options in addition to the common ones
+   * @param atMillis the simulated time at which it reached the new coverage
    */
   record Lead(
       @JsonProperty("run") long number,
@@ -61,18 +68,20 @@ public final class Leads {
 
   private final SortedSet<String> reached;
 
-  /** How near any run came to what programs have numbers for. */
+  /** For each numeric assertion, the closest that any run came to its target. */
   private final SortedMap<String, Nearness> nearest;
 
-  /** Those that later runs may follow, in order. */
+  /** The leads from which later runs may branch, oldest first. */
   private final Deque<Lead> leads;
 
-  /** Makes those of a hunt that has not begun. */
+  /** Creates an empty corpus. */
   public Leads() {
     this(null, null, null);
   }
 
-  /** A hunt of an earlier release has kept no leads, and goes on with fresh runs. */
+  /**
+   * Deserializes a corpus. Hunts stored by earlier versions have none, and resume with new seeds.
+   */
   @JsonCreator
   Leads(
       @JsonProperty(value = "reached", isRequired = OptBoolean.FALSE)
@@ -86,7 +95,10 @@ public final class Leads {
     this.leads = leads == null ? new ArrayDeque<>() : new ArrayDeque<>(leads);
   }
 
-  /** Returns which run {@code part} of a hunt makes after {@code number}; the first one after 0. */
+  /**
+   * Returns the number of the next run that shard {@code part} executes after run {@code number}.
+   * Pass 0 to get its first run.
+   */
   public static long next(long number, Shard part) {
     long block = number / BLOCK;
     long others = Math.floorMod(part.number() - 1 - block, part.of());
@@ -98,8 +110,9 @@ public final class Leads {
   }
 
   /**
-   * Takes the next run: a lead, if one moment followed another as in no run of its block before, or
-   * if a program came nearer to something than in all of them.
+   * Adds the coverage of the next run. The run becomes a lead if it reached a pair of coverage
+   * points that is new in its block, or came closer to the target of a numeric assertion than all
+   * earlier runs in the block.
    */
   void add(HuntedRun run) {
     if (block(run.number()) != block(run.number() - 1)) {
@@ -132,11 +145,12 @@ public final class Leads {
   }
 
   /**
-   * Returns the options of a run that follows a lead; nothing if it had better be a fresh one.
+   * Returns the options for a run that branches from a lead; empty if the run should start from a
+   * new seed instead.
    *
-   * @param number the run's
-   * @param seed what the run follows from
-   * @param behind how many runs older the lead is at least
+   * @param number the run's number
+   * @param seed the run's seed
+   * @param behind the minimum age of the lead, in runs
    */
   Optional<SequencedMap<ScenarioKey<?>, String>> follow(long number, Seed seed, int behind) {
     List<Lead> old =
@@ -159,19 +173,22 @@ public final class Leads {
     return Optional.of(options);
   }
 
-  /** Returns every combination of moments that was reached. */
+  /** Returns all pairs of coverage points reached in the current block. */
   @JsonProperty
   SortedSet<String> reached() {
     return Collections.unmodifiableSortedSet(reached);
   }
 
-  /** Returns how near any run came to each thing that programs have numbers for. */
+  /**
+   * Returns, for each numeric assertion, the closest that any run in the current block came to its
+   * target.
+   */
   @JsonProperty("leadsNearest")
   SortedMap<String, Nearness> nearest() {
     return Collections.unmodifiableSortedMap(nearest);
   }
 
-  /** Returns those that later runs may still follow, in order. */
+  /** Returns the leads from which later runs may still branch, oldest first. */
   @JsonProperty("leads")
   Collection<Lead> open() {
     return Collections.unmodifiableCollection(leads);

@@ -8,11 +8,11 @@ import java.util.SequencedMap;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * A run with a finding that is not the shortest of its kind, and so is not kept.
+ * A run with a finding that is not stored, because a shorter run has the same kind of finding.
  *
- * @param number which of the hunt's runs it was
- * @param summary what it found, in a sentence
- * @param options the options that it had beside those of all runs
+ * @param number the run's number
+ * @param summary its finding, in one sentence
+ * @param options its options in addition to the common ones
  */
 public record OtherRun(
     @JsonProperty("run") long number,

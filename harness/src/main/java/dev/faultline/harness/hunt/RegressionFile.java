@@ -19,10 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of runs that broke a promise once. Each line is the command that repeats one, with what it
- * found behind a {@code #}; people may paste, edit and commit it.
+ * A file that lists runs which once found a violation. Each line is the command that reproduces one
+ * run, followed by its finding as a {@code #} comment. Users may paste from it, edit it and commit
+ * it.
  *
- * @param path where it is, if it is there
+ * @param path the file's location; it need not exist
  */
 public record RegressionFile(Path path) {
 
@@ -33,7 +34,9 @@ public record RegressionFile(Path path) {
 
   private static final String COMMAND = "./faultline run ";
 
-  /** What stands between quotation marks or behind a backslash, and its like in a whole word. */
+  /**
+   * Matches a quoted string or an escaped character. The next pattern matches a whole shell word.
+   */
   private static final Pattern PIECE = Pattern.compile("(?s)'([^']*)'|\\\\(.)");
 
   private static final Pattern WORD =
@@ -42,9 +45,9 @@ public record RegressionFile(Path path) {
   private static final String PLUGIN = "--" + ClusterSettings.PLUGIN.word();
 
   /**
-   * Returns the options of each run; none if there is no file.
+   * Returns the options of each listed run; empty if the file does not exist.
    *
-   * @throws UserError if a line is no such command; says which
+   * @throws UserError if a line is not a valid command; the error names the line
    */
   public List<SequencedMap<ScenarioKey<?>, String>> read() throws IOException {
     List<SequencedMap<ScenarioKey<?>, String>> runs = new ArrayList<>();
@@ -85,7 +88,10 @@ public record RegressionFile(Path path) {
     return options;
   }
 
-  /** Returns the words of a shell's line, up to a comment, as {@link ShellCommand} quotes them. */
+  /**
+   * Splits a shell command line into words, up to a comment. Supports the quoting that {@link
+   * ShellCommand} produces.
+   */
   private static List<String> words(String line, String where) {
     List<String> words = new ArrayList<>();
     Matcher next = WORD.matcher(line);
@@ -100,9 +106,9 @@ public record RegressionFile(Path path) {
   }
 
   /**
-   * Adds a run, unless it is there.
+   * Appends a run unless it is already listed.
    *
-   * @param found what it found, in a sentence
+   * @param found its finding, in one sentence
    */
   public void add(Map<ScenarioKey<?>, String> options, String found) throws IOException {
     if (read().contains(options)) {

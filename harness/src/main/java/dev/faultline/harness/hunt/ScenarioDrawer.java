@@ -36,14 +36,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Draws what the runs of a hunt differ in beside their seeds. A bug often needs more than the right
- * moment: few nodes, a slow load, elections that come soon, small requests, or one kind of fault
- * and no other.
+ * Randomly generates the scenario options of a hunt's runs. A bug often needs more than the right
+ * timing: for example few nodes, a light load, short election timeouts, small requests, or a single
+ * kind of fault.
  *
- * @param given what all runs have in common, by the user or by the system's own file
- * @param faults what may be drawn: what a user writes for each kind, by the kind
- * @param variants those of the system; none for servers that are simulated as they are released
- * @param workloads the options of each workload that may be drawn, by its name
+ * @param given the options common to all runs, from the user or the system file
+ * @param faults the faults to choose from: the option text for each kind
+ * @param variants the system's configuration variants; empty for unmodified servers
+ * @param workloads the workloads to choose from: the option names of each, by workload name
  */
 public record ScenarioDrawer(
     GivenOptions given,
@@ -56,22 +56,25 @@ public record ScenarioDrawer(
       List.of("partition", "kill", "pause", "slow", "lossy", "reset", "disconnect");
   private static final String FAULTS_OF_ONE_NODE = "kill,pause";
 
-  /** What processes that dial one another directly cannot suffer, and simulated ones can. */
+  /**
+   * Network faults, which are available in simulation even for a system whose processes connect
+   * directly.
+   */
   private static final List<String> FAULTS_OF_LINKS =
       List.of("partition", "slow", "lossy", "reset", "disconnect");
 
-  /** From so many nodes on a cluster can as well have more. */
+  /** The node count from which a system is assumed to support larger clusters too. */
   private static final int REPLICATED = 3;
 
   private static final String MEMBER = "member";
   private static final String STALL = "disk:stall-leader";
 
-  /** One run in so many replaces members too, if the system can do that. */
+  /** One in this many runs also changes the membership, if the system supports that. */
   private static final int MEMBER_CHANGES_IN = 6;
 
   /**
-   * What clients do. Registers find most bugs of consensus in the least time; bugs of deletions,
-   * watches, leases and locks only show with the others.
+   * The workloads, repeated according to their weight. Registers find most consensus bugs fastest,
+   * but bugs in deletions, watches, leases and locks need the other workloads.
    */
   private static final List<String> WORKLOADS =
       Stream.concat(
@@ -86,15 +89,18 @@ public record ScenarioDrawer(
   private static final List<WorldFault> OF_THE_BUNDLED_SERVER =
       List.of(WorldFault.SILENCE, WorldFault.BLACKOUT, WorldFault.OPERATORS, WorldFault.COUPS);
 
-  /** Whose clients ask for all that etcd's API has; one run in so many has them, if it can. */
+  /**
+   * The workload that exercises etcd's entire API. If supported, it is used in one of {@code
+   * REQUESTS_IN} runs.
+   */
   private static final String REQUESTS = "requests";
 
   private static final int REQUESTS_IN = 8;
 
-  /** One run in so many is a {@linkplain #prolong long} one. */
+  /** One in this many runs is a {@linkplain #prolong long} one. */
   private static final int LONG_ONE_IN = 24;
 
-  /** Whose clients trust leases. */
+  /** The workloads whose clients rely on leases. */
   private static final List<String> OF_LEASES = List.of("discovery", "election", "lock");
 
   private static final ScenarioKey<?> BOOKMARKS = Scenario.key("bookmarks").orElseThrow();
@@ -103,7 +109,10 @@ public record ScenarioDrawer(
   private static final ScenarioKey<?> READER_SHARE = Scenario.key("readers").orElseThrow();
   private static final ScenarioKey<?> LOCKING = Scenario.key("locking").orElseThrow();
 
-  /** Clients that sleep for longer than their lease lasts break promises of locks by themselves. */
+  /**
+   * The option for lock holders that stall beyond their lease. Such clients violate lock guarantees
+   * on their own.
+   */
   private static final ScenarioKey<?> SLEEPERS = Scenario.key("sleepers").orElseThrow();
 
   /** Returns whether a hunt chooses the value of {@code key} for each run, unless it is given. */
@@ -130,7 +139,7 @@ public record ScenarioDrawer(
         .contains(key);
   }
 
-  /** Makes one for runs that have {@code asked} in common. */
+  /** Creates a generator for runs that have the options {@code asked} in common. */
   public static ScenarioDrawer of(GivenOptions asked) {
     Scenario scenario = Scenario.resolve(asked);
     GivenOptions ofSystem = GivenOptions.NONE.overThoseOf(scenario.cluster().system());
@@ -138,7 +147,7 @@ public record ScenarioDrawer(
     ofSystem =
         faults.isEmpty()
             ? ofSystem.with(FaultSettings.FAULTS, "none")
-            : ofSystem.without(FaultSettings.FAULTS); // Some of them are drawn.
+            : ofSystem.without(FaultSettings.FAULTS); // Each run gets a random subset.
     if (scenario.cluster().nodes() >= REPLICATED) {
       ofSystem = ofSystem.without(ClusterSettings.NODES);
     }
@@ -168,7 +177,10 @@ public record ScenarioDrawer(
     return new ScenarioDrawer(given, faults, variants, changesMembers, workloads);
   }
 
-  /** Returns one that draws only what also {@code other} may, for the same runs of two systems. */
+  /**
+   * Returns a generator restricted to the faults that {@code other} supports too, so that two
+   * systems get the same runs.
+   */
   public ScenarioDrawer inCommonWith(ScenarioDrawer other) {
     Map<String, String> common = new LinkedHashMap<>(faults);
     if (!other.faults.containsKey(STALL)) {
@@ -179,8 +191,8 @@ public record ScenarioDrawer(
   }
 
   /**
-   * Returns the kinds of fault that runs of the system may have: all, unless its file names some. A
-   * store that keeps nothing from one life to the next, or has no second node, would seem broken.
+   * Returns the fault kinds that runs of the system may use: all, unless its system file lists
+   * some. A store without persistence or replication would otherwise appear to be broken.
    */
   private static Map<String, String> faults(Scenario scenario, GivenOptions ofSystem) {
     Map<String, String> faults = new LinkedHashMap<>();
@@ -198,7 +210,7 @@ public record ScenarioDrawer(
     return faults;
   }
 
-  /** Returns those of {@code drawn} that may be; all that may be if none is left. */
+  /** Returns the allowed faults among {@code drawn}, or all allowed faults if that leaves none. */
   private String possible(String drawn) {
     String left =
         Stream.of(drawn.split(","))
@@ -208,7 +220,9 @@ public record ScenarioDrawer(
     return left.isEmpty() ? String.join(",", faults.values()) : left;
   }
 
-  /** Tells whether a workload uses all that was said, and the system can carry it out. */
+  /**
+   * Returns whether the scenario {@code with} uses all given options and the system supports it.
+   */
   private static boolean isPossible(GivenOptions given, Scenario with) {
     List<ScenarioKey<?>> said =
         Scenario.keys().stream().filter(key -> given.text(key).isPresent()).toList();
@@ -223,7 +237,7 @@ public record ScenarioDrawer(
     }
   }
 
-  /** Returns the options of the run with {@code seed}, in the order in which they are told. */
+  /** Returns the generated options for the run with {@code seed}, in display order. */
   public SequencedMap<ScenarioKey<?>, String> draw(Seed seed) {
     RandomGenerator random = seed.fork("scenario").random();
     SequencedMap<ScenarioKey<?>, String> drawn = new LinkedHashMap<>();
@@ -238,7 +252,7 @@ public record ScenarioDrawer(
     drawn.put(FaultSettings.FOR, one(List.of("100ms", "500ms", "1s", "3s"), random));
     drawn.put(READER_SHARE, one(List.of("0", "50", "50", "90"), random));
     drawn.put(ClusterSettings.ARGUMENTS, variants.isEmpty() ? "" : one(variants, random));
-    // So many go into an election timeout; the system wants five at least.
+    // Heartbeats per election timeout; the system requires at least five.
     int heartbeats = one(List.of(5, 10, 10, 25), random);
     int keys = one(List.of(1, 4, 4, 12), random);
     drawn.put(Workloads.WORKLOAD, one(WORKLOADS, random));
@@ -255,16 +269,17 @@ public record ScenarioDrawer(
     if (changesMembers && seed.fork("members").random().nextInt(MEMBER_CHANGES_IN) == 0) {
       drawn.merge(FaultSettings.FAULTS, MEMBER, (others, member) -> others + "," + member);
     }
-    // Some clients wait until the server gives up, and hear why.
+    // Some clients wait until the server times out, and so receive its error.
     drawn.put(LoadSettings.TIMEOUT, one(List.of("1s", "1s", "1s", "10s"), random));
     drawn.put(LOCKING, one(List.of("service", "recipe"), random));
     drawn.put(SLEEPERS, "0");
     if (!workloads.containsKey(drawn.get(Workloads.WORKLOAD))) {
       drawn.remove(Workloads.WORKLOAD);
     }
-    // What was said is not drawn; it was all the same, so that one option does not change others.
+    // Given options take precedence. Values were drawn for them anyway, so that setting one option
+    // does not change the others.
     drawn.keySet().removeIf(key -> given.text(key).isPresent());
-    // These have to fit what was said, and what was drawn.
+    // The remaining options must be consistent with the given and the generated ones.
     Scenario scenario =
         Scenario.resolve(
             given
@@ -284,19 +299,20 @@ public record ScenarioDrawer(
         drawn.remove(key);
       }
     }
-    // Linux programs have disks that stall, and none of what worlds can be asked for.
+    // Linux programs support disk stalls, but none of the optional simulator faults.
     if (!faults.containsKey(STALL) && given.text(WorldOptions.WITH).isEmpty()) {
       drawn.put(WorldOptions.WITH, askedFor(seed.fork("asked for").random(), isLong));
     }
     drawn.values().removeIf(String::isEmpty);
-    drawn.putFirst(ClusterSettings.CLUSTER, "simulated"); // Even if a scenario file says otherwise.
+    drawn.putFirst(ClusterSettings.CLUSTER, "simulated"); // Overrides a scenario file.
     drawn.putLast(Scenario.SEED, seed.toString());
     return drawn;
   }
 
   /**
-   * Lets a run last for minutes in which nodes seldom begin anew: what leaks needs time to show,
-   * and a crash mends it. Slow heartbeats, for most of such a run's cost would be those.
+   * Configures a run of several minutes with few restarts, because leaks take time to show and a
+   * crash resets them. Heartbeats are slow, since they would otherwise dominate the cost of such a
+   * run.
    */
   private static void prolong(Map<ScenarioKey<?>, String> drawn) {
     drawn.put(LoadSettings.DURATION, "5m");
@@ -309,10 +325,10 @@ public record ScenarioDrawer(
   }
 
   /**
-   * Keeps to what most bugs of released servers take, since a run of them costs a thousand times as
-   * much as others: nodes that begin anew, mostly so many that two can be away at a time, for long
-   * enough that they miss something; and keys that soon rest, since the next write hides that the
-   * last one was lost.
+   * Narrows the options to those that most bugs in unmodified servers need, since their runs cost a
+   * thousand times as much as others. Nodes are restarted and stay down long enough to miss
+   * updates. Most clusters are large enough to lose two nodes at once. Keys are retired early,
+   * because the next write would hide that the previous one was lost.
    */
   private static void narrow(Map<ScenarioKey<?>, String> drawn, RandomGenerator random) {
     drawn.put(ClusterSettings.NODES, one(List.of("3", "5", "5", "5"), random));
@@ -325,7 +341,10 @@ public record ScenarioDrawer(
         FaultSettings.FAULTS, one(List.of("kill", "kill", "kill,pause", "kill,partition"), random));
   }
 
-  /** Returns what a world has beside what its seed brings. Runs of Java servers are few. */
+  /**
+   * Randomly chooses the optional simulator faults. Each is more likely for Java servers, which get
+   * few runs.
+   */
   private String askedFor(RandomGenerator random, boolean isLong) {
     List<WorldFault> all = variants.isEmpty() ? OF_JAVA_SERVERS : OF_THE_BUNDLED_SERVER;
     int oneIn = variants.isEmpty() ? 2 : 4;
@@ -338,11 +357,11 @@ public record ScenarioDrawer(
   }
 
   /**
-   * Has half of the runs of a system with leases begin with what breaks them: a leader that does
-   * nothing for longer than a lease lasts, so that another one leads meanwhile, and then goes on.
+   * Makes half of the runs of a system with leases target them: the leader stalls for longer than a
+   * lease lasts, another node takes over, and then the old leader continues.
    */
   private void trustLeases(Map<ScenarioKey<?>, String> drawn, RandomGenerator random) {
-    // Else a watcher who is told too much of how far he is would hide what else is wrong.
+    // Often off, because a wrong progress notification to a watcher would mask other bugs.
     drawn.put(BOOKMARKS, one(List.of("yes", "no", "no"), random));
     List<String> possible = OF_LEASES.stream().filter(name -> workloads.containsKey(name)).toList();
     if (possible.isEmpty() || !faults.containsKey(STALL) || random.nextBoolean()) {
@@ -371,7 +390,10 @@ public record ScenarioDrawer(
     }
   }
 
-  /** Each key that is worked on takes a client. */
+  /**
+   * Makes the number of concurrent keys fit the number of clients, since each active key needs a
+   * client.
+   */
   private void fitKeys(int concurrency, int keys, Map<ScenarioKey<?>, String> drawn) {
     Optional<String> said = given.text(KEYS_AT_ONCE);
     if (said.isEmpty()) {
@@ -385,7 +407,9 @@ public record ScenarioDrawer(
     return of.get(random.nextInt(of.size()));
   }
 
-  /** Returns at least one, and each of them in half of the cases. */
+  /**
+   * Returns a non-empty random subset, in which each element is included with probability one half.
+   */
   private static List<String> some(List<String> of, RandomGenerator random) {
     List<String> chosen = new ArrayList<>();
     for (String candidate : of) {

@@ -1,8 +1,8 @@
 /**
- * The hunt for bugs by simulated runs, thousands of them, each different from the others and each
- * repeatable from a line of text.
+ * Hunts: randomized simulation testing that searches for bugs with thousands of varied runs, each
+ * reproducible from a single command line.
  *
- * <p>{@code HuntTest} and {@code ScenarioDrawerTest} hold it.
+ * <p>Tested by {@code HuntTest} and {@code ScenarioDrawerTest}.
  */
 @NullMarked
 package dev.faultline.harness.hunt;

@@ -13,17 +13,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread of a run: a client for its node, and at most one operation under way. Not a thread of
- * the machine: everything here happens on the loop, and what takes time posts its end.
+ * A logical client thread: one client connected to a node, with at most one operation in progress.
+ * It is not an operating system thread. Everything runs on the event loop, and asynchronous work
+ * posts its completion there.
  *
- * <p>A client is opened ahead of the operation that needs it. If none is there when an operation
- * comes, the operation waits for it, and ends as never sent if it does not come in time; the next
- * operation then tries again. After an operation whose end is not known the client is let go, since
- * it may be stuck, and its late answers are ignored.
+ * <p>A client is opened ahead of the operation that needs it. If none is ready, the operation waits
+ * for it, and fails as never sent if the client does not open in time; the next operation then
+ * tries again. After an operation with an unknown outcome, the client is discarded because it may
+ * be stuck, and its late responses are ignored.
  */
 final class ClientThread {
 
-  /** An operation, and who is told how it ends. */
+  /** An operation in progress and the callback for its completion. */
   private record Underway(Operation operation, Consumer<Completion> onEnd) {}
 
   private final Scheduler scheduler;
@@ -32,10 +33,10 @@ final class ClientThread {
   private final InterpreterSettings settings;
   private final int number;
 
-  /** Whether this goes on with another node after trouble with one. */
+  /** Whether this thread switches to the next node after an error. */
   private boolean roams;
 
-  /** How many nodes this has gone on to since the first. */
+  /** The offset of the current node from the thread's initial node. */
   private int moves;
 
   private boolean closed;
@@ -57,12 +58,15 @@ final class ClientThread {
     this.roams = settings.routing() == ClientRouting.ROAMING;
   }
 
-  /** Returns the node that this speaks to, or spoke to about the operation that ends just now. */
+  /**
+   * Returns the node that this thread talks to. During a completion callback, it is still the node
+   * of the completed operation.
+   */
   String node() {
     return settings.nodeOf(number, moves);
   }
 
-  /** Begins to open a client if there is none and none is being opened. */
+  /** Starts opening a client unless one exists or is being opened. */
   void prepare() {
     if (client == null && opening == null && !closed) {
       opening =
@@ -93,13 +97,13 @@ final class ClientThread {
     }
   }
 
-  /** Performs {@code operation}, and tells {@code onEnd} in a later task of the loop. */
+  /** Performs {@code operation}, and calls {@code onEnd} in a later task on the loop. */
   void perform(Operation operation, Consumer<Completion> onEnd) {
     underway = new Underway(operation, onEnd);
     if (client != null) {
       send(underway, client);
     } else {
-      prepare(); // and its end sends the operation
+      prepare(); // The operation is sent once the client is open.
     }
   }
 
@@ -132,7 +136,7 @@ final class ClientThread {
     }
   }
 
-  /** Lets go of the client, if there is one; the next operation is performed by another. */
+  /** Discards the current client, if any, so that the next operation uses a new one. */
   void dropClient() {
     if (opening != null) {
       opening.giveUp();
@@ -144,7 +148,7 @@ final class ClientThread {
     }
   }
 
-  /** Goes back to the node that this began with, over a fresh connection, and stays there. */
+  /** Returns to the thread's initial node with a new connection, and stops switching nodes. */
   void settle() {
     dropClient();
     roams = false;
@@ -156,7 +160,10 @@ final class ClientThread {
     moves = (moves + 1) % settings.nodes().size();
   }
 
-  /** Lets go of the client for good. An operation that still waited for one was never sent. */
+  /**
+   * Discards the client permanently. An operation that was still waiting for a client fails as
+   * never sent.
+   */
   void close() {
     closed = true;
     boolean unsent = opening != null;
@@ -166,12 +173,12 @@ final class ClientThread {
     }
   }
 
-  /** Lets go of clients without waiting for them. Used on the loop only. */
+  /** Closes clients asynchronously. Confined to the event loop. */
   static final class ClientCloser {
 
     private CompletableFuture<?> allClosed = CompletableFuture.completedFuture(null);
 
-    // A client that fails to close leaks at worst; the run has other things to do.
+    // A client that fails to close is at worst a leak, which must not disrupt the run.
     @SuppressWarnings("CatchThrowable")
     void close(Client client) {
       try {
@@ -182,7 +189,7 @@ final class ClientThread {
       }
     }
 
-    /** Completes once every client is closed that was let go of by now. */
+    /** Returns a future that completes once all clients discarded so far are closed. */
     CompletableFuture<?> allClosed() {
       return allClosed;
     }

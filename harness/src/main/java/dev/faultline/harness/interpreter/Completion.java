@@ -6,10 +6,10 @@ import dev.faultline.workloads.client.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how an operation ended. These rules keep a wrong client from making a history say more than
- * is known.
+ * The outcome of an operation. The factory methods ensure that a faulty client cannot make the
+ * history claim more than is known.
  *
- * @param outcome what is recorded
+ * @param outcome the outcome to record
  */
 record Completion(Outcome outcome) {
 
@@ -17,7 +17,10 @@ record Completion(Outcome outcome) {
   private static final String HARNESS_DEADLINE = "harness-deadline";
   private static final String CLIENT_DEFECT = "client-defect";
 
-  /** The client answered an outcome, or an exception, or neither. */
+  /**
+   * Returns the completion for a client's response, which may be an outcome, an exception, or
+   * neither.
+   */
   static Completion answered(
       Operation operation, @Nullable Outcome outcome, @Nullable Throwable thrown) {
     if (thrown != null) {
@@ -29,7 +32,7 @@ record Completion(Outcome outcome) {
     if (outcome instanceof Outcome.Fail(OperationError error)
         && !error.definite()
         && !operation.isReadOnly()) {
-      // Taken at its word this would let a checker accuse the system of a write that "failed".
+      // Accepting this would let a checker report a violation if the "failed" write took effect.
       return defect(
           "the client called a %s failed for an error that does not prove it: %s: %s"
               .formatted(operation.f(), error.code(), error.message()));
@@ -37,12 +40,18 @@ record Completion(Outcome outcome) {
     return new Completion(outcome);
   }
 
-  /** The client could not be opened, so that nothing was sent. */
+  /**
+   * Returns a definite failure for an operation that was never sent because no client could be
+   * opened.
+   */
   static Completion noClient(String reason) {
     return new Completion(new Outcome.Fail(new OperationError(NO_CLIENT, reason, true)));
   }
 
-  /** No answer in time. A read has changed nothing, whether or not it was performed. */
+  /**
+   * Returns the completion for an operation that missed its deadline. The outcome is unknown,
+   * except that a read counts as failed, since it changes nothing either way.
+   */
   static Completion deadline(Operation operation, @Nullable String patience) {
     OperationError error =
         new OperationError(HARNESS_DEADLINE, "no answer from the client within " + patience, false);
@@ -65,7 +74,10 @@ record Completion(Outcome outcome) {
     return outcome instanceof Outcome.Info;
   }
 
-  /** Tells whether the client may still be busy with the operation, or is not to be trusted. */
+  /**
+   * Returns whether the client must be discarded, because it may still be busy with the operation
+   * or is defective.
+   */
   boolean spoilsClient() {
     return isIndeterminate()
         || (outcome instanceof Outcome.Fail(OperationError error)
@@ -73,9 +85,10 @@ record Completion(Outcome outcome) {
   }
 
   /**
-   * Tells whether the operation was turned away: not sent, or refused for a reason other than what
-   * it asked for. A thread rests after that, because a node that turns operations away does it in
-   * no time: its threads would be free more often than all others and take their turns.
+   * Returns whether the operation was rejected: never sent, or refused for a reason other than a
+   * failed comparison. A thread backs off after a rejection. Rejections are almost instant, so the
+   * threads of a rejecting node would otherwise be idle more often and take operations away from
+   * the others.
    */
   boolean isTurnedAway() {
     return outcome instanceof Outcome.Fail(OperationError error)

@@ -18,16 +18,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a history to a file while the run goes on.
+ * Streams a history to a file during the run.
  *
- * <p>A thread of its own takes what {@link #record} has left when the queue is half full, and every
- * 50 ms. Each time everything is handed to the operating system, so a harness that is killed loses
- * a twentieth of a second, and at most one torn line at the end. Nothing is ever dropped: when the
- * disk is slower than the run, {@code record} waits.
+ * <p>A background thread drains the events queued by {@link #record} every 50 ms, and whenever the
+ * queue is half full. It passes each batch to the operating system, so a killed harness loses at
+ * most 50 ms of events and leaves at most one truncated line at the end. Events are never dropped:
+ * if the disk cannot keep up, {@code record} blocks.
  *
- * <p>Lines are numbered from 0, and an event from before the last one is refused. When writing
- * fails, as on a full disk, the handler given at the start is called once, nothing more is written
- * (it would follow a torn line), and {@link #close} throws.
+ * <p>Lines are numbered from 0, and an event that is older than its predecessor is rejected. If a
+ * write fails, for example on a full disk, the failure handler is called once and {@link #close}
+ * throws. Nothing more is written, because it would follow a truncated line.
  */
 public final class HistoryRecorder implements Recorder {
 
@@ -46,7 +46,7 @@ public final class HistoryRecorder implements Recorder {
   private volatile boolean closing;
   private volatile @Nullable IOException failure;
 
-  // The writer's own.
+  // Confined to the writer thread.
   private final StringBuilder text = new StringBuilder(CHUNK_CHARS + 1024);
   private int nextIndex;
 
@@ -58,9 +58,9 @@ public final class HistoryRecorder implements Recorder {
   }
 
   /**
-   * Creates {@code file}, or empties it, and begins to record.
+   * Creates or truncates {@code file} and starts recording.
    *
-   * @param onFailure is called on the writer's thread, at most once, if the file cannot be written
+   * @param onFailure called on the writer thread, at most once, if the file cannot be written
    * @throws IOException if the file cannot be created
    */
   public static HistoryRecorder create(Path file, Consumer<? super IOException> onFailure)
@@ -78,8 +78,8 @@ public final class HistoryRecorder implements Recorder {
   /**
    * {@inheritDoc}
    *
-   * @throws IllegalArgumentException if the event is from before the last one
-   * @throws IllegalStateException if this is closed
+   * @throws IllegalArgumentException if the event is older than the previous one
+   * @throws IllegalStateException if this recorder is closed
    */
   @Override
   public void record(Event event) {
@@ -101,9 +101,9 @@ public final class HistoryRecorder implements Recorder {
   }
 
   /**
-   * Writes what is left, brings it to the disk and closes the file. Idempotent.
+   * Writes the remaining events, syncs the file to disk and closes it. Idempotent.
    *
-   * @throws IOException if anything could not be written, now or earlier
+   * @throws IOException if any write failed, now or earlier
    */
   @Override
   public void close() throws IOException {
@@ -119,7 +119,7 @@ public final class HistoryRecorder implements Recorder {
   private void write() {
     try (out) {
       for (boolean last = false; !last; ) {
-        last = closing; // What was recorded before that is in the queue by now.
+        last = closing; // Everything recorded before the close is already queued.
         writeWaiting();
         if (!last) {
           LockSupport.parkNanos(FLUSH_NANOS);
@@ -155,7 +155,7 @@ public final class HistoryRecorder implements Recorder {
     }
   }
 
-  /** The run must not wait for room that never comes. */
+  /** Records a write failure, and clears the queue so that the run does not block on it forever. */
   private void fail(IOException e) {
     failure = e;
     waiting.clear();

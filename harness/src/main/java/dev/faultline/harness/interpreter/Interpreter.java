@@ -27,25 +27,28 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a generator says, by way of clients, and has all of it recorded.
+ * Executes the operations of a generator through clients, and records every invocation and
+ * completion.
  *
- * <p>Public methods may be called from any thread; everything happens on the loop. Stages that they
- * return complete on the loop. One generator runs at a time; several may follow one another, and
- * process numbers go on from one to the next. See the package's description for the rules.
+ * <p>Public methods may be called from any thread. All work happens on the event loop, where the
+ * returned stages also complete. One generator runs at a time. Several may run in sequence, with
+ * process numbers continuing from one to the next. See the package documentation for the rules.
  */
 public final class Interpreter {
 
   /**
-   * How long a thread rests after an operation was turned away. A dead node refuses in no time; its
-   * threads would else be free more often than all others and take their turns.
+   * How long a thread backs off after an operation was rejected. A dead node rejects almost
+   * instantly, so its threads would otherwise be idle more often and take operations away from the
+   * others.
    */
   private static final long REST_NANOS = Duration.ofMillis(100).toNanos();
 
   /**
-   * What the operations of a generator were about, and how well clients kept their contract.
+   * The result of running a generator.
    *
-   * @param keys every key, in the order of their first use
-   * @param clientDefect the first breach of the contract, for people; null if there was none
+   * @param keys all keys that its operations used, in order of first use
+   * @param clientDefect a description of the first violation of the client contract; null if there
+   *     was none
    */
   public record Result(SequencedSet<String> keys, @Nullable String clientDefect) {}
 
@@ -62,11 +65,11 @@ public final class Interpreter {
   private boolean closedForGood;
 
   /**
-   * Makes an interpreter. It opens no client yet.
+   * Creates an interpreter. No client is opened yet.
    *
-   * @param clients where the clients of each thread come from, by its number
-   * @param recorder is told every event, on the loop
-   * @param random where the generators' chance comes from; used on the loop only
+   * @param clients maps a thread number to the source of that thread's clients
+   * @param recorder receives every event, on the loop
+   * @param random the generators' source of randomness; used only on the loop
    */
   public Interpreter(
       InterpreterSettings settings,
@@ -89,11 +92,11 @@ public final class Interpreter {
   }
 
   /**
-   * Runs {@code generator} until it is done and every operation has ended.
+   * Runs {@code generator} until it is exhausted and all operations have completed.
    *
-   * <p>The stage completes exceptionally with what the generator or the recorder threw, once every
-   * operation has ended; or at once with {@link IllegalStateException} while another one runs, or
-   * after {@link #close}.
+   * <p>If the generator or the recorder throws, the stage fails with that exception once all
+   * operations have completed. It fails immediately with {@link IllegalStateException} if another
+   * generator is running, or after {@link #close}.
    */
   public CompletionStage<Result> run(Generator generator) {
     CompletableFuture<Result> result = new CompletableFuture<>();
@@ -117,8 +120,8 @@ public final class Interpreter {
   }
 
   /**
-   * Invokes nothing more. What is under way ends by itself or by its deadline, and then the run's
-   * stage completes. Does nothing if nothing runs.
+   * Stops invoking operations. The running generator's stage completes once the operations in
+   * progress have completed or timed out. Does nothing if no generator is running.
    */
   public void stop() {
     scheduler.post(() -> {
@@ -129,16 +132,16 @@ public final class Interpreter {
   }
 
   /**
-   * Lets go of the client of every idle thread, so that its next operation goes over a fresh
-   * connection, and all that follow to the thread's first node. Processes stay who they are.
+   * Discards the client of every idle thread, so that its next operation uses a new connection, and
+   * pins the thread to its initial node. Process numbers do not change.
    */
   public void renewClients() {
     scheduler.post(() -> free.forEach(thread -> threads[thread].settle()));
   }
 
   /**
-   * Stops, and lets go of every client for good. Completes when all are closed, and after {@code
-   * deadline} in any case.
+   * Stops the interpreter and closes all clients permanently. The stage completes when they are
+   * closed, or after {@code deadline} at the latest.
    */
   public CompletionStage<@Nullable Void> close(Duration deadline) {
     CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
@@ -174,9 +177,9 @@ public final class Interpreter {
     }
 
     /**
-     * Asks the generator in a later task. Going through the loop for every single invocation lets
-     * completions that have arrived meanwhile come first: else the history would show operations as
-     * concurrent that were not.
+     * Schedules a task that polls the generator. Returning to the loop for every invocation lets
+     * pending completions be recorded first; otherwise the history would show concurrency that did
+     * not exist.
      */
     void requestPump() {
       if (!pumpRequested) {
@@ -185,7 +188,7 @@ public final class Interpreter {
       }
     }
 
-    // A generator comes from a plug-in perhaps; what it throws must not end the loop.
+    // The generator may come from a plugin, and its exceptions must not terminate the loop.
     @SuppressWarnings("CatchThrowable")
     private void pump() {
       pumpRequested = false;
@@ -285,7 +288,7 @@ public final class Interpreter {
       finish();
     }
 
-    /** Invokes nothing any more; ends the run once nothing is under way. */
+    /** Stops invoking operations, and completes the result once none is in progress. */
     private void finish() {
       done = true;
       if (wake != null) {

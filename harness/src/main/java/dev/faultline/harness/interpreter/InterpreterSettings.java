@@ -6,22 +6,24 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Says which thread speaks to which node.
+ * Configures the client threads and their assignment to nodes.
  *
- * @param nodes the nodes' names; thread {@code t} speaks to node {@code t % nodes.size()} first
- * @param concurrency how many threads there are, each with one operation under way at most
+ * @param nodes the node names; thread {@code t} starts with node {@code t % nodes.size()}
+ * @param concurrency the number of threads, each with at most one operation in progress
  */
 public record InterpreterSettings(
     List<String> nodes, int concurrency, Duration openDeadline, ClientRouting routing) {
 
   public enum ClientRouting {
 
-    /** One and the same for as long as the run lasts, so that every node is always asked. */
+    /**
+     * A thread uses the same node for the whole run, so that every node always receives requests.
+     */
     PINNED,
 
     /**
-     * The next one whenever a node turned an operation away or left it without an answer, as
-     * clients do that know several endpoints.
+     * A thread switches to the next node after an operation is rejected or unanswered, like a
+     * client that is configured with several endpoints.
      */
     ROAMING;
 
@@ -33,13 +35,13 @@ public record InterpreterSettings(
   /**
    * The source of a thread's clients.
    *
-   * @param factory opens them; not closed by the interpreter
-   * @param operationDeadline how long an operation may take once it was given to one of them;
-   *     longer than the client's own deadline, which says more about what happened
+   * @param factory opens the clients; the interpreter does not close it
+   * @param operationDeadline the time limit for an operation once it has been passed to a client;
+   *     longer than the client's own timeout, whose error is more informative
    */
   public record ClientSource(ClientFactory factory, Duration operationDeadline) {}
 
-  /** Returns the node that {@code thread} speaks to after it has moved on {@code moves} times. */
+  /** Returns the node that {@code thread} uses after switching nodes {@code moves} times. */
   String nodeOf(int thread, int moves) {
     return nodes.get((thread % nodes.size() + moves) % nodes.size());
   }

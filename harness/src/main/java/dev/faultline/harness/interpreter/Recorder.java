@@ -4,21 +4,21 @@ import dev.faultline.checkers.history.Event;
 import java.io.IOException;
 
 /**
- * Takes down what happened, in the order in which it is told.
+ * Records the events of a history in the order in which it receives them.
  *
- * <p>Called on the loop only. An invocation is recorded before it is sent and a completion after it
- * came back, so what a recorder has seen is what the history says.
+ * <p>Called only on the event loop. An invocation is recorded before it is sent and a completion
+ * after it has arrived, so the recorder sees exactly the history.
  */
 @FunctionalInterface
 public interface Recorder extends AutoCloseable {
 
-  /** Takes down {@code event}. Its time is not before that of the one recorded last. */
+  /** Records {@code event}, which must not be older than the previous event. */
   void record(Event event);
 
   /**
-   * Ends the record, all of which is kept from then on; may block.
+   * Finishes recording and persists all events. May block.
    *
-   * @throws IOException if something of it is lost
+   * @throws IOException if any event was lost
    */
   @Override
   default void close() throws IOException {}

@@ -1,37 +1,39 @@
 /**
- * Does what generators say, by way of clients, and records all of it.
+ * Executes the operations of generators through clients, and records them in the history.
  *
  * <h2>The problem</h2>
  *
- * A checker can only be as right as the history that it is given. If an operation is noted late,
- * two that overlapped seem to follow one another, and the system is accused of what it never did;
- * if its end is noted late, or a new operation is noted before an end that had already come, the
- * history shows concurrency that was not there and hides a real error. If an answer that never came
- * is noted as a failure, a write that took effect later is taken for a ghost. And one client that
- * hangs must not keep the others, or the end of the run, waiting.
+ * A checker is only as accurate as its history. If an invocation is recorded late, two overlapping
+ * operations appear sequential, and the checker reports a violation that never happened. If a
+ * completion is recorded late, or an invocation is recorded before a completion that had already
+ * arrived, the history shows false concurrency, which can hide a real violation. If a missing
+ * response is recorded as a failure, a write that takes effect later appears to come from nowhere.
+ * Finally, one hung client must not block the other clients or the end of the run.
  *
  * <h2>The design</h2>
  *
- * {@link dev.faultline.harness.interpreter.Interpreter} is a handful of rules over one loop:
+ * {@link dev.faultline.harness.interpreter.Interpreter} applies a few rules on a single event loop:
  *
  * <ul>
- *   <li>An invocation is recorded before it is given to the client, and an ending after the client
- *       said so. Every invocation is a task of its own behind the endings that have arrived.
- *   <li>Thread {@code t} speaks to node {@code t % n}, through a client of its own that is opened
- *       beside the loop. If it cannot be opened in time the operation fails, which is certain since
- *       it was never sent (code {@code no-client}).
- *   <li>After an {@code info} the process is over: its operation may go on for ever, and a process
- *       does one thing at a time. The thread goes on as process {@code p + concurrency} with a
- *       fresh client.
- *   <li>Every operation has the harness's own deadline (code {@code harness-deadline}): {@code
- *       info}; or {@code fail} for a read, which has changed nothing. Then the process goes on, but
- *       with a fresh client, because the old one may be stuck. An answer that comes later is
- *       ignored.
- *   <li>A client that throws, or calls a write failed without proof, is defective: {@code info},
- *       counted, and told at the end (code {@code client-defect}).
+ *   <li>An invocation is recorded before it is passed to the client, and a completion after the
+ *       client reports it. Each invocation is a separate task, queued behind the completions that
+ *       have already arrived.
+ *   <li>Thread {@code t} talks to node {@code t % n} through its own client, which is opened off
+ *       the loop. If the client cannot be opened in time, the operation definitely fails, since it
+ *       was never sent (code {@code no-client}).
+ *   <li>After an {@code info}, the logical process is retired, because its operation may remain in
+ *       progress forever and a process performs one operation at a time. The thread continues as
+ *       process {@code p + concurrency} with a new client.
+ *   <li>The harness sets its own deadline for every operation (code {@code harness-deadline}). On
+ *       expiry the outcome is {@code info}, or {@code fail} for a read, which changes nothing.
+ *       After such a read the process continues, but with a new client, because the old one may be
+ *       stuck. A late response is ignored.
+ *   <li>A client that throws, or reports a write as failed without a definite error, is defective.
+ *       The outcome is {@code info}, and the defect is counted and reported at the end (code {@code
+ *       client-defect}).
  * </ul>
  *
- * {@link dev.faultline.harness.interpreter.HistoryRecorder} writes the history to disk as it comes.
+ * {@link dev.faultline.harness.interpreter.HistoryRecorder} streams the history to disk.
  *
  * <h2>A worked example</h2>
  *
@@ -39,8 +41,8 @@
  * try (RealScheduler loop = RealScheduler.start("faultline-loop", defects);
  *     HistoryRecorder recorder = HistoryRecorder.create(file, onFailure)) {
  *   Interpreter interpreter = new Interpreter(settings, loop, clients, recorder, random);
- *   interpreter.run(main)                              // while the cluster is being broken
- *       .thenCompose(result -> recovered(result))      // healed, and seen to have recovered
+ *   interpreter.run(main)                              // while faults are injected
+ *       .thenCompose(result -> recovered(result))      // heal and wait for recovery
  *       .thenCompose(result -> {
  *         interpreter.renewClients();
  *         return interpreter.run(workload.finalPhase(nodes, result.keys()));
@@ -48,7 +50,7 @@
  * }
  * }</pre>
  *
- * <p>{@code InterpreterTest} holds the rules, {@code RecordedRunTest} the file.
+ * <p>{@code InterpreterTest} tests the rules, and {@code RecordedRunTest} the history file.
  */
 @NullMarked
 package dev.faultline.harness.interpreter;

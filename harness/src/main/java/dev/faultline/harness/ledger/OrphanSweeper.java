@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Takes away what harnesses that were killed have left behind.
+ * Removes the resources that killed harness processes left behind.
  *
- * <p>It touches only what stands in the {@linkplain RunLedger ledger} of a harness that is dead, so
- * runs side by side never meet.
+ * <p>It touches only resources listed in the {@linkplain RunLedger ledger} of a dead harness, so
+ * concurrent runs do not interfere.
  */
 public final class OrphanSweeper {
 
@@ -31,9 +31,10 @@ public final class OrphanSweeper {
   }
 
   /**
-   * Sweeps, and returns a line for each thing that was taken away.
+   * Cleans up after all dead harnesses, and returns a description of each removed resource and each
+   * postponed cleanup.
    *
-   * @throws IOException if something is left that cannot be taken away; everything was tried
+   * @throws IOException if a resource could not be removed; all removals are still attempted
    */
   public List<String> sweep() throws IOException {
     List<String> ended = new ArrayList<>();
@@ -46,7 +47,7 @@ public final class OrphanSweeper {
         try {
           sweep(ledger, ended, failures);
         } catch (NoSuchFileException unused) {
-          // Its owner, or another sweeper, was quicker.
+          // Its owner or another sweeper has just deleted it.
         } catch (IOException e) {
           failures.add(e);
         }
@@ -58,7 +59,10 @@ public final class OrphanSweeper {
     return ended;
   }
 
-  /** Tries every line of a dead harness, and deletes its ledger if nothing is left for later. */
+  /**
+   * If the ledger's owner is dead, processes every line, and deletes the ledger unless a cleanup
+   * failed or was postponed.
+   */
   private void sweep(Path ledger, List<String> ended, List<IOException> failures)
       throws IOException {
     if (RunLedger.isOpenHere(ledger)) {
@@ -78,7 +82,7 @@ public final class OrphanSweeper {
     for (List<String> line : lines) {
       Sweeper sweeper = sweepers.get(line.getFirst());
       if (sweeper == null) {
-        continue; // A remark, or torn when the harness was killed.
+        continue; // A remark, or a line truncated when the harness was killed.
       }
       try {
         ended.addAll(sweeper.sweep(line.subList(1, line.size())));
@@ -96,7 +100,7 @@ public final class OrphanSweeper {
     }
   }
 
-  /** Leaves out what the harness itself has taken away again. */
+  /** Returns {@code lines} without the resources that the harness recorded as removed. */
   private static List<String> pending(List<String> lines) {
     List<String> pending = new ArrayList<>();
     for (String line : lines) {
@@ -116,27 +120,28 @@ public final class OrphanSweeper {
     return line.getFirst().equals(OWNER) && ProcessTable.lives(line.subList(1, line.size()));
   }
 
-  /** Takes away one kind of thing that a dead harness has left. */
+  /** Removes one kind of resource that a dead harness left behind. */
   public interface Sweeper {
 
-    /** Returns the word with which a ledger's lines of this kind begin. */
+    /** Returns the first word of the ledger lines that this sweeper handles. */
     String kind();
 
     /**
-     * Takes away what a line of a dead harness's ledger names, if it is still there.
+     * Removes the resource named by one line of a dead harness's ledger, if it still exists.
      *
-     * @param words the line's words after the kind; the last one may be torn or missing
-     * @return what was taken away, for people; empty if there was nothing left
-     * @throws SweepPostponedException if it cannot be taken away now and is in no run's way; the
-     *     ledger is kept
-     * @throws IOException if it is still there and cannot be taken away; the ledger is then kept
+     * @param words the words of the line after the kind; the last may be truncated or missing
+     * @return descriptions of the removed resources; empty if there were none
+     * @throws SweepPostponedException if the resource cannot be removed now but does not interfere
+     *     with other runs; the ledger is kept
+     * @throws IOException if the resource still exists and cannot be removed; the ledger is kept
      */
     List<String> sweep(List<String> words) throws IOException;
   }
 
   /**
-   * Signals that what a dead harness has left cannot be taken away just now: what it stands on is
-   * not there, or does not obey. It is in no run's way meanwhile; the ledger is kept for later.
+   * Signals that a leftover resource cannot be removed now, because the service that holds it is
+   * unavailable or fails. The resource does not interfere with other runs, and the ledger is kept
+   * for a later attempt.
    */
   public static final class SweepPostponedException extends IOException {
 

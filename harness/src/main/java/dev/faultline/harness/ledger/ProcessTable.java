@@ -10,21 +10,27 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What the operating system says of processes, ours or not. */
+/** Queries the operating system for the state and start time of any process. */
 public final class ProcessTable {
 
   public static final boolean IS_MAC_OS =
       System.getProperty("os.name", "").toLowerCase(Locale.ROOT).contains("mac");
 
-  /** Start times by the wall clock move a little when it is adjusted. */
+  /**
+   * Tolerance for comparing wall-clock start times, which shift slightly when the clock is
+   * adjusted.
+   */
   private static final long SAME_START_MILLIS = 2_000;
 
-  /** Stands between a count of ticks and the id of a boot. */
+  /** Separates the tick count from the boot id in a start time. */
   private static final String SINCE_BOOT = "@";
 
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /** Where the state and the start time are in proc(5)'s stat, counted behind the name. */
+  /**
+   * Indexes of the state and start time in {@code /proc/PID/stat}, counted from the field after the
+   * command name. See proc(5).
+   */
   private static final int STATE = 0;
 
   private static final int START_TICKS = 19;
@@ -32,8 +38,8 @@ public final class ProcessTable {
   private ProcessTable() {}
 
   /**
-   * Tells whether the process that a ledger names by its id and start time, in that order, is still
-   * there; not one that only has its id.
+   * Returns whether the process identified by the first two {@code words}, its pid and start time,
+   * is still running. A process that only reuses the pid does not match.
    */
   public static boolean lives(List<String> words) {
     if (words.size() < 2) {
@@ -49,11 +55,11 @@ public final class ProcessTable {
       return now.isPresent()
           && Math.abs(now.getAsLong() - Long.parseLong(start)) <= SAME_START_MILLIS;
     } catch (NumberFormatException unused) {
-      return false; // Torn when the harness was killed.
+      return false; // The line was truncated when the harness was killed.
     }
   }
 
-  /** Tells whether process {@code pid} has ended, though its parent may not have looked yet. */
+  /** Returns whether process {@code pid} has exited. A zombie counts as exited. */
   public static boolean isGone(long pid) {
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty() || isZombie(pid);
   }
@@ -62,7 +68,7 @@ public final class ProcessTable {
     return stat(directory(pid)).filter(fields -> "Z".equals(fields[STATE])).isPresent();
   }
 
-  /** Tells whether process {@code pid} is stopped by a signal, all of its threads included. */
+  /** Returns whether all threads of process {@code pid} are stopped by a signal. */
   public static boolean isStopped(long pid) throws IOException {
     if (IS_MAC_OS) {
       Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid)).start();
@@ -82,18 +88,20 @@ public final class ProcessTable {
     }
   }
 
-  /** One that has ended between the listing and the look runs no more. */
+  /**
+   * Returns whether the thread is stopped. A thread that has exited since it was listed counts as
+   * stopped.
+   */
   private static boolean isThreadStopped(Path thread) {
     return stat(thread).filter(fields -> !"T".equals(fields[STATE])).isEmpty();
   }
 
   /**
-   * Returns when process {@code pid} was started, as a word that no other process with the same id
-   * shares; empty if there is no such process.
+   * Returns the start time of process {@code pid} as a token that distinguishes it from other
+   * processes with the same pid, or empty if there is no such process.
    *
-   * <p>On Linux it is the count of clock ticks since the boot, and the boot's id: a time by the
-   * wall clock is another one as soon as the clock is set, and a living harness would be taken for
-   * a dead one.
+   * <p>On Linux the token consists of the clock ticks since boot and the boot id. A wall-clock
+   * start time changes when the clock is set, which would make a live harness appear dead.
    */
   public static Optional<String> start(long pid) {
     Optional<String> boot = bootId();
@@ -112,7 +120,10 @@ public final class ProcessTable {
     }
   }
 
-  /** Returns what proc(5) says of a process, behind its name, which may hold blanks. */
+  /**
+   * Returns the fields of the proc(5) {@code stat} file that follow the command name, which may
+   * contain spaces. Returns empty if the file cannot be read.
+   */
   private static Optional<String[]> stat(Path process) {
     try {
       String stat = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);

@@ -12,18 +12,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The list of what a run has to take away again: a text file for each harness process.
+ * A text file that lists the resources that a run must clean up, so that another process can do so
+ * after a crash.
  *
- * <p>Its first line is {@code owner PID START}, where START tells {@linkplain ProcessTable#start
- * when the process was started}, so that a reused pid is never taken for ours. Every other line
- * begins with the kind of what it names; see {@link OrphanSweeper.Sweeper}. The file is deleted
- * when the run has cleaned up. The owner also holds a lock on the file, because its pid means
- * nothing in another container or on another machine that shares the directory. Safe for use by
- * several threads.
+ * <p>The first line is {@code owner PID START}, where START is the {@linkplain ProcessTable#start
+ * start time of the process}, which guards against pid reuse. Every other line begins with the kind
+ * of its resource; see {@link OrphanSweeper.Sweeper}. The file is deleted when the run has cleaned
+ * up. The owner also holds a lock on the file, because its pid means nothing in another container
+ * or on another machine that shares the directory. Thread-safe.
  */
 public final class RunLedger implements AutoCloseable {
 
-  /** How a line begins that takes back the rest of it, an earlier line. */
+  /** Prefix of a line that cancels an earlier line, which it repeats after the prefix. */
   public static final String OVER = "over ";
 
   private static final String SUFFIX = ".ledger";
@@ -46,8 +46,8 @@ public final class RunLedger implements AutoCloseable {
   }
 
   /**
-   * Returns the directory where the ledgers of this user's runs lie: {@code FAULTLINE_STATE} or
-   * {@code XDG_STATE_HOME} if set, else {@code ~/.local/state/faultline}.
+   * Returns the directory of this user's ledgers. It is below {@code FAULTLINE_STATE} or {@code
+   * XDG_STATE_HOME} if set, or else below {@code ~/.local/state/faultline}.
    */
   public static Path directory() {
     String own = System.getenv("FAULTLINE_STATE");
@@ -94,21 +94,21 @@ public final class RunLedger implements AutoCloseable {
     }
   }
 
-  /** Returns what tells this run apart from every other that goes on at the same time. */
+  /** Returns an id that is unique among concurrent runs. */
   public String id() {
     return id;
   }
 
   /**
-   * Notes something that this run has made or is about to make, as the {@link
-   * OrphanSweeper.Sweeper} of its kind reads it: what can be named beforehand is noted before it is
-   * made, all else right after.
+   * Records a resource in the format that the {@link OrphanSweeper.Sweeper} for {@code kind} reads.
+   * Call this before creating the resource if its name is known in advance, and otherwise
+   * immediately afterwards.
    */
   public synchronized void note(String kind, String... words) throws IOException {
     append(kind + " " + String.join(" ", words));
   }
 
-  /** Notes something for people who look at what a killed harness was doing. */
+  /** Appends a free-form line for people who investigate what a killed harness was doing. */
   public synchronized void remark(String what) {
     try {
       append(what);
@@ -117,7 +117,10 @@ public final class RunLedger implements AutoCloseable {
     }
   }
 
-  /** A line break in a file name must not start a line, which a sweeper would act on. */
+  /**
+   * Appends a line. Line breaks are escaped, so that one in a file name cannot start a new line
+   * that a sweeper would act on.
+   */
   private void append(String line) throws IOException {
     String escaped = line.replace("\n", "\\012").replace("\r", "\\015");
     out.write((escaped + "\n").getBytes(StandardCharsets.UTF_8));
@@ -129,14 +132,14 @@ public final class RunLedger implements AutoCloseable {
   }
 
   /**
-   * Keeps the file beyond {@link #close}, for the sweeper of the next run: something could not be
-   * taken away.
+   * Prevents {@link #close} from deleting the file, so that the next run's sweeper retries a failed
+   * cleanup.
    */
   public void keep() {
     kept = true;
   }
 
-  /** Forgets the run, since everything in the ledger is taken away. */
+  /** Closes the ledger and deletes its file, unless {@code keep} was called. */
   @Override
   public void close() throws IOException {
     try (out) {

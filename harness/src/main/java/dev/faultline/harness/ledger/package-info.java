@@ -1,16 +1,16 @@
 /**
- * What a run has to take away again, kept on disk for the case that it cannot do so itself.
+ * On-disk records of a run's resources, so that they can be cleaned up if the run crashes.
  *
- * <p><b>Problem.</b> A harness can be killed at any moment. What it had made by then (processes,
- * containers, networks, packet filters) would stay and disturb the next run, with no record of
- * whose it was.
+ * <p><b>Problem.</b> The harness can be killed at any time. The processes, containers, networks and
+ * packet filters that it has created would remain and disturb the next run, with no record of their
+ * owner.
  *
- * <p><b>Design.</b> Everything of that sort is written into the run's {@linkplain
- * dev.faultline.harness.ledger.RunLedger ledger} before it is made, with the harness's own process
- * id and start time. The {@linkplain dev.faultline.harness.ledger.OrphanSweeper sweeper} of the
- * next run reads the ledgers whose owner is dead and hands each line to the {@linkplain
- * dev.faultline.harness.ledger.OrphanSweeper.Sweeper} that knows its kind. What does not stand in
- * such a ledger is never touched, so runs side by side never meet.
+ * <p><b>Design.</b> Each such resource is recorded in the run's {@linkplain
+ * dev.faultline.harness.ledger.RunLedger ledger}, if possible before it is created. The ledger also
+ * holds the harness's process id and start time. The next run's {@linkplain
+ * dev.faultline.harness.ledger.OrphanSweeper sweeper} reads the ledgers whose owner is dead, and
+ * passes each line to the {@linkplain dev.faultline.harness.ledger.OrphanSweeper.Sweeper} for its
+ * kind. Nothing else is touched, so concurrent runs do not interfere.
  *
  * <p><b>Example.</b>
  *
@@ -21,7 +21,7 @@
  * fault FaultRecord[id=f1, …]
  * }</pre>
  *
- * <p>{@code OrphanSweeperTest} and {@code ProcessTableTest} hold it.
+ * <p>Tested by {@code OrphanSweeperTest} and {@code ProcessTableTest}.
  */
 @NullMarked
 package dev.faultline.harness.ledger;

@@ -9,20 +9,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A comparison of what nodes' clocks show with what a fault makes of them. Half of it is enough:
- * the way of a reading takes time, too.
+ * Compares nodes' clock readings with the offset or rate that a clock fault should produce. Half of
+ * the intended deviation is accepted, because taking a reading has latency too.
  */
 final class ClockComparison {
 
   private final ClockState meant;
   private final Map<String, ClockReading> since = new HashMap<>();
 
-  /** Compares with {@code meant}, which is not right. */
+  /** Creates a comparison with {@code meant}, the intended faulty clock state. */
   ClockComparison(ClockState meant) {
     this.meant = meant;
   }
 
-  /** Takes a reading of {@code node}'s clocks; returns what contradicts the fault, if anything. */
+  /**
+   * Evaluates a reading of {@code node}'s clocks. Returns how it contradicts the fault; empty if it
+   * confirms the fault.
+   */
   Optional<String> contradiction(String node, ClockReading reading) {
     if (!meant.ahead().isZero()) {
       return isAhead(reading.wallAhead())
@@ -41,7 +44,7 @@ final class ClockComparison {
       return Optional.empty();
     }
     if (off + error < enough) {
-      since.put(node, reading); // The earlier one may be from before the clock went wrong.
+      since.put(node, reading); // The earlier reading may predate the fault.
     }
     return Optional.of(
         String.format(Locale.ROOT, "the clock of %s went %.2f times as fast", node, rate));

@@ -33,18 +33,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The faults that a system and plugins bring, in one cluster. */
+/** Applies the custom faults of a system and its plugins to one cluster. */
 public final class ClusterFaults implements OwnFaults {
 
-  /** The deadline of each thing that a provider does; a command gives up a little sooner. */
+  /** The deadline of each call to a provider. Commands time out slightly earlier. */
   private static final Duration DONE_WITHIN = Duration.ofSeconds(11);
 
-  /** How often an effect that has to pass is looked for, and how many times. */
+  /** The interval and maximum number of the probes that wait for a fault's effect to disappear. */
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
   private static final int MOST_LOOKS = 15;
 
-  /** Where a fault of the whole cluster is in force. */
+  /** The key that stands in for the node name of a cluster-wide fault. */
   private static final String EVERYWHERE = "";
 
   private final Scheduler loop;
@@ -52,22 +52,22 @@ public final class ClusterFaults implements OwnFaults {
   private final Consumer<String> ledger;
   private final Map<OwnFault, Known> known = new LinkedHashMap<>();
 
-  /** A fault, and where it is in force. */
+  /** A custom fault and the locations where it is active. */
   private record Known(FaultProvider provider, OfferedFault offer, Map<String, Place> places) {}
 
-  /** A node at which a fault is in force, or the cluster as a whole. */
+  /** A location where a fault is active: one node, or the whole cluster. */
   private static final class Place {
 
-    /** The nodes that it hits, that first through which it began. */
+    /** The affected nodes. The first is the one through which the fault was started. */
     final List<String> nodes;
 
-    /** Why it did not begin; empty if it did. */
+    /** Why the fault failed to start; empty if it started. */
     String failure = "";
 
-    /** Whether its time is over, and it could not be ended: the node was down. */
+    /** Whether the fault has expired but could not be ended because the node was down. */
     boolean isLeft;
 
-    /** What the ledger has of it; null if nothing. */
+    /** The fault's ledger entry; null if it has none. */
     @Nullable String note;
 
     Place(List<String> nodes) {
@@ -76,9 +76,9 @@ public final class ClusterFaults implements OwnFaults {
   }
 
   /**
-   * Makes the faults of {@code cluster}, none of which has begun.
+   * Creates the custom faults of {@code cluster}, all inactive.
    *
-   * @param ledger told what the next run has to end if this one is killed
+   * @param ledger receives entries for the faults that the next run must end if this one is killed
    */
   public ClusterFaults(
       Scheduler loop,
@@ -96,7 +96,7 @@ public final class ClusterFaults implements OwnFaults {
     }
   }
 
-  /** Returns what such a cluster of {@code system} can suffer, faults of users' own included. */
+  /** Returns the faults that such a cluster of {@code system} supports, including custom faults. */
   public static SupportedFaults supported(
       ClusterSettings cluster,
       Set<Capability> capabilities,
@@ -157,7 +157,7 @@ public final class ClusterFaults implements OwnFaults {
         });
   }
 
-  /** Something that a provider did has failed. */
+  /** Thrown when an action of a fault provider fails. */
   private static final class FaultFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -197,7 +197,10 @@ public final class ClusterFaults implements OwnFaults {
         });
   }
 
-  /** What has to be ended from outside is noted before it begins. */
+  /**
+   * Writes the command that ends the fault after a harness crash, if any, to the ledger. Called
+   * before the fault starts.
+   */
   private void note(Known of, Place place, FaultedNode node) throws Exception {
     List<String> command = of.provider().endAfterCrash(node);
     if (!command.isEmpty()) {
@@ -221,7 +224,10 @@ public final class ClusterFaults implements OwnFaults {
         });
   }
 
-  /** A node that is killed is rid of it, even if the provider could not end it. */
+  /**
+   * Ends a fault that may crash nodes by killing them, which clears the fault even if the provider
+   * could not end it.
+   */
   private CompletionStage<Boolean> restart(Known of, Place place, FaultedNode node) {
     CompletionStage<Boolean> ended =
         node.runs() ? ended(of, node) : CompletableFuture.completedFuture(false);
@@ -231,7 +237,10 @@ public final class ClusterFaults implements OwnFaults {
         .thenApply(unused -> true);
   }
 
-  /** Completes with whether it is over; a node that is down is told again when it is back. */
+  /**
+   * Ends the fault on {@code node}, and completes with whether it is over. For a node that is down,
+   * this is repeated after it restarts.
+   */
   private CompletionStage<Boolean> end(Known of, FaultedNode node) {
     return ended(of, node)
         .thenCompose(hasEnded -> isOver(of, node, hasEnded, MOST_LOOKS))
@@ -265,7 +274,10 @@ public final class ClusterFaults implements OwnFaults {
         });
   }
 
-  /** An effect may take a moment to pass. One that no probe shows is over if it has ended. */
+  /**
+   * Polls until the fault's effect has disappeared, which may take a moment. A fault without a
+   * probe is over if it was ended successfully.
+   */
   private CompletionStage<Boolean> isOver(Known of, FaultedNode node, boolean hasEnded, int looks) {
     return timed(of, () -> of.provider().hasEffect(node))
         .exceptionally(unused -> Optional.of(false))
@@ -294,7 +306,9 @@ public final class ClusterFaults implements OwnFaults {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** Finds the first of {@code among} that runs; the last if none does. */
+  /**
+   * Completes with the first running node in {@code among}, or the last node if none is running.
+   */
   private CompletionStage<FaultedNode> reached(Known of, List<String> among) {
     return call(of, () -> cluster.faulted(among.getFirst()))
         .thenCompose(node ->
@@ -307,7 +321,7 @@ public final class ClusterFaults implements OwnFaults {
     return call(of, () -> cluster.carryOut(task));
   }
 
-  /** Asks the cluster for something; what follows is done on the loop again. */
+  /** Calls the cluster with a deadline. The result completes on the event loop. */
   private <T> CompletableFuture<T> call(Known of, Supplier<CompletionStage<T>> task) {
     return TimedCall.within(loop, DONE_WITHIN, of.provider().name(), task);
   }

@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of active faults, and the reconcilers that keep the cluster the way that the set says:
- * one for the process of each node, one for its network, one for its clocks, one for its disk, one
- * for all links.
+ * Holds the set of active faults and keeps the cluster in the state that they imply. Each node has
+ * one reconciler each for its process, network, clocks and disk, and one more reconciler covers all
+ * links.
  */
 final class ClusterReconciler {
 
@@ -35,7 +35,9 @@ final class ClusterReconciler {
   private final List<Node> nodes;
   private final Reconciler<Map<Link, LinkState>> links;
 
-  /** Where each fault of a user's own is in force, once one has been. */
+  /**
+   * For each custom fault used so far, the reconciler of the set of nodes on which it is active.
+   */
   private final Map<OwnFault, Reconciler<Set<String>>> own = new LinkedHashMap<>();
 
   private ActiveFaults faults = ActiveFaults.NONE;
@@ -54,7 +56,7 @@ final class ClusterReconciler {
                 act("links could not be shaped", () -> cluster.shapeLinks(states), then));
   }
 
-  /** What is kept of a node as the set says. */
+  /** The reconcilers of one node. */
   private final class Node {
     final String name;
     final NodeActuator actuator;
@@ -93,7 +95,10 @@ final class ClusterReconciler {
                       then));
     }
 
-    /** A node that has stopped because of its disk is started again once that works. */
+    /**
+     * Reconciles the node's disk. A node that exited because of a disk fault is restarted once the
+     * disk works again.
+     */
     void wantDisk(Consumer<Settled> then) {
       disk.want(
           faults.disk(name),
@@ -107,7 +112,9 @@ final class ClusterReconciler {
           });
     }
 
-    /** A node that a fault may end is not started while that lasts. */
+    /**
+     * Reconciles the node's process. It is not restarted while a fault that may crash it is active.
+     */
     void wantProcess(Consumer<Settled> then) {
       NodeCondition condition = faults.condition(name);
       if (condition == NodeCondition.RUNNING && faults.mayHaveEnded(name)) {
@@ -132,11 +139,11 @@ final class ClusterReconciler {
     reconcile(fault, then);
   }
 
-  /** Takes every fault away, and looks at every node and link anew. */
+  /** Removes all faults, and reconciles every node and link without relying on cached state. */
   void clear(Consumer<Settled> then) {
     faults = ActiveFaults.NONE;
     nodes.forEach(node -> node.actuator.forget());
-    // Nodes run again before they are told that a fault is over.
+    // Nodes must be running again before custom faults are ended on them.
     reconcile(
         null,
         settled -> {
@@ -146,7 +153,9 @@ final class ClusterReconciler {
         });
   }
 
-  /** Has a fault of a user's own where the set says; nodes that it has ended begin anew. */
+  /**
+   * Reconciles a custom fault with the active set, and restarts the nodes that it may have crashed.
+   */
   private void wantOwn(OwnFault fault, List<Node> touched, Consumer<Settled> then) {
     own.computeIfAbsent(
             fault,
@@ -174,10 +183,11 @@ final class ClusterReconciler {
   }
 
   /**
-   * Utters a wish for each part of the cluster that {@code touched} concerns, in the order of the
-   * cluster, so that the same plan makes the same calls.
+   * Requests the desired state for each part of the cluster that {@code touched} affects. Requests
+   * follow the cluster's node order, so that the same plan makes the same calls.
    *
-   * @param touched null for all processes and links, and for everything else that was ever changed
+   * @param touched the fault that was added or removed; null for all processes and links, and
+   *     everything else that was ever changed
    */
   private void reconcile(@Nullable ActiveFault touched, Consumer<Settled> then) {
     List<Consumer<Consumer<Settled>>> wishes = new ArrayList<>();
@@ -209,7 +219,9 @@ final class ClusterReconciler {
     gather(wishes, then);
   }
 
-  /** Utters all wishes and tells, once every one was answered, what became of them together. */
+  /**
+   * Issues all requests, and passes their combined outcome to {@code then} once all have completed.
+   */
   private static void gather(List<Consumer<Consumer<Settled>>> wishes, Consumer<Settled> then) {
     if (wishes.isEmpty()) {
       then.accept(Settled.WELL);

@@ -26,36 +26,41 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked about one fault while it is active, and what an answer says of it. What must be
- * seen is the fault's {@link Symptom}:
+ * Builds the probes that verify one active fault, and interprets their responses. The required
+ * observation depends on the fault's {@link Symptom}:
  *
  * <ul>
- *   <li>silence: of every link, two probes in a row timed out; a refusal or a reset came from some
- *       node, and tells nothing;
- *   <li>condition: every target's process is down, or stopped;
- *   <li>delay: of every link, a probe took at least as long as the fault makes it;
- *   <li>disturbance: on some link a probe failed, or took at least half a stall; a failure does not
- *       count where the far node has not answered since it was started again;
- *   <li>wrong time: every target's clocks, read back, are wrong as the fault makes them;
- *   <li>a fault of a user's own: its own probe shows it at every target; where it has none, that it
- *       began is all that can be known;
- *   <li>bad disk: every target's disk, written to, is as slow as the fault makes it, refuses what
- *       was written, or has lost it;
- *   <li>absence: two questions in a row to every target, if the cluster's nodes tell how they
- *       stand, and two probes of every link from or to it, got no answer or an error.
+ *   <li>Silence: on every link, two consecutive probes time out. A refused or reset connection is
+ *       inconclusive, because some node sent it.
+ *   <li>Condition: every target's process is down or stopped.
+ *   <li>Delay: on every link, a probe takes at least the injected delay.
+ *   <li>Disturbance: on some link, a probe fails or takes at least half of the stall time. A
+ *       failure does not count if the remote node has not responded since its restart.
+ *   <li>Wrong time: every target's clocks show the injected error.
+ *   <li>Custom fault: its own probe confirms it on every target. Without a probe, it is only known
+ *       that the fault started.
+ *   <li>Bad disk: a test write on every target is as slow as intended, is rejected, or is lost.
+ *   <li>Absence: two consecutive probes time out or fail on every link from or to a target. So do
+ *       two status queries to every target, if the nodes report their status.
  * </ul>
  */
 final class EffectProbes {
 
-  /** A probe over a healthy link may take this long on a machine that is short of time. */
+  /**
+   * The minimum probe timeout. On an overloaded machine, a probe over a healthy link may take this
+   * long.
+   */
   private static final Duration LEAST_PATIENCE = Duration.ofMillis(300);
 
-  /** A question about a link or a node, and what the answer says of the fault. */
+  /** A query about a link or node, with its deadline and the interpretation of its response. */
   record Probe<A>(Supplier<CompletionStage<A>> question, Duration deadline, Judge<A> judge) {}
 
   interface Judge<A> {
 
-    /** Returns what contradicts the fault; empty if it shows, null if this tells nothing of it. */
+    /**
+     * Returns how the response contradicts the fault: an empty string if it confirms the fault, or
+     * null if it is inconclusive.
+     */
     @Nullable String contradiction(@Nullable A answer, @Nullable Throwable error);
   }
 
@@ -70,10 +75,10 @@ final class EffectProbes {
   private String told = "";
 
   /**
-   * Makes those about {@code fault}.
+   * Creates the probes for {@code fault}.
    *
-   * @param duration how long the fault stays
-   * @param gap how long it takes from one round of probes to the next
+   * @param duration how long the fault lasts
+   * @param gap the interval between rounds of probes
    */
   EffectProbes(ActiveFault fault, Duration duration, Duration gap, PlanRunner runner) {
     this.fault = fault;
@@ -81,23 +86,23 @@ final class EffectProbes {
     this.duration = duration;
     this.gap = gap;
     this.clocks = new ClockComparison(fault.fault().clock());
-    // Even a short fault must leave time for two probes that get no answer.
+    // Even a short fault must leave time for two probes to time out.
     this.patience =
         Comparators.max(
             LEAST_PATIENCE, Comparators.min(duration.dividedBy(4), PlanRunner.ANSWERED_WITHIN));
   }
 
-  /** Returns why a node or link that the fault is about could not be asked, each reason once. */
+  /** Returns the distinct reasons why affected nodes or links could not be probed. */
   Set<String> hindrances() {
     return hindrances;
   }
 
-  /** Returns what is to be told of a fault that shows; empty if that it does. */
+  /** Returns details that a probe reported when it confirmed the fault; empty if there are none. */
   String told() {
     return told;
   }
 
-  /** Returns what can be asked just now, by the name of the link or node that it is about. */
+  /** Returns the probes that are currently meaningful, keyed by the name of their link or node. */
   Map<String, Probe<?>> now() {
     Visibility visibility = new Visibility(runner, fault.id());
     Map<String, Probe<?>> probes = new LinkedHashMap<>();
@@ -143,7 +148,7 @@ final class EffectProbes {
     return visible(fault.links().keySet(), visibility::isLeftAlone);
   }
 
-  /** Returns those of {@code all} that no other fault hides just now. */
+  /** Returns the elements of {@code all} that no other fault currently masks. */
   private <T> List<T> visible(Collection<T> all, Predicate<T> shows) {
     List<T> visible = all.stream().filter(shows).toList();
     if (visible.size() < all.size()) {
@@ -186,7 +191,7 @@ final class EffectProbes {
   }
 
   private Probe<Long> delay(Link link, Symptom.Delay delay) {
-    // What a payload takes it takes in one direction; the way back adds nothing that is certain.
+    // A payload is delayed in one direction only; the return path adds no guaranteed delay.
     long delays =
         delay.payloadBytes() > 0
             ? 1
@@ -203,9 +208,9 @@ final class EffectProbes {
                     : link + " answered after " + NumberText.duration(roundTrip));
   }
 
-  /** Looks for a failure, or for a stall if the fault makes streams stall. */
+  /** Returns a probe that looks for a failure, or for a stall if the fault stalls streams. */
   private Probe<Long> disturbance(Link link, Duration stall) {
-    // A node that is still starting refuses connections over a sound link, too.
+    // A node that is still starting refuses connections even over a healthy link.
     boolean failureCounts = !runner.unheard.contains(link.to());
     return new Probe<>(
         () -> runner.probe(link, 0),
@@ -217,7 +222,7 @@ final class EffectProbes {
           if (stall.isPositive() && roundTrip >= stall.toNanos() / 2) {
             return "";
           }
-          // A fault that is over before a stall has passed cannot be seen.
+          // A fault that ends before a stall has elapsed cannot be observed.
           return duration.compareTo(stall.multipliedBy(2)) >= 0
               ? "every probe was answered in time"
               : null;
@@ -239,7 +244,7 @@ final class EffectProbes {
         });
   }
 
-  /** A node that does not answer contradicts nothing. */
+  /** Returns a probe of a node's clocks. No response is inconclusive. */
   private Probe<ClockReading> clock(String node) {
     return new Probe<>(
         () -> runner.cluster.readClock(node),
@@ -249,8 +254,8 @@ final class EffectProbes {
   }
 
   /**
-   * Half of the latency is enough: what another sync has begun is waited for together. A disk that
-   * does not answer contradicts nothing.
+   * Returns a probe of a node's disk. Half of the injected latency is enough, because a sync may
+   * join one that is already in progress. No response is inconclusive.
    */
   private Probe<DiskState> disk(String node, DiskState meant) {
     return new Probe<>(

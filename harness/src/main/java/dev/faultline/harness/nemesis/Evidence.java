@@ -16,14 +16,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the effect of one fault while it is active, in rounds of {@linkplain EffectProbes
- * probes}.
+ * Verifies the effect of one active fault with repeated rounds of {@linkplain EffectProbes probes}.
  *
- * <p>What other faults hide ({@link Visibility}) is not asked, nor believed if it was hidden by the
- * time of the answer: a probe to a node that is down says nothing about the link, a cut link says
- * nothing about its slowness, and two faults that do the same must not prove one another. A fault
- * is ineffective if something was seen that contradicts it; one that was hidden, or that could be
- * seen for too short a time, is skipped.
+ * <p>Links and nodes that other faults mask ({@link Visibility}) are not probed, and a confirmation
+ * is discarded if its subject is masked by the time it arrives. For example, a probe to a node that
+ * is down says nothing about the link, a cut link says nothing about its latency, and two faults
+ * with the same effect must not confirm each other. A fault is <em>ineffective</em> if an
+ * observation contradicts it. It is <em>skipped</em> if it was masked or observable for too short a
+ * time.
  */
 final class Evidence {
 
@@ -39,16 +39,16 @@ final class Evidence {
   private boolean seen;
   private boolean over;
 
-  /** What was seen that contradicts the fault; empty if nothing. */
+  /** The latest observation that contradicts the fault; empty if there is none. */
   private String last = "";
 
   private Scheduler.@Nullable Timer nextRound;
 
   /**
-   * Creates a search.
+   * Creates a verifier for {@code fault}.
    *
-   * @param duration how long the fault stays
-   * @param found told once enough was seen
+   * @param duration how long the fault lasts
+   * @param found called once the fault has been confirmed
    */
   Evidence(ActiveFault fault, Duration duration, PlanRunner runner, Consumer<Evidence> found) {
     this.fault = fault;
@@ -58,13 +58,13 @@ final class Evidence {
     this.effects = new EffectProbes(fault, duration, gap, runner);
   }
 
-  /** Begins to look; comes again until enough is seen. */
+  /** Sends a round of probes, and schedules further rounds until the fault is confirmed. */
   void look() {
     if (over) {
       return;
     }
     Map<String, Probe<?>> probes = effects.now();
-    if (isEnough(probes)) { // what was missing may be hidden by now
+    if (isEnough(probes)) { // The unconfirmed subjects may be masked by now.
       stop();
       found.accept(this);
       return;
@@ -75,7 +75,7 @@ final class Evidence {
     nextRound = runner.loop.after(gap.toNanos(), this::look);
   }
 
-  /** Asks about one subject, once at a time. */
+  /** Probes one link or node. At most one probe per subject is outstanding. */
   private <A> void ask(String subject, Probe<A> probe) {
     open.add(subject);
     asked++;
@@ -96,7 +96,7 @@ final class Evidence {
   private void prove(String subject) {
     Map<String, Probe<?>> probes = effects.now();
     if (!probes.containsKey(subject)) {
-      return; // Another fault that came meanwhile may have done it.
+      return; // A fault that started meanwhile may have caused the symptom.
     }
     proven.add(subject);
     if (!over && isEnough(probes)) {
@@ -105,7 +105,10 @@ final class Evidence {
     }
   }
 
-  /** Is everything proven that can be seen just now, or, where one is enough, anything? */
+  /**
+   * Returns whether the fault is confirmed on every currently observable subject, or on any subject
+   * if one is sufficient.
+   */
   private boolean enough() {
     return !proven.isEmpty() && isEnough(effects.now());
   }
@@ -116,8 +119,8 @@ final class Evidence {
   }
 
   /**
-   * Stops looking; what was not seen by now will not be. A link that could not be asked, such as
-   * one to a node that is still starting, contradicts nothing.
+   * Stops probing and finalizes the outcome. A link that could not be probed, such as one to a node
+   * that is still starting, does not contradict the fault.
    */
   void stop() {
     seen = !over && (enough() || (!proven.isEmpty() && last.isEmpty()));
@@ -127,12 +130,12 @@ final class Evidence {
     }
   }
 
-  /** Would this end as a fault without effect if it were stopped now? */
+  /** Returns whether the fault would count as ineffective if probing stopped now. */
   boolean isContradicted() {
     return !over && !enough() && !last.isEmpty();
   }
 
-  /** Was everything hidden so far, or asked too late? */
+  /** Returns whether probing is still in progress and nothing has confirmed the fault yet. */
   boolean hasSeenNothing() {
     return !over && proven.isEmpty();
   }
@@ -159,7 +162,7 @@ final class Evidence {
                   : "none of " + asked + " probes told anything of it";
       case INEFFECTIVE ->
           fault.fault().kind() instanceof OwnFault
-              ? last // It says why.
+              ? last // The custom probe's message already gives the reason.
               : "not seen by " + asked + " probes; " + last;
     };
   }

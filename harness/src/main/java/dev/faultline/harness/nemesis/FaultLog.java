@@ -1,30 +1,35 @@
 package dev.faultline.harness.nemesis;
 
-/** A log of what the nemesis does and sees. Every method is called on the loop. */
+/**
+ * Receives the actions and observations of the nemesis. All methods are called on the event loop.
+ */
 public interface FaultLog {
 
-  /** A fault is about to be put in place, nothing of which is done yet, or was skipped. */
+  /** Called just before a fault is applied, or when it is skipped. */
   void started(FaultRecord fault);
 
-  /** All that fault {@code id} does was done: its nodes are gone, or stopped, or cut off. */
+  /**
+   * Called when fault {@code id} has been fully applied: its nodes are killed, paused or
+   * partitioned.
+   */
   default void placed(String id) {}
 
   /**
-   * The fault was taken away again: links and nodes have been told to go back. Whether they did is
-   * still to be seen; if they do not, {@link #trouble} says so. Follows every {@link #started}.
+   * Called after links and nodes have been instructed to remove a fault. The removal has not been
+   * verified yet; {@link #trouble} reports if it failed. Follows every {@link #started}.
    */
   void stopped(FaultRecord fault);
 
-  /** Everything that fault {@code id} had touched was seen to be back. */
+  /** Called when everything that fault {@code id} affected has been observed to work again. */
   default void healed(String id) {}
 
-  /** A node's process was found to have ended without being asked to. Told once for each node. */
+  /** Called when a node's process is found to have exited unexpectedly. Called once per node. */
   void nodeExited(String node);
 
   /**
-   * Something could not be done or mended. The plan goes on.
+   * Called when a fault could not be applied or removed. The plan continues.
    *
-   * @param what the id of the fault, a colon, and what it is
+   * @param what the id of the fault, a colon, and a description of the problem
    */
   void trouble(String what);
 }

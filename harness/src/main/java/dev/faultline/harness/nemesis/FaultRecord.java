@@ -5,11 +5,12 @@ import dev.faultline.nemeses.fault.Fault;
 import java.util.List;
 
 /**
- * The state of a fault at a moment, as people and the history are told it.
+ * A snapshot of a fault's state, as it is shown to users and recorded in the history.
  *
- * @param id the step of the plan
- * @param targets the nodes that it is about, the leader found among them; empty if never resolved
- * @param detail why, or what was seen, in words
+ * @param id the id of the plan's step
+ * @param targets the affected nodes, with the leader resolved to a node; empty if they were never
+ *     resolved
+ * @param detail the reason for the outcome, or what was observed
  */
 public record FaultRecord(
     String id, Fault fault, List<String> targets, Effect effect, String detail) {
@@ -18,7 +19,7 @@ public record FaultRecord(
     targets = List.copyOf(targets);
   }
 
-  /** Returns what is known of the same fault by now. */
+  /** Returns a copy with an updated effect and detail. */
   FaultRecord with(Effect newEffect, String newDetail) {
     return new FaultRecord(id, fault, targets, newEffect, newDetail);
   }

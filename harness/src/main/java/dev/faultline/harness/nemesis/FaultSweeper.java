@@ -11,15 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Ends faults of users' own that were in force outside the nodes when a harness was killed. */
+/** Ends custom faults that were still active outside the nodes when a harness was killed. */
 public final class FaultSweeper implements Sweeper {
 
   private static final String KIND = "own-fault";
 
-  /** Ends every line, since half a command could do anything. No encoded word looks like it. */
+  /**
+   * Terminates every ledger line, because running a truncated command could do anything. No encoded
+   * word equals it.
+   */
   private static final String WHOLE = "!";
 
-  /** Returns the line of a ledger that tells how a fault is ended from outside. */
+  /** Returns a ledger line that records the command which ends a fault after a harness crash. */
   public static String note(String fault, String node, List<String> command) {
     List<String> words = new ArrayList<>(List.of(fault, node));
     words.addAll(command);
@@ -33,11 +36,14 @@ public final class FaultSweeper implements Sweeper {
     return KIND;
   }
 
-  /** What fails once would fail again: people are told of it, and it is not kept. */
+  /**
+   * Runs the recorded command. A failure is reported to the user and the entry is dropped, because
+   * a retry would fail again.
+   */
   @Override
   public List<String> sweep(List<String> encoded) {
     if (!encoded.getLast().equals(WHOLE)) {
-      return List.of(); // Torn when the harness was killed, before the fault began.
+      return List.of(); // The harness was killed while writing it, before the fault began.
     }
     List<String> words =
         encoded.subList(0, encoded.size() - 1).stream()

@@ -16,12 +16,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A check whether links and nodes that a fault had touched, or is going to touch, are in order,
- * made in rounds, until all are or time is up. What another fault holds is not waited for.
+ * Polls the links and nodes that a fault affected, or is about to affect, until all are healthy or
+ * the timeout expires. Those that another fault affects are not waited for.
  */
 final class HealCheck {
 
-  /** A link or a node of which it is not known yet that it is in order. */
+  /** A link or node that is not yet known to be healthy. */
   private record Subject(
       String missing, Supplier<CompletionStage<Boolean>> isWell, Predicate<Visibility> isExcused) {}
 
@@ -35,10 +35,10 @@ final class HealCheck {
   /**
    * Creates a check.
    *
-   * @param links the links that are to answer a probe
-   * @param cables the nodes that are to say how they stand, because they had been unplugged; where
-   *     nodes cannot tell, their links have to do
-   * @param then told what is not in order; empty if all is well
+   * @param links the links that must answer a probe
+   * @param cables the nodes that were disconnected and must answer a status query; if nodes report
+   *     no status, probing their links has to suffice
+   * @param then receives the remaining problems; empty if everything is healthy
    */
   HealCheck(
       PlanRunner runner,

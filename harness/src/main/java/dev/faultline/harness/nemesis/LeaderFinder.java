@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who leads, by asking every node at once. Of several that claim to lead the one in the
- * highest term is believed: the others do not know yet that they have been replaced. The answer is
- * given as soon as a majority has spoken and none of them knows a later term, for a node that is
- * stopped would keep a fault waiting that is to begin milliseconds after an election.
+ * Finds the current leader by querying all nodes concurrently. If several claim leadership, the one
+ * with the highest term wins, since the others do not yet know that they were replaced. The result
+ * is returned as soon as a majority has responded and none of them reports a later term. Otherwise
+ * a paused node would delay a fault that should start milliseconds after an election.
  */
 record LeaderFinder(PlanRunner runner) {
 
@@ -58,8 +58,8 @@ record LeaderFinder(PlanRunner runner) {
   }
 
   /**
-   * A watch for the first change of leader, which asks again and again. What is told lags behind
-   * the election by up to the time between two questions.
+   * Polls for the first leader change. The notification lags behind the election by up to one
+   * polling interval.
    */
   static final class Watch {
 

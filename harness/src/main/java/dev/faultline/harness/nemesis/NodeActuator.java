@@ -11,23 +11,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The acts that bring one node's process into a condition.
+ * Brings one node's process into a desired state, such as running, paused or down.
  *
- * <p>Killing and stopping happen at once, so that the targets of a fault are hit together. Before
- * anything else is done the node's condition is observed, and the acts follow from that: a node
- * that ended by itself is reported, never quietly started again. One that was to leave the cluster,
- * whether it did or not, joins it before it counts as running.
+ * <p>A running node is killed or paused immediately, so that all targets of a fault are hit
+ * together. Any other transition first queries the node's state and derives the actions from it. A
+ * node that exited unexpectedly is reported, never silently restarted. A node that was told to
+ * leave the cluster rejoins before it counts as running, whether or not it actually left.
  */
 final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
 
-  /** An act on the node, with its name in an error, and what follows once it is done. */
+  /** An action on the node, with its name for error messages and a callback for its completion. */
   private record Act(String name, Supplier<CompletionStage<Void>> call, Runnable done) {
 
     Act(String name, Supplier<CompletionStage<Void>> call) {
       this(name, call, () -> {});
     }
 
-    /** Is it for the system to say when this is done? Then it is not the harness that failed. */
+    /**
+     * Returns whether completing this action requires the cluster's agreement, in which case a
+     * timeout is not a harness failure.
+     */
     boolean takesAgreement() {
       return name.equals(JOIN);
     }
@@ -41,7 +44,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
 
   private @Nullable NodeCondition known = NodeCondition.RUNNING;
 
-  /** Was it told to leave, and has not joined since? */
+  /** Whether the node was told to leave and has not rejoined since. */
   private boolean left;
 
   NodeActuator(String node, PlanRunner runner) {
@@ -98,7 +101,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
           switch (observed) {
             case DOWN -> List.of(start);
             case PAUSED -> List.of(resume);
-            // Not known: whichever of the two is not needed does nothing.
+            // The state is unknown. Whichever action is not needed has no effect.
             case null, default -> List.of(start, resume);
           };
     };
@@ -113,7 +116,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
               left = false;
               runner.restarted(node);
             });
-    // One that the others did not let go may be down or stopped by another fault.
+    // A node whose removal was refused may be down or paused by another fault.
     Act start = new Act("start", () -> cluster.start(node));
     return wanted == NodeCondition.PAUSED
         ? List.of(join, start, new Act("pause", () -> cluster.pause(node)))
@@ -135,7 +138,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
             known = null;
             then.accept(
                 act.takesAgreement() && StageFailure.isSilence(error)
-                    ? Settled.WELL // It goes on; whoever looks at the node sees what is missing.
+                    ? Settled.WELL // Still in progress; later checks of the node reveal a problem.
                     : Settled.failed(
                         node + ": " + act.name() + " failed: " + StageFailure.words(error)));
             return;

@@ -8,10 +8,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The faults of a user's own, as a plan begins and ends them. Used on the loop only. */
+/**
+ * The interface through which a fault plan starts and ends custom faults. Confined to the event
+ * loop.
+ */
 public interface OwnFaults {
 
-  /** For clusters that know no faults but ours. */
+  /** The instance for clusters that have only built-in faults. */
   OwnFaults NONE =
       new OwnFaults() {
 
@@ -36,14 +39,14 @@ public interface OwnFaults {
       };
 
   /**
-   * What is seen of a fault at a node.
+   * The result of probing a fault on a node.
    *
-   * @param shows whether it has its effect
-   * @param detail what was seen, if more than that is to be told
+   * @param shows whether the fault's effect was observed
+   * @param detail further details of the observation; empty if there are none
    */
   record Sight(boolean shows, String detail) {}
 
-  /** Returns the faults that there are, with those that cannot be used here. */
+  /** Returns all custom faults, including those that cannot be used in this cluster. */
   List<OfferedFault> offers();
 
   default Optional<OfferedFault> offer(OwnFault fault) {
@@ -51,13 +54,13 @@ public interface OwnFaults {
   }
 
   /**
-   * Has {@code fault} in force at {@code nodes} and at no others: begins it where it is not, and
-   * ends it for certain where it was. One that hits the cluster as a whole begins if any node is
-   * named, and ends if none is. Nodes that may end by it are down once it is over. Completes
-   * exceptionally if something failed; all else was done.
+   * Makes {@code fault} active on exactly {@code nodes}: starts it where it is not active, and
+   * makes sure that it has ended on all others. A cluster-wide fault starts if any node is given,
+   * and ends if none is. If the fault may crash nodes, they are down after it has ended. Completes
+   * exceptionally if any action failed; all other actions are still performed.
    */
   CompletionStage<Void> apply(OwnFault fault, Set<String> nodes);
 
-  /** Looks whether {@code fault}, which was applied, has its effect at {@code node}. */
+  /** Probes whether {@code fault}, which has been applied, is in effect on {@code node}. */
   CompletionStage<Sight> look(OwnFault fault, String node);
 }

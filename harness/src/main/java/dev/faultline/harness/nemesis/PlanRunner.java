@@ -27,27 +27,30 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Executes a fault plan against a cluster, on the loop of a run.
+ * Executes a fault plan against a cluster, on a run's event loop.
  *
- * <p>Call {@link #begin} once, on the loop, when the main phase begins, and {@link #healAll} when
- * it ends, for any reason. Nothing here blocks, throws into the loop or waits for ever.
+ * <p>Call {@link #begin} once on the loop when the main phase begins, and {@link #healAll} when it
+ * ends for any reason. No method blocks, throws into the loop or waits indefinitely.
  */
 public final class PlanRunner {
 
-  /** The deadline of everything that is done to nodes and links. */
+  /** The deadline of every action on nodes and links. */
   static final Duration DONE_WITHIN = Duration.ofSeconds(10);
 
-  /** The deadline of every question to a node, and of a probe over a healthy link. */
+  /** The deadline of every query to a node, and of a probe over a healthy link. */
   static final Duration ANSWERED_WITHIN = Duration.ofSeconds(1);
 
-  /** The deadline of what begins and ends faults of a user's own: each part has ten seconds. */
+  /**
+   * The deadline for starting or ending a custom fault, which takes several calls of up to ten
+   * seconds each.
+   */
   static final Duration APPLIED_WITHIN = Duration.ofSeconds(40);
 
   static final Duration HEALED_WITHIN = Duration.ofSeconds(10);
   static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final long EFFECT_LOOKED_FOR_EVERY = Duration.ofMillis(20).toNanos();
 
-  // The steps share these.
+  // Shared by all steps.
   final Scheduler loop;
   final Cluster cluster;
   final OwnFaults own;
@@ -55,16 +58,16 @@ public final class PlanRunner {
   final LeaderFinder leaders;
   final ClusterReconciler reconciler;
 
-  /** The kinds of which a fault was seen to have its effect. */
+  /** The fault kinds that have been observed to take effect at least once. */
   final Set<FaultKind> seen = new HashSet<>();
 
-  /** The nodes that were found to have ended by themselves. */
+  /** The nodes that were found to have exited unexpectedly. */
   final Set<String> exited = new HashSet<>();
 
-  /** The nodes that were started again and have not answered a probe since. */
+  /** The nodes that were restarted and have not answered a probe since. */
   final Set<String> unheard = new HashSet<>();
 
-  /** The condition in which each node was found when it was last looked at before changing it. */
+  /** The state in which each node was last observed before an action changed it. */
   final Map<String, NodeCondition> found = new HashMap<>();
 
   private final FaultPlan plan;
@@ -77,7 +80,7 @@ public final class PlanRunner {
   private boolean stopped;
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
-  /** Creates a runner of a plan that has no faults but ours. */
+  /** Creates a runner for a plan that has only built-in faults. */
   public PlanRunner(Scheduler loop, Cluster cluster, FaultPlan plan, FaultLog log) {
     this(loop, cluster, OwnFaults.NONE, plan, log);
   }
@@ -85,8 +88,8 @@ public final class PlanRunner {
   /**
    * Creates a runner.
    *
-   * @param own the faults that the cluster's system and plugins bring
-   * @throws dev.faultline.nemeses.PlanException if the cluster cannot suffer the plan
+   * @param own the custom faults that the cluster's system and plugins provide
+   * @throws dev.faultline.nemeses.PlanException if the cluster does not support the plan
    */
   public PlanRunner(Scheduler loop, Cluster cluster, OwnFaults own, FaultPlan plan, FaultLog log) {
     plan.check(
@@ -103,10 +106,10 @@ public final class PlanRunner {
   }
 
   /**
-   * Begins the main phase: times of the plan count from now.
+   * Starts executing the plan. Its times are relative to this call.
    *
-   * @return completes on the loop with every step's last record, in the plan's order, once all have
-   *     ended; never fails
+   * @return a stage that completes on the loop once all steps have ended, with their final records
+   *     in plan order; never fails
    */
   public CompletionStage<List<FaultRecord>> begin() {
     for (FaultStep step : plan.steps()) {
@@ -124,10 +127,11 @@ public final class PlanRunner {
   }
 
   /**
-   * Begins now with a step that the plan does not hold. Call it on the loop.
+   * Immediately starts a step that is not part of the plan. Must be called on the loop.
    *
-   * @param step its trigger is not waited for
-   * @return completes on the loop once its effect is known, or nothing was seen of it all the time
+   * @param step the step to start; its trigger is ignored
+   * @return a stage that completes on the loop once the fault's effect is known or {@code patience}
+   *     has elapsed
    */
   public CompletionStage<FaultRecord> strike(FaultStep step, Duration patience) {
     StepRun run = new StepRun(step, this);
@@ -147,16 +151,18 @@ public final class PlanRunner {
     }
   }
 
-  /** Returns what is known of every step by now, in the plan's order. Call it on the loop. */
+  /** Returns the current record of every step, in plan order. Must be called on the loop. */
   public List<FaultRecord> records() {
     return runs.values().stream().map(StepRun::record).toList();
   }
 
   /**
-   * Ends every step and brings everything back: links healthy, nodes running. What had not begun is
-   * skipped. Idempotent: every call looks at everything again. Safe from any thread.
+   * Ends all steps and restores the cluster, so that links are healthy and nodes are running. Steps
+   * that have not started are skipped. Idempotent: every call checks everything again. May be
+   * called from any thread.
    *
-   * @return completes with what could not be mended, empty if all is well; never fails
+   * @return a stage that completes with the problems that could not be repaired, or an empty list;
+   *     never fails
    */
   public CompletionStage<List<String>> healAll() {
     CompletableFuture<List<String>> result = new CompletableFuture<>();
@@ -165,8 +171,8 @@ public final class PlanRunner {
   }
 
   /**
-   * Returns what the last {@link #healAll} could not do, as opposed to what it did and then did not
-   * see take effect. Call it on the loop.
+   * Returns the actions of the last {@link #healAll} that failed, as opposed to those that
+   * succeeded but whose effect was not observed. Must be called on the loop.
    */
   public List<String> failedActs() {
     return failedActs;
@@ -175,7 +181,7 @@ public final class PlanRunner {
   private void heal(CompletableFuture<List<String>> result) {
     awaitingHeal.add(result);
     if (awaitingHeal.size() > 1) {
-      return; // under way; its outcome is that of all callers
+      return; // Healing is in progress, and all callers share its outcome.
     }
     stopped = true;
     watch.stop();
@@ -185,7 +191,10 @@ public final class PlanRunner {
     reconciler.clear(settled -> checkEverything(settled.errors()));
   }
 
-  /** Nodes that dial one another directly need no port that would answer a probe. */
+  /**
+   * Returns the links to verify after healing. There are none if nodes connect directly, since they
+   * then need no port that answers probes.
+   */
   private List<Link> linksThatCanBreak() {
     return cluster.capabilities().contains(Capability.CUT)
         ? Fault.allLinks(cluster.nodes())
@@ -218,7 +227,7 @@ public final class PlanRunner {
     }
   }
 
-  /** Lets the steps begin that waited for this. */
+  /** Schedules the steps that are triggered by {@code event}. */
   void observed(Trigger.Event event) {
     for (FaultStep step : List.copyOf(expectant)) {
       if (step.trigger() instanceof Trigger.After(Trigger.Event awaited, Duration delay)
@@ -257,7 +266,7 @@ public final class PlanRunner {
     return cluster.capabilities().contains(Capability.LEADER);
   }
 
-  /** Asks the cluster for something; {@code answer} is told on the loop what became of that. */
+  /** Calls the cluster with a deadline, and passes the outcome to {@code answer} on the loop. */
   <T> void call(Supplier<CompletionStage<T>> call, Duration deadline, Answer<T> answer) {
     TimedCall.begin(loop, deadline, "no answer within ", call, answer);
   }

@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A reconciler: drives one subject, such as a node or all links, into the state that was wanted
- * last, one attempt after the other. Those who want something while an attempt is under way are
- * answered by the next one, together. Used on the loop only.
+ * Drives one subject, such as a node or the set of all links, to the most recently requested state,
+ * one attempt at a time. Requests that arrive during an attempt are all served by the next one.
+ * Confined to the event loop.
  */
 final class Reconciler<S> {
 
   interface Actuator<S> {
 
-    /** Makes one attempt to bring the subject into {@code wanted}, and says once how it went. */
+    /**
+     * Makes one attempt to bring the subject into {@code wanted}, and calls {@code then} exactly
+     * once with the outcome.
+     */
     void bring(S wanted, Consumer<Settled> then);
   }
 
@@ -24,13 +27,16 @@ final class Reconciler<S> {
   private boolean busy;
   private boolean used;
 
-  /** Creates a reconciler of a subject that is as it was in the beginning. */
+  /** Creates a reconciler for a subject that is in its initial state. */
   Reconciler(S initial, Actuator<S> actuator) {
     this.wanted = initial;
     this.actuator = actuator;
   }
 
-  /** Wants the subject in {@code state} from now on. */
+  /**
+   * Sets the desired state, and calls {@code then} with the outcome of the attempt that serves this
+   * request.
+   */
   void want(S state, Consumer<Settled> then) {
     used = true;
     wanted = state;
@@ -38,7 +44,9 @@ final class Reconciler<S> {
     attempt();
   }
 
-  /** Has a state ever been wanted? Else the subject is as it was in the beginning. */
+  /**
+   * Returns whether a state was ever requested. If not, the subject is still in its initial state.
+   */
   boolean used() {
     return used;
   }
@@ -60,14 +68,14 @@ final class Reconciler<S> {
   }
 
   /**
-   * The outcome of an attempt to bring something into the state that is wanted.
+   * The outcome of an attempt to reach a desired state.
    *
-   * @param errors what could not be done; empty if all was
-   * @param skewNanos the time between the first link's change and the last's; 0 if none changed
+   * @param errors the actions that failed; empty if all succeeded
+   * @param skewNanos the time between the first and the last link change; 0 if no link changed
    */
   record Settled(List<String> errors, long skewNanos) {
 
-    /** Everything was done, and no link changed. */
+    /** A successful outcome in which no link changed. */
     static final Settled WELL = new Settled(List.of(), 0);
 
     Settled {

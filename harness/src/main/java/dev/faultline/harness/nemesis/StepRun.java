@@ -15,13 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a plan on its way: waiting, looking up its targets, active, taken away, ended.
+ * The state machine of one step of a fault plan: waiting, resolving its targets, active, healing
+ * and ended.
  *
- * <p>The fault is taken away when its time is up, counted from when it began. If it is not in place
- * by then, or not seen to have an effect although it could be, it stays until it is seen, at most
- * as long again: a machine that is short of time must not turn a fault into one that did nothing.
- * So does the first of its kind that other faults hid: a run in which a planned kind was never seen
- * proves nothing.
+ * <p>A fault is removed when its duration has elapsed since it started. If by then it has not been
+ * fully applied, or probes contradict it, it stays until it is confirmed, for at most the same
+ * duration again. An overloaded machine must not make a fault ineffective. The first fault of a
+ * kind is extended likewise if other faults masked it, because a run in which a planned kind was
+ * never observed proves nothing.
  */
 final class StepRun {
 
@@ -76,7 +77,7 @@ final class StepRun {
     runner.reconciler.add(
         fault,
         settled -> {
-          settled.errors().forEach(this::trouble); // Also of an act that fails late.
+          settled.errors().forEach(this::trouble); // Report even failures that arrive late.
           if (state != State.ACTIVE) {
             return;
           }
@@ -85,7 +86,7 @@ final class StepRun {
             return;
           }
           if (overtime && !settled.errors().isEmpty()) {
-            takeAway(""); // It took all the time that there was, and failed.
+            takeAway(""); // Applying the fault used up its duration and then failed.
             return;
           }
           if (settled.errors().isEmpty()) {
@@ -151,7 +152,10 @@ final class StepRun {
     runner.reconciler.remove(fault, settled -> takenAway(fault, settled.errors()));
   }
 
-  /** Members are changed by a majority of them, which other faults may keep from meeting. */
+  /**
+   * Returns whether this is a membership change. That needs a majority of the members, which other
+   * faults may prevent.
+   */
   private boolean isForTheClusterToAllow() {
     return step.fault().kind() == StandardFault.MEMBER;
   }
@@ -178,8 +182,8 @@ final class StepRun {
   }
 
   /**
-   * Was every target in the condition that this fault keeps it in when it was brought back? Then it
-   * had its effect, however short that was.
+   * Returns whether every target was still in the state that this fault imposes when it was
+   * restored. If so, the fault was effective, however briefly.
    */
   private boolean wasFoundAsMeant(ActiveFault fault) {
     return step.fault().symptom() instanceof Symptom.Condition(NodeCondition condition)
@@ -204,7 +208,7 @@ final class StepRun {
     end();
   }
 
-  /** Ends the step because everything is being healed; links and nodes are seen to elsewhere. */
+  /** Ends the step because all faults are being healed. The caller restores the links and nodes. */
   void abort() {
     switch (state) {
       case WAITING -> {

@@ -19,19 +19,20 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the nodes that a fault will hit: the leader if it is about that one, of those that are to
- * be killed or paused the ones that are alive, and of those that are to leave the members.
+ * Resolves the nodes that a fault will affect. It finds the leader if the fault refers to it,
+ * restricts kills and pauses to nodes that are alive, and restricts removals to current members.
  */
 final class TargetLookup {
 
   /**
-   * Nodes that start and elect take up to five seconds; a fault that waits longer meets another
-   * situation.
+   * How long a fault waits for a leader. Starting nodes and electing a leader takes up to five
+   * seconds; after a longer wait, the fault would no longer meet the planned situation.
    */
   private static final Duration LEADER_WITHIN = Duration.ofSeconds(5);
 
   /**
-   * The first fault of a kind waits longer: a run without it has not tried what it was asked to.
+   * The longer wait for the first fault of a kind, without which the run would not test what was
+   * requested.
    */
   private static final Duration FIRST_LEADER_WITHIN = Duration.ofSeconds(15);
 
@@ -43,10 +44,11 @@ final class TargetLookup {
   private boolean cancelled;
 
   /**
-   * Prepares a search.
+   * Creates a lookup.
    *
-   * @param found told the fault with its targets, and who led if that was asked
-   * @param missed told the targets, if they are known, and why there is nothing to hit
+   * @param found receives the fault with its targets, and a description of the leader if one was
+   *     needed
+   * @param missed receives the targets, if known, and the reason why the fault cannot be applied
    */
   TargetLookup(
       FaultStep step,
@@ -59,7 +61,7 @@ final class TargetLookup {
     this.missed = missed;
   }
 
-  /** Gives up, and tells nothing any more. */
+  /** Cancels the lookup. No callback is called afterwards. */
   void cancel() {
     cancelled = true;
   }
@@ -92,7 +94,10 @@ final class TargetLookup {
     });
   }
 
-  /** A kill, a pause or a fault of a user's own first looks which nodes it can hit. */
+  /**
+   * Resolves the targets. For a kill, a pause or a custom fault, first checks which of them are in
+   * a suitable state.
+   */
   private void lookAtTargets(@Nullable NodeStatus leader) {
     if (cancelled) {
       return;
@@ -104,7 +109,8 @@ final class TargetLookup {
             .resolve(step.id(), runner.cluster.nodes(), leader == null ? null : leader.node())
             .mayEndThem(offer.filter(OfferedFault::endsNodes).isPresent());
     String leading = leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
-    // What is done to a node needs it to run; what is done to the cluster finds one that does.
+    // A fault on a node needs that node to be running; a cluster-wide fault finds a running node
+    // itself.
     List<String> hit =
         offer.filter(own -> own.reach() != Reach.CLUSTER).isPresent()
             ? fault.targets()
@@ -131,10 +137,10 @@ final class TargetLookup {
   }
 
   /**
-   * Lets the first fault of a kind wait until what it touches answers probes: nodes that another
-   * fault had killed may still be starting, and then its effect could not be seen. It waits no
-   * longer than it is to stay. Later ones do not wait, nor do those that follow an event, for which
-   * milliseconds matter.
+   * Delays the first fault of a kind until the links and nodes that it affects answer probes. Nodes
+   * that another fault killed may still be starting, which would make its effect unobservable. The
+   * wait lasts at most the fault's duration. Later faults do not wait, and neither do faults
+   * triggered by an event, for which milliseconds matter.
    */
   private void awaitAnswers(ActiveFault fault, String leading) {
     if (waited || !isFirstAtItsTime()) {
@@ -150,7 +156,7 @@ final class TargetLookup {
             step.duration(),
             unused -> {
               if (!cancelled) {
-                find(); // Another node may lead by now.
+                find(); // The leader may have changed meanwhile.
               }
             })
         .look();

@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The view that probes have of one fault while others are active: where a probe would get no answer
- * anyway it tells nothing of the fault. A probe of a link depends on its whole path ({@link
- * Cluster#probePath}), the way of the answer included.
+ * Determines where one fault can be observed while others are active. A probe that would go
+ * unanswered anyway says nothing about the fault. A link probe depends on its whole path ({@link
+ * Cluster#probePath}), including that of the response.
  */
 final class Visibility {
 
@@ -24,15 +24,16 @@ final class Visibility {
   private final ActiveFaults faults;
   private final Map<Link, LinkState> links;
 
-  // All faults but the one that is looked for, what they do to links, and who answers all the same.
+  // All faults except the one being verified, their effect on links, and the nodes that respond
+  // despite them.
   private final ActiveFaults others;
   private final Map<Link, LinkState> otherLinks;
   private final List<String> answering;
 
   /**
-   * Looks at what is active just now.
+   * Takes a snapshot of the currently active faults.
    *
-   * @param sought the id of the fault whose effect is looked for; empty if all count as others
+   * @param sought the id of the fault being verified; empty to treat all faults as other faults
    */
   Visibility(PlanRunner runner, String sought) {
     this.cluster = runner.cluster;
@@ -43,7 +44,7 @@ final class Visibility {
     this.answering = cluster.nodes().stream().filter(others::answers).toList();
   }
 
-  /** Should a probe of the link be answered, and does no other fault touch its path? */
+  /** Returns whether a probe of the link should be answered and no other fault affects its path. */
   boolean isLeftAlone(Link link) {
     return cluster.probePath(link).stream()
             .allMatch(on ->
@@ -54,8 +55,8 @@ final class Visibility {
   }
 
   /**
-   * Would silence on the link be the work of the fault alone? A link that another one narrows or
-   * cuts into pieces could be late by any time.
+   * Returns whether a timeout on the link could be caused only by this fault. If another fault
+   * limits the link's bandwidth or fragments its data, a response could be arbitrarily late.
    */
   boolean showsSilence(Link link) {
     return cluster.probePath(link).stream()
@@ -65,29 +66,29 @@ final class Visibility {
                 state -> !state.cut() && state.bytesPerSecond() == 0 && state.pieceBytes() == 0);
   }
 
-  /** By how much other faults can make a probe of the link late. */
+  /** Returns the maximum delay that other faults can add to a probe of the link. */
   Duration latenessByOthers(Link link) {
     return othersOn(link)
         .map(state -> state.latency().plus(state.jitter()).plus(state.stall()))
         .reduce(Duration.ZERO, Duration::plus);
   }
 
-  /** What other faults do to the links on the path of a probe. */
+  /** Returns the states that other faults impose on the links along a probe's path. */
   private Stream<LinkState> othersOn(Link link) {
     return cluster.probePath(link).stream().map(otherLinks::get).filter(Objects::nonNull);
   }
 
-  /** Should a node answer if the fault did not hold it? */
+  /** Returns whether the node would respond if it were not for this fault. */
   boolean showsAbsence(String node) {
     return answering.contains(node);
   }
 
-  /** Can a node be asked for the time, and are its clocks wrong by the fault alone? */
+  /** Returns whether the node's clocks can be read and no other fault affects them. */
   boolean showsClock(String node) {
     return faults.answers(node) && others.clock(node).equals(ClockState.RIGHT);
   }
 
-  /** Is the disk of a node bad by the fault alone? */
+  /** Returns whether no other fault affects the node's disk. */
   boolean showsDisk(String node) {
     return others.disk(node).equals(DiskState.GOOD);
   }
@@ -96,7 +97,10 @@ final class Visibility {
     return faults.condition(node) == condition;
   }
 
-  /** Should a node run? A fault, or a disk that refuses what it writes, may have ended it. */
+  /**
+   * Returns whether the node is expected to be running. It is not if a fault, or a disk that
+   * rejects writes, may have crashed it.
+   */
   boolean runs(String node) {
     return is(node, NodeCondition.RUNNING)
         && !faults.mayHaveEnded(node)

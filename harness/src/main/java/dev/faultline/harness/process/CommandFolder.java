@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A folder of test commands on this machine, which run as processes. */
+/** Runs the test commands in a local directory as child processes. */
 public final class CommandFolder implements CommandPlace, AutoCloseable {
 
   private static final long GONE_WITHIN_SECONDS = 10;
@@ -29,19 +29,22 @@ public final class CommandFolder implements CommandPlace, AutoCloseable {
 
   private boolean isMarkerInLedger;
 
-  /** Starts all of them, and outlives them: on Linux they end with the thread that did. */
+  /**
+   * The thread that starts all commands. It must outlive them, because on Linux the parent-death
+   * signal is sent when the starting thread exits.
+   */
   private final ExecutorService parent =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("faultline-commands").factory());
 
-  /** A command that was started, and the file that has what it prints. */
+  /** A started command and the file that receives its output. */
   private record Begun(Process process, Path log) {}
 
   /**
-   * Makes one.
+   * Creates a runner for the commands in {@code folder}.
    *
-   * @param environment what its commands are told
-   * @param logs the directory with one for each program
+   * @param environment environment variables for the commands
+   * @param logs the log directory, which has a subdirectory for each program
    */
   public CommandFolder(Path folder, Map<String, String> environment, Path logs, RunLedger ledger) {
     this.files = new CommandFiles(folder, environment, logs);

@@ -7,10 +7,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A command of a user's that goes on beside a run, and whose output is kept in a file. */
+/**
+ * A user's shell command that runs in the background during a run, with its output redirected to a
+ * file.
+ */
 public record FollowedCommand(Process process) implements AutoCloseable {
 
-  /** Has a shell begin {@code command}. It ends with the thread that calls this. */
+  /**
+   * Starts {@code command} in a shell. Where the parent-death signal is available, it is killed
+   * when the calling thread exits.
+   */
   public static FollowedCommand start(String command, Path output, RunLedger ledger)
       throws IOException {
     List<String> words = new ArrayList<>(LocalCommand.SHELL);
@@ -25,7 +31,7 @@ public record FollowedCommand(Process process) implements AutoCloseable {
     return new FollowedCommand(process);
   }
 
-  /** Ends it, with all that it has started. */
+  /** Kills the command and all its descendants, and waits for it to exit. */
   @Override
   public void close() {
     new ProcessTree(process.toHandle()).kill();

@@ -25,28 +25,31 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of one node, with all that it starts, through all its lives. Its methods block for a
- * moment; one thread owns it.
+ * The process of one node and its descendants, across all restarts of the node. It is owned by a
+ * single thread, and its methods block briefly.
  *
- * <p>The child's standard input stays open and unused: when it ends, the child knows that its
- * harness is gone.
+ * <p>The child's standard input stays open but unused, so that end of file tells the child that the
+ * harness has died.
  */
 final class NodeProcess implements ClusterNode {
 
   private static final long GONE_WITHIN_SECONDS = 10;
   private static final long GRACE_SECONDS = 3;
 
-  /** A node that records an ahead-of-time cache writes it while it ends. */
+  /**
+   * The grace period for a node that records an ahead-of-time (AOT) cache, which it writes on exit.
+   */
   private static final long GRACE_SECONDS_WHEN_RECORDING = 60;
 
   /**
-   * How the process is started.
+   * How to start the process.
    *
-   * @param clock the wall clock that {@code launch} goes by; null if that is the machine's
+   * @param clock the adjustable wall clock that {@code launch} uses; null if it uses the machine's
+   *     clock
    */
   record Start(Launch launch, @Nullable FakeTime clock) {}
 
-  /** Prepares a start with an empty disk. */
+  /** Prepares the start of a node that joins the given members with an empty disk. */
   interface Joining {
     Start with(List<String> members) throws IOException;
   }
@@ -64,12 +67,12 @@ final class NodeProcess implements ClusterNode {
   private volatile @Nullable Life life;
 
   /**
-   * Describes the process of node {@code name}.
+   * Creates the controller for the process of node {@code name}, without starting it.
    *
-   * @param joining prepares a start that joins a cluster which runs already
-   * @param disk where it keeps its data
-   * @param onUnaskedExit told the exit code when the process ends without {@link #kill}; called on
-   *     any thread
+   * @param joining prepares a start that joins a running cluster
+   * @param disk holds the node's data
+   * @param onUnaskedExit called with the exit code, on any thread, when the process exits
+   *     unexpectedly, without {@link #kill}
    */
   NodeProcess(
       String name,
@@ -89,8 +92,8 @@ final class NodeProcess implements ClusterNode {
   }
 
   /**
-   * One life of the process. Whether its end was asked for is a matter of this life alone: the news
-   * of an end may come when the next life has begun.
+   * One incarnation of the process. Whether an exit was requested is tracked per incarnation,
+   * because the notification may arrive after the next one has started.
    */
   private final class Life {
 
@@ -98,7 +101,10 @@ final class NodeProcess implements ClusterNode {
     private final BooleanSupplier diskIsToBlame;
     private volatile boolean endAskedFor;
 
-    /** Who was asked to end: once a parent is gone its children are not known as such. */
+    /**
+     * The processes that were sent SIGTERM. They are remembered because children cannot be found
+     * through a parent that has exited.
+     */
     private List<ProcessHandle> askedToEnd = List.of();
 
     Life(Process process, BooleanSupplier diskIsToBlame) {
@@ -137,12 +143,18 @@ final class NodeProcess implements ClusterNode {
       }
     }
 
-    /** An end that was asked for is no news, nor is one that the disk is to blame for. */
+    /**
+     * Returns whether an exit was requested, is expected, or is explained by an injected disk
+     * error.
+     */
     boolean isEndExcused() {
       return endAskedFor || mayEnd || diskIsToBlame.getAsBoolean();
     }
 
-    /** A process that has ended by itself before it was asked has ended unasked. */
+    /**
+     * Marks the coming exit as requested. If the process has already exited, its exit remains
+     * unexpected.
+     */
     void askForEnd() {
       if (process.isAlive()) {
         endAskedFor = true;
@@ -151,7 +163,8 @@ final class NodeProcess implements ClusterNode {
   }
 
   /**
-   * Starts the process unless it runs. The calling thread must outlive the child: it is its parent.
+   * Starts the process unless it is running. The calling thread must outlive the child, which
+   * receives the parent-death signal when that thread exits.
    */
   @Override
   public void start() throws IOException {
@@ -181,7 +194,7 @@ final class NodeProcess implements ClusterNode {
     next.watch();
   }
 
-  /** Ends all of the node's processes with SIGKILL and waits until they are gone. */
+  /** Kills all of the node's processes with SIGKILL and waits until they have exited. */
   @Override
   public void kill() throws IOException {
     Life current = life;
@@ -203,7 +216,10 @@ final class NodeProcess implements ClusterNode {
     disk.nodeIsGone();
   }
 
-  /** Also makes up for an end that has not been told yet. */
+  /**
+   * Sets whether an exit is expected. When this is turned off, an exit that has already happened
+   * stays excused, even if it has not been reported yet.
+   */
   @Override
   public void mayEnd(boolean may) {
     Life current = life;
@@ -225,20 +241,23 @@ final class NodeProcess implements ClusterNode {
       endClock(start);
       start = joining.with(members);
       if (start.clock() != null) {
-        start.clock().set(clockState); // Another fault may hold it.
+        start.clock().set(clockState); // A clock fault may be active.
       }
       start();
     }
   }
 
-  /** Returns how long a process may take to end in order. */
+  /** Returns how many seconds a process may take to shut down gracefully. */
   static long graceSeconds() {
     return System.getenv().getOrDefault(RaftSystem.NODE_FLAGS, "").contains("AOTCacheOutput")
         ? GRACE_SECONDS_WHEN_RECORDING
         : GRACE_SECONDS;
   }
 
-  /** Ends all of the node's processes with SIGTERM, or if they do not obey with SIGKILL. */
+  /**
+   * Terminates all of the node's processes with SIGTERM, and with SIGKILL if they outlast the grace
+   * period.
+   */
   @Override
   public void end() throws IOException {
     endClock(start);
@@ -249,9 +268,9 @@ final class NodeProcess implements ClusterNode {
     current.askForEnd();
     current.askedToEnd = current.tree().terminate();
     try {
-      resume(); // A stopped process does not see SIGTERM.
+      resume(); // A stopped process does not handle SIGTERM.
     } catch (IOException unused) {
-      // It has ended in this very moment.
+      // It has just exited.
     }
     if (!ProcessTree.exitsWithin(current.process.onExit(), graceSeconds())
         || !ProcessTree.haveEnded(current.askedToEnd, graceSeconds())) {

@@ -10,24 +10,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Makes the operating system end a child process when the harness dies, without help from the
- * child's program.
+ * Makes the operating system signal a child process when the harness dies, without cooperation from
+ * the child's program.
  *
- * <p>On Linux {@code setpriv} (util-linux) asks for the parent-death signal and then becomes the
- * program: the process id stays the same. Where that is not to be had, what a killed harness leaves
- * of a cluster is ended by the next run's sweeper.
+ * <p>On Linux, {@code setpriv} (util-linux) sets the parent-death signal and then executes the
+ * program, so the process id stays the same. Where {@code setpriv} is unavailable, the next run's
+ * sweeper kills the nodes that a killed harness left behind.
  */
 public final class ParentDeath {
 
   private static final Program SETPRIV =
       new Program("setpriv", "part of util-linux, on every Linux distribution");
 
-  /** Tells a node of the bundled server that it need not ask by itself. */
+  /**
+   * Environment variable that tells the bundled server that its parent-death signal is already set.
+   */
   private static final String ASKED = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
   private ParentDeath() {}
 
-  /** Returns {@code launch}, killed with its parent where that can be done. */
+  /**
+   * Returns {@code launch} wrapped so that it receives SIGKILL when its parent dies, or unchanged
+   * if that is not supported.
+   */
   static Launch endsWithParent(Launch launch) {
     List<String> words = signalled("KILL", launch.words());
     if (words.equals(launch.words())) {
@@ -38,12 +43,18 @@ public final class ParentDeath {
     return new Launch(words, environment);
   }
 
-  /** Returns a command that is told to end in order with its parent, where that can be done. */
+  /**
+   * Returns {@code command} wrapped so that it receives SIGTERM when its parent dies, or unchanged
+   * if that is not supported.
+   */
   public static List<String> endsInOrder(List<String> command) {
     return signalled("TERM", command);
   }
 
-  /** Returns a command that is killed with its parent, where that can be done. */
+  /**
+   * Returns {@code command} wrapped so that it receives SIGKILL when its parent dies, or unchanged
+   * if that is not supported.
+   */
   static List<String> isKilled(List<String> command) {
     return signalled("KILL", command);
   }

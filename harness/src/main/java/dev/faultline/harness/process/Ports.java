@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Hands out TCP ports on the loopback address that no process listens on.
+ * Allocates free TCP ports on the loopback address.
  *
- * <p>They lie below the range that operating systems take ephemeral ports from (Linux: 32768 and
- * up; macOS: 49152 and up), so that no outgoing connection takes one between a node's kill and its
- * restart. Another process may still be quicker: a caller that starts a server on such a port has
- * to be ready to ask for another. Not thread-safe.
+ * <p>The ports are below the ephemeral range (from 32768 on Linux, and from 49152 on macOS), so
+ * that no outgoing connection takes a node's port between its kill and its restart. Another process
+ * may still bind a port first, so a caller that starts a server must be prepared to retry with
+ * another. Not thread-safe.
  */
 public final class Ports {
 

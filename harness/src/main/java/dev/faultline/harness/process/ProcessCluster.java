@@ -32,21 +32,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/** Makes clusters of child processes on 127.0.0.1. */
+/** Factory for clusters of child processes on 127.0.0.1. */
 public final class ProcessCluster {
 
   private static final String HOST = "127.0.0.1";
 
-  /** Beyond the time that a process is given: it is killed then, and has to go. */
+  /** Time allowed, after the grace period, for a process to be killed and exit. */
   private static final Duration KILLED_WITHIN = Duration.ofSeconds(60);
 
   private ProcessCluster() {}
 
   /**
-   * Lays out a cluster, with its link proxies up and no node started.
+   * Creates a cluster with its link proxies running and no node started.
    *
-   * @param random draws ports; should differ from run to run
-   * @throws EnvironmentException if the system's program is not on this machine
+   * @param random chooses ports; should differ between runs
+   * @throws EnvironmentException if the system's program is not installed on this machine
    */
   public static ManagedCluster create(
       ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
@@ -163,7 +163,7 @@ public final class ProcessCluster {
     };
   }
 
-  /** Kills the nodes that did not end in order. */
+  /** Kills the nodes that did not shut down gracefully, and unmounts the disks. */
   private static void takeAway(
       Map<String, NodeProcess> processes, ClusterDisks disks, RunLedger ledger) throws IOException {
     try (Closer all = Closer.create()) {

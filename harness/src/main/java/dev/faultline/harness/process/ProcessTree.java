@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process and all that it has started, which are signalled together: the program of a node may be
- * a script that starts the server and waits for it, and a stopped script stops no other process.
+ * A process and its descendants, which are signalled together. A node's program may be a script
+ * that starts the server and waits for it, and stopping the script would not stop the server.
  *
  * <p>With a {@link ProcessMarker}, the tree also includes daemons that have detached from the root.
  */
@@ -52,7 +52,10 @@ public final class ProcessTree {
     }
   }
 
-  /** Parents first, and again until no new process is found: a stopped one starts none. */
+  /**
+   * Sends SIGSTOP to all processes, parents first, and returns them. It repeats until it finds no
+   * new process, which terminates because stopped processes cannot fork.
+   */
   private Set<ProcessHandle> sendStop() throws IOException {
     Set<ProcessHandle> all = new LinkedHashSet<>();
     Signal.STOP.send(root.pid());
@@ -97,7 +100,7 @@ public final class ProcessTree {
     }
   }
 
-  /** Tells whether every thread of all that still run is stopped. */
+  /** Returns whether every thread of every live process in the tree is stopped. */
   boolean isStopped() throws IOException {
     if (!ProcessTable.isStopped(root.pid())) {
       return false;
@@ -110,7 +113,7 @@ public final class ProcessTree {
     return true;
   }
 
-  /** Asks all processes to end with SIGTERM, and returns them. */
+  /** Sends SIGTERM to all processes, and returns them. */
   List<ProcessHandle> terminate() {
     List<ProcessHandle> all = new ArrayList<>(descendants());
     all.add(root);
@@ -118,14 +121,14 @@ public final class ProcessTree {
     return all;
   }
 
-  /** Ends all processes with SIGKILL and returns them, without waiting. */
+  /** Sends SIGKILL to all processes and returns them, without waiting for them to exit. */
   Set<ProcessHandle> kill() {
     if (!root.isAlive()) {
-      return Set.of(); // Its id may be another's by now.
+      return Set.of(); // Its pid may have been reused.
     }
     Set<ProcessHandle> all = new LinkedHashSet<>(List.of(root));
     try {
-      all.addAll(sendStop()); // Else one might start another behind our back.
+      all.addAll(sendStop()); // Stop them first, so that none can fork.
     } catch (IOException unused) {
       all.addAll(descendants());
     }
@@ -133,14 +136,16 @@ public final class ProcessTree {
     return all;
   }
 
-  /** Waits for the exit of a process; tells whether it came within the time given. */
+  /** Waits up to {@code seconds} for {@code exit} to complete, and returns whether it did. */
   public static boolean exitsWithin(CompletableFuture<?> exit, long seconds) {
     return exit.thenApply(unused -> true)
         .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
         .join();
   }
 
-  /** Tells whether all of {@code processes} have ended within the time given. */
+  /**
+   * Waits up to {@code seconds} for all {@code processes} to exit, and returns whether they did.
+   */
   static boolean haveEnded(Iterable<ProcessHandle> processes, long seconds) {
     long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     for (ProcessHandle process : processes) {
@@ -155,10 +160,10 @@ public final class ProcessTree {
   }
 
   /**
-   * Proves that signals work on this machine: starts a child, stops it, continues it, kills it, and
-   * observes each.
+   * Verifies that signals work on this machine: starts a child, checks that it can be stopped and
+   * resumed, and kills it.
    *
-   * @throws IOException if one of these had no effect
+   * @throws IOException if stopping or resuming had no effect
    */
   public static void selfTest() throws IOException {
     Process child = new ProcessBuilder("cat").start();

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Notes in the history what the programs of a cluster assert, soon after they did. Used on the loop
- * only.
+ * Polls the assertion files of a cluster's programs and copies new entries into the history.
+ * Confined to the event loop.
  */
 final class AssertionWatch {
 
@@ -30,9 +30,9 @@ final class AssertionWatch {
   private boolean isOver;
 
   /**
-   * Makes one that looks at nothing yet.
+   * Creates a watcher that is not yet polling.
    *
-   * @param files where each program appends what it asserts
+   * @param files the file to which each program appends its assertions, by program name
    */
   AssertionWatch(
       Map<String, Path> files,
@@ -47,7 +47,7 @@ final class AssertionWatch {
     this.listener = listener;
   }
 
-  /** Looks now, and from time to time until {@link #end}. */
+  /** Reads the files now, and then periodically until {@link #end} is called. */
   void begin() {
     if (!files.isEmpty() && !isOver) {
       latest = look();
@@ -55,7 +55,10 @@ final class AssertionWatch {
     }
   }
 
-  /** Looks a last time. A file that cannot be read is left to those who judge the run. */
+  /**
+   * Stops polling and reads the files one last time. Read errors are ignored here and left to the
+   * checkers.
+   */
   CompletionStage<Void> end() {
     isOver = true;
     return files.isEmpty()

@@ -34,10 +34,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A cluster as faults find it: what can stand in its links, and which plan breaks it.
+ * Determines which faults a scenario's cluster supports, and selects its link backend and fault
+ * plan.
  *
- * @param faults those that the system and plugins bring
- * @param given the plan that the user has made; empty if one is to be drawn
+ * @param faults the custom faults that the system and plugins provide
+ * @param given the user's fault plan; empty if one is to be generated
  */
 record BreakableCluster(
     Scenario scenario,
@@ -49,10 +50,11 @@ record BreakableCluster(
       EnumSet.of(Capability.CLOCK_SET, Capability.CLOCK_RATE);
 
   /**
-   * Returns what the faults find. Thousands of runs need none but ours, and plugins are searched
-   * for others only where they are asked for.
+   * Creates an instance for a scenario. Plugins are searched for custom faults only if one may be
+   * needed, because a hunt makes thousands of runs that use only built-in faults.
    *
-   * @param anyFault whether any fault may be asked for later
+   * @param anyFault whether arbitrary faults may be requested later, so that custom faults must
+   *     always be loaded
    */
   static BreakableCluster of(
       Scenario scenario, SystemUnderTest system, LoadedSystem loaded, boolean anyFault) {
@@ -88,7 +90,7 @@ record BreakableCluster(
     return asked;
   }
 
-  /** Returns what can stand in the links of such a cluster, what is to be preferred first. */
+  /** Returns the link backends that this cluster can use, in order of preference. */
   List<LinkBackend> possibleLinks() {
     ClusterSettings cluster = scenario.cluster();
     if (cluster.kind() == ClusterKind.DOCKER && system.image(cluster.options()).isEmpty()) {
@@ -129,7 +131,10 @@ record BreakableCluster(
         .toList();
   }
 
-  /** Returns the first of {@code possible} that can do all that the scenario asks for. */
+  /**
+   * Returns the first backend in {@code possible} that supports all requested faults, or the first
+   * backend if none does.
+   */
   LinkBackend choose(List<LinkBackend> possible) {
     ClusterSettings cluster = scenario.cluster();
     Predicate<SupportedFaults> isEnough =
@@ -140,7 +145,7 @@ record BreakableCluster(
     return possible.stream()
         .filter(links -> isEnough.test(supported(links)))
         .findFirst()
-        .orElse(possible.getFirst()); // The plan's own check says what is missing.
+        .orElse(possible.getFirst()); // Validating the plan reports what is unsupported.
   }
 
   FaultPlan plan(LinkBackend links, List<String> remarks) {
@@ -157,7 +162,8 @@ record BreakableCluster(
   }
 
   /**
-   * Adds to {@code advice} why the cluster cannot suffer what is asked for, where that is known.
+   * Returns {@code advice} followed by any known reasons why the cluster does not support the
+   * requested faults.
    */
   private List<String> explained(String advice, LinkBackend links, Set<Capability> capabilities) {
     List<String> sentences = new ArrayList<>(List.of(advice));
@@ -224,7 +230,10 @@ record BreakableCluster(
     return drawn.plan();
   }
 
-  /** Returns what can be done to the cluster of {@code scenario}, which can be. */
+  /**
+   * Returns the fault injection capabilities of the cluster in {@code scenario}, which must already
+   * have been validated.
+   */
   static Set<Capability> capabilities(
       Scenario scenario, LinkBackend links, SystemUnderTest system) {
     ClusterSettings cluster = scenario.cluster();
@@ -240,8 +249,9 @@ record BreakableCluster(
   }
 
   /**
-   * Not every kernel can make links slow, so that a partition which is drawn never asks for it; and
-   * the clocks of hosts are set with their owner's consent only.
+   * Restricts or extends the capabilities of a cluster of SSH hosts. Not every kernel can slow down
+   * links, so that capability is offered only on request, and a randomly chosen partition never
+   * depends on it. Setting the hosts' clocks requires the user's consent.
    */
   private static Set<Capability> ofHosts(
       Scenario scenario, Set<Capability> all, SystemUnderTest system) {

@@ -26,19 +26,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the faults of another tool into the history of a run that is over, each where its time
- * says, in place of those that were written there before. So everything that reads histories knows
- * them as it does ours.
+ * Merges the faults injected by an external chaos tool into the history of a finished run, ordered
+ * by time. External faults from an earlier merge are replaced. Everything that reads histories can
+ * then treat them like Faultline's own faults.
  */
 final class ChaosHistory {
 
-  /** Is planned if none was made while clients were at work, so that the run is no test. */
+  /**
+   * Placeholder for the planned fault kind if no external fault overlapped the main phase, so that
+   * the run does not count as a meaningful test.
+   */
   private static final String NONE = "of another tool";
 
   private final Path file;
   private final List<ChaosLog.Told> faults;
 
-  // What a first look tells: the clock on the wall, and the times of the phases.
+  // Collected by the first pass over the history: the wall-clock reading and the phase times.
   private @Nullable WallReading clock;
   private long mainNanos;
   private long healNanos = Long.MAX_VALUE;
@@ -50,9 +53,9 @@ final class ChaosHistory {
   }
 
   /**
-   * Puts {@code faults} into {@code history}.
+   * Merges {@code faults} into the file {@code history}.
    *
-   * @throws IOException if it cannot be read or written, or does not tell what time it was
+   * @throws IOException if the history cannot be read or written, or contains no wall-clock reading
    */
   static void add(Path history, List<ChaosLog.Told> faults) throws IOException {
     ChaosHistory added = new ChaosHistory(history, faults);
@@ -68,7 +71,7 @@ final class ChaosHistory {
         case Phase.MAIN -> mainNanos = lastNanos;
         case Phase.HEAL -> healNanos = lastNanos;
         default -> {
-          // The others say nothing of when clients were at work.
+          // Other phases do not delimit the clients' main phase.
         }
       }
     }
@@ -109,7 +112,10 @@ final class ChaosHistory {
     Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Returns the beginnings and ends that fall into the run, in order of time. */
+  /**
+   * Returns the start and stop events of the faults that overlap the run, sorted by time. Adds the
+   * names of those that overlap the main phase to {@code planned}.
+   */
   private Queue<Event> events(WallReading wall, Set<String> planned) {
     List<Event> events = new ArrayList<>();
     int number = 0;

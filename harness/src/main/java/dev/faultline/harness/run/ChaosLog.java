@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What another tool has told of its faults: a line when one begins and one when it ends, such as
- * {@code 2026-11-23T15:45:21Z loss n1,n2 begin}. One that names no node is the whole cluster's.
+ * The parsed fault log of an external chaos tool. The log has one line for the beginning of a fault
+ * and one for its end, such as {@code 2026-11-23T15:45:21Z loss n1,n2 begin}. A fault without nodes
+ * applies to the whole cluster.
  *
- * @param faults in the order in which they were told
- * @param complaints a line for each that tells of no fault, and why
+ * @param faults the faults, in the order in which they were reported
+ * @param complaints an error message for each line that could not be parsed
  */
 record ChaosLog(List<Told> faults, List<String> complaints) {
 
@@ -29,23 +30,23 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
   private static final Pattern SECONDS = Pattern.compile("\\d+(\\.\\d+)?");
   private static final Splitter BLANKS = Splitter.onPattern("\\s+").omitEmptyStrings();
 
-  /** The latest time in seconds that is one; milliseconds look like a later one. */
+  /** Exclusive upper bound for a Unix time in seconds. Larger values are probably milliseconds. */
   private static final long LATEST_SECOND = 100_000_000_000L;
 
   /**
-   * One fault.
+   * A fault reported by the external tool.
    *
-   * @param begin {@link Instant#MIN} if only its end was told
-   * @param end {@link Instant#MAX} if it was not told
+   * @param begin the start time, or {@link Instant#MIN} if only the end was reported
+   * @param end the end time, or {@link Instant#MAX} if no end was reported
    */
   record Told(String fault, List<String> nodes, Instant begin, Instant end) {}
 
   private record What(String fault, List<String> nodes) {}
 
   /**
-   * Reads {@code file}.
+   * Reads and parses {@code file}.
    *
-   * @param names the node of each name that the tool may call it by
+   * @param names maps each name that the tool may use to the node that it denotes
    */
   static ChaosLog read(Path file, Map<String, String> names) throws IOException {
     return of(TextFile.read(file), String.valueOf(file.getFileName()), names);
@@ -64,7 +65,7 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
           take(words, names, begun, faults);
         }
       } catch (IllegalArgumentException e) {
-        if (!isTorn) { // Else the rest of it is still being written.
+        if (!isTorn) { // An unterminated last line is still being written.
           complaints.add("%s, line %d: %s".formatted(place, i + 1, e.getMessage()));
         }
       }

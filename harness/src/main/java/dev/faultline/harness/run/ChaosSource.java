@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells of another tool's faults: a file, a command that is read while the run goes on, both
- * or neither.
+ * The sources that report an external chaos tool's faults: an optional file, and an optional
+ * command whose output is captured during the run.
  */
 final class ChaosSource implements AutoCloseable {
 
@@ -34,12 +34,18 @@ final class ChaosSource implements AutoCloseable {
     this.ledger = ledger;
   }
 
-  /** Returns the file that keeps what the command printed, also if the harness was killed. */
+  /**
+   * Returns the file that stores the command's output, so that it survives if the harness is
+   * killed.
+   */
   private static Path output(RunDirectory directory) {
     return directory.path().resolve("chaos.txt");
   }
 
-  /** Refuses a file with lines that cannot be understood. It may come with the first fault. */
+  /**
+   * Rejects a chaos file that contains malformed lines. A missing file in an existing directory is
+   * accepted, because the tool may create it with its first fault.
+   */
   static void check(Scenario scenario) {
     scenario
         .chaos()
@@ -55,7 +61,7 @@ final class ChaosSource implements AutoCloseable {
     }
   }
 
-  /** Has the command begin to print. */
+  /** Starts the command, if there is one, and captures its output. */
   void begin() throws IOException {
     if (command.isPresent()) {
       running = FollowedCommand.start(command.get(), output, ledger);
@@ -70,9 +76,9 @@ final class ChaosSource implements AutoCloseable {
   }
 
   /**
-   * Writes what was told during the run that is kept in {@code directory} into its history.
+   * Merges the external faults reported during the run in {@code directory} into its history.
    *
-   * @return what could not be understood
+   * @return error messages for the lines and files that could not be read
    */
   static List<String> addTo(RunDirectory directory, Scenario scenario) throws IOException {
     List<Path> files = new ArrayList<>();
@@ -83,7 +89,10 @@ final class ChaosSource implements AutoCloseable {
         : add(directory, scenario, files);
   }
 
-  /** Does the same with what {@code files} tell. */
+  /**
+   * Merges the faults listed in {@code files} into the run's history, and returns error messages
+   * for the lines and files that could not be read.
+   */
   static List<String> add(RunDirectory directory, Scenario scenario, List<Path> files)
       throws IOException {
     Map<String, String> names = ChaosSettings.names(scenario.cluster());

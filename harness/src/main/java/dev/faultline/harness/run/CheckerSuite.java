@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The checkers that a run is held against: that of its workload, and others. */
+/**
+ * The checkers applied to a run: the workload's checker ({@code promise}) and the general ones,
+ * with a time limit for checking.
+ */
 public record CheckerSuite(Checker promise, List<Checker> others, Duration checkTime) {
 
   public CheckerSuite(Checker promise, Duration checkTime) {
@@ -25,8 +28,8 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
   }
 
   /**
-   * Returns the suite of one among thousands of runs: whether a single one of them did enough to
-   * mean something does not matter.
+   * Returns the suite for one of a large number of runs, as in a hunt. It omits the {@code stats}
+   * checker, because it does not matter whether each single run did enough to be meaningful.
    */
   static CheckerSuite ofMany(Checker promise, Duration checkTime) {
     return new CheckerSuite(
@@ -35,7 +38,10 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
         checkTime);
   }
 
-  /** Returns what each found. Where nothing was asserted, there is no result of assertions. */
+  /**
+   * Runs all checkers and returns their results. The result of the assertions checker is omitted if
+   * the run had no assertions.
+   */
   public List<CheckResult> check(Recording recording) {
     Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
     return Stream.concat(Stream.of(promise), others.stream())
@@ -45,8 +51,8 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
   }
 
   /**
-   * Returns the verdict that follows from all of {@code results}. A run that was cut short is
-   * UNKNOWN at best; a violation that its record proves stands.
+   * Combines {@code results} into one verdict. A run that was stopped early is UNKNOWN, unless its
+   * history proves a violation.
    */
   public static Verdict verdict(List<CheckResult> results, History history) {
     Verdict verdict =
@@ -61,10 +67,11 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
   }
 
   /**
-   * Returns the verdict on a run of which more is known than its record tells.
+   * Combines {@code results} into one verdict, taking into account problems that the history does
+   * not record.
    *
-   * @param clientDefects what clients did that their contract forbids
-   * @param loss what the run lost that it could not do without, if it did
+   * @param clientDefects descriptions of violations of the client contract
+   * @param loss the infrastructure failure that aborted the run, if any
    */
   static Verdict verdict(
       List<CheckResult> results,

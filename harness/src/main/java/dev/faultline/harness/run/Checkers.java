@@ -24,10 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Every checker that users can choose by name. */
+/** The registry of checkers that users can select by name. */
 public final class Checkers {
 
-  /** A class with its package: none of our models has a dot in its name. */
+  /** Matches a fully qualified class name. No built-in model has a dot in its name. */
   private static final String QUALIFIED_CLASS = "[\\w$]+(\\.[\\w$]+)+";
 
   public static final String LINEARIZABLE = "linearizable";
@@ -69,7 +69,7 @@ public final class Checkers {
   }
 
   /**
-   * Returns the checker called {@code name}, which needs no model.
+   * Returns the checker called {@code name}, among those that need no model.
    *
    * @throws UserError if there is no such checker
    */
@@ -89,7 +89,7 @@ public final class Checkers {
   }
 
   /**
-   * Returns the model called {@code name}, or makes one of the class of that name.
+   * Returns the built-in model called {@code name}, or instantiates the class with that name.
    *
    * @throws UserError if there is no such model, or the class cannot be used
    */

@@ -23,30 +23,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The work of a run's clients: operations at a steady rate from the beginning until the cluster has
- * recovered, then a last look at every key. Owned by the scheduler's thread.
+ * Runs the client workload: operations at a steady rate until the cluster has recovered, followed
+ * by a final read of every key. Confined to the scheduler's thread.
  *
- * <p>Most clients give up soon and so come back soon. One in four, spread over nodes and keys,
- * waits longer than the system itself does, and so hears what the system makes of an operation that
- * a fault has held up.
+ * <p>Most clients have a short timeout, so that they soon issue new operations. One in four, spread
+ * over nodes and keys, is <em>patient</em>: its timeout is longer than the system's own, so it
+ * receives the system's response to an operation that a fault has delayed.
  */
 final class ClientLoad {
 
   private static final int PATIENT_SHARE = 4;
 
-  /** How many election timeouts a silence lasts. */
+  /** The length of the idle period before the final reads, in election timeouts. */
   private static final int SILENT_TIMEOUTS = 10;
 
   private static final long NOT_BEGUN = Long.MIN_VALUE;
 
-  /** How much longer than its client an operation is waited for. */
+  /**
+   * The margin by which the interpreter's deadline for an operation exceeds the client's timeout.
+   */
   private static final Duration BEYOND_THE_CLIENT = Duration.ofSeconds(1);
 
   private static final Duration SYSTEM_TRIES = Duration.ofSeconds(5);
   private static final Duration OPEN_CLIENT_WITHIN = Duration.ofSeconds(2);
   private static final Duration CLOSE_CLIENTS_WITHIN = Duration.ofSeconds(5);
 
-  /** How long a last look may take where some nodes cannot answer it. */
+  /** The time limit for the final reads if the cluster did not recover. */
   private static final Duration LOOK_AT_RUINS = Duration.ofSeconds(10);
 
   private final RunRequest request;
@@ -81,14 +83,17 @@ final class ClientLoad {
             scenario.seed().fork("clients").random());
   }
 
-  /** Returns after which time an operation is given up if its client has not ended it by then. */
+  /**
+   * Returns the time after which the interpreter abandons an operation that its client has not
+   * completed.
+   */
   static Duration operationDeadline(Scenario scenario) {
     return scenario.load().timeout().plus(BEYOND_THE_CLIENT);
   }
 
   /**
-   * Returns how long patient clients wait: longer than etcd, and systems that follow its example,
-   * try before they give a request up (five seconds and two election timeouts).
+   * Returns the timeout of patient clients. It exceeds the request timeout of etcd and of systems
+   * modeled on it, which is five seconds plus two election timeouts.
    */
   static Duration patience(Scenario scenario) {
     Duration system =
@@ -98,12 +103,18 @@ final class ClientLoad {
     return system.compareTo(scenario.load().timeout()) > 0 ? system : scenario.load().timeout();
   }
 
-  /** Where there are four threads for each node, one of them is; and not all on one key. */
+  /**
+   * Returns whether a client thread uses the long timeout. Among four threads of one node exactly
+   * one does, staggered so that they do not all use the same key.
+   */
   static boolean isPatient(int thread, int nodes) {
     return (thread / nodes + thread % nodes) % PATIENT_SHARE == PATIENT_SHARE - 1;
   }
 
-  /** Begins; the stage completes when everything has ended after {@link #end}, or with a defect. */
+  /**
+   * Starts the main phase. The returned stage completes when all operations have finished after
+   * {@link #end}, or exceptionally on an internal error.
+   */
   CompletionStage<?> begin() {
     underway =
         interpreter
@@ -130,10 +141,10 @@ final class ClientLoad {
   }
 
   /**
-   * Reads every key through every node, over fresh connections.
+   * Performs the final reads: reads every key through every node, using new connections.
    *
-   * @param gone nodes that are not there any more
-   * @param recovered whether every other node ought to answer
+   * @param gone nodes to skip because they no longer exist
+   * @param recovered whether all other nodes are expected to respond
    */
   CompletionStage<?> look(Set<String> gone, boolean recovered) {
     interpreter.renewClients();
@@ -155,7 +166,8 @@ final class ClientLoad {
   }
 
   /**
-   * Nothing for a while: a node that forgot to do something by itself is not reminded by a request.
+   * Delays a generator by an idle period. Without it, client requests could mask a bug in which a
+   * node fails to make progress on its own.
    */
   private record AfterSilence(Generator inner, long silentNanos, long endNanos)
       implements Generator {

@@ -28,13 +28,14 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a run in which there is a cluster: from its start to its end, with the {@linkplain
- * RunLife life} of the run in between. However it ends, nothing of the cluster is left.
+ * The part of a run during which the cluster exists. It starts the cluster, executes the
+ * {@linkplain RunLife life} cycle of the run (load, faults, recovery and final reads), and stops
+ * the cluster regardless of the outcome.
  *
- * <p>It waits for nothing: time and threads are the {@linkplain RunEnvironment environment's}, and
- * everything here happens on its loop.
+ * <p>It never blocks. Time and threads are the {@linkplain RunEnvironment environment's}, and all
+ * of this code runs on its event loop.
  *
- * @param history opens the history when the clients are about to begin; may block
+ * @param history opens the history just before the clients start; may block
  */
 record ClusterPhase(
     RunRequest request,
@@ -49,16 +50,16 @@ record ClusterPhase(
   private static final Duration MARGIN = Duration.ofMinutes(5);
   private static final Duration METRICS_EVERY = Duration.ofSeconds(1);
 
-  /** Less than the time between two questions, so that a node is never asked twice at once. */
+  /** Shorter than the polling interval, so that requests to one node never overlap. */
   private static final Duration METRICS_WITHIN = Duration.ofMillis(900);
 
   /**
-   * What is known once the cluster has gone.
+   * The information that is available after the cluster has stopped.
    *
-   * @param clientDefects what clients did that their contract forbids
-   * @param errorTable by which rules its clients judged errors
-   * @param systemVersion the version of the system, as a node of it told; empty if none did
-   * @param health how well the harness ran while there were clients
+   * @param clientDefects descriptions of violations of the client contract
+   * @param errorTable the rules by which the clients classified errors
+   * @param systemVersion the version reported by a node; empty if none reported one
+   * @param health the harness's own scheduling delays and GC pauses while the clients ran
    */
   record Result(
       List<String> clientDefects,
@@ -67,8 +68,9 @@ record ClusterPhase(
       HarnessHealth health) {}
 
   /**
-   * Starts the cluster, lets clients and faults at it, and stops it. Fails with an {@link
-   * EnvironmentException} if it does not come up. Call it from any thread.
+   * Starts the cluster, runs the clients and faults, and stops the cluster. The returned stage
+   * fails with an {@link EnvironmentException} if the cluster does not start. May be called from
+   * any thread.
    */
   CompletionStage<Result> carryOut() {
     return CompletableFuture.completedFuture(null)
@@ -126,11 +128,11 @@ record ClusterPhase(
   private ClientFactory clientsOf(ManagedCluster cluster, Duration timeout)
       throws EnvironmentException {
     if (request.workload().needs().isEmpty()) {
-      return new HealthClients(cluster); // It takes no client to see whether a node serves.
+      return new HealthClients(cluster); // Health checks need no client of the system.
     }
     try {
       return cluster.clients(request.system(), timeout);
-    } catch (UnsupportedOperationException e) { // Such as a system that only a test speaks to.
+    } catch (UnsupportedOperationException e) { // For example, a system that only a test accesses.
       throw new EnvironmentException(
           "Faultline has no client for " + request.system().name(),
           String.valueOf(e.getMessage()),
@@ -138,7 +140,10 @@ record ClusterPhase(
     }
   }
 
-  /** Only for people; a system that does not tell in time is run all the same. */
+  /**
+   * Queries the system's version. It is informational, so the run proceeds if the query fails or
+   * times out.
+   */
   private CompletionStage<Optional<String>> versionOf(ManagedCluster cluster) {
     return TimedCall.within(
             environment.scheduler(), VERSION_WITHIN, "the version", cluster::version)
@@ -178,7 +183,7 @@ record ClusterPhase(
     return led.thenCombine(
         led.handle((unused, unused2) -> asserted.end()).thenCompose(ended -> ended),
         (defects, unused) ->
-            // The rules of a user's own clients are not known.
+            // How custom clients classify errors is unknown.
             new Result(
                 defects,
                 clients instanceof JetcdClientFactory ? RunReport.etcdErrors() : List.of(),
@@ -186,13 +191,19 @@ record ClusterPhase(
                 environment.health()));
   }
 
-  /** Every part of a run has a deadline of its own; this one is for defects. */
+  /**
+   * Returns the overall time limit of the run. Every step has its own deadline, so this one only
+   * guards against bugs in the harness.
+   */
   private Duration longest() {
     Scenario scenario = request.scenario();
     return scenario.load().duration().plus(scenario.recovery().multipliedBy(3)).plus(MARGIN);
   }
 
-  /** What cannot be ended is left to the next run's sweep; it must not hide the verdict. */
+  /**
+   * Stops the cluster. A failure is only reported, so that it cannot hide the verdict; the next run
+   * removes the leftovers.
+   */
   private void close(ManagedCluster cluster) {
     listener.phase("stopping");
     try {
@@ -235,7 +246,7 @@ record ClusterPhase(
     }
   }
 
-  /** Asks every node for its metrics once a second until {@code led} is complete. */
+  /** Polls the metrics of every node once per second until {@code led} completes. */
   private static void collect(
       MetricsCollector into, ManagedCluster cluster, Scheduler clock, Future<?> led) {
     if (!led.isDone()) {
@@ -250,9 +261,8 @@ record ClusterPhase(
   }
 
   /**
-   * A scheduler whose time begins when it is made, which is when the clients begin: what a history
-   * tells of, and what people are told meanwhile, counts from there, however long the cluster took
-   * to start.
+   * A scheduler whose time is zero when the clients start. Timestamps in the history and in
+   * progress messages are therefore independent of how long the cluster took to start.
    */
   private record RunClock(Scheduler scheduler, long beginNanos) implements Scheduler {
 

@@ -19,16 +19,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The start of a cluster, up to the point where it is ready or it is known why it does not come up.
- * Ready means that a leader was observed and every node follows, where nodes tell that; and that
- * every node passes its system's health check. A node that has broken a promise by then is reason
- * enough to begin: the run tells of it.
+ * Starts a cluster and waits until it is ready, or determines why it failed to start. A cluster is
+ * ready when every node passes the system's health check and, if nodes report their leader, all
+ * follow the same one. If a node has already violated an invariant, the run begins anyway so that
+ * it reports the violation.
  *
- * <p>A port that was free a moment ago may be taken by the time a node listens on it. Such a start
- * is given up as a whole and tried again with other ports.
+ * <p>A port that was free when it was chosen may be in use by the time a node binds it. In that
+ * case the whole cluster is discarded and started again with other ports.
  *
- * @param readyWithin how long to wait for a leader, and then for health
- * @param interrupted fails when the user does not want to wait any more
+ * @param readyWithin the timeout for the election of a leader, and again for the health checks
+ * @param interrupted completes exceptionally when the user interrupts the run
  */
 record ClusterStart(
     RunEnvironment environment,
@@ -41,8 +41,9 @@ record ClusterStart(
   private static final int LOG_LINES_SHOWN = 12;
 
   /**
-   * Starts the cluster; completes when it is ready, on the loop. Fails with an {@link
-   * EnvironmentException} if it does not come up; nothing is left of it then.
+   * Starts the cluster. The returned stage completes on the event loop when the cluster is ready.
+   * If the cluster does not start, it is closed and the stage fails with an {@link
+   * EnvironmentException}.
    */
   CompletionStage<ManagedCluster> start() {
     return attempt(1);
@@ -72,7 +73,7 @@ record ClusterStart(
           try {
             cluster.close();
           } catch (IOException unused) {
-            // The next run's sweep takes it away; this must not hide the reason.
+            // The next run removes the leftovers. This error must not hide why the start failed.
           }
           return cluster;
         })
@@ -83,15 +84,21 @@ record ClusterStart(
                     new EnvironmentException(obstacle.what, obstacle.remedy)));
   }
 
-  /** What kept a cluster from coming up, and whether other ports may help. */
+  /** The reason why a cluster failed to start, and whether retrying with other ports may help. */
   private record Obstacle(String what, String remedy, boolean portTaken) {}
 
-  /** A leader, then health; this is for a start that tells nothing at all. */
+  /**
+   * Returns the overall timeout for a start that hangs. It covers the wait for a leader and the
+   * wait for the health checks.
+   */
   private Duration overWithin() {
     return readyWithin.multipliedBy(2).plusSeconds(10);
   }
 
-  /** Starts the nodes; completes with what keeps them from getting ready, if anything does. */
+  /**
+   * Starts the nodes. Completes with the reason why they did not become ready, or empty if the run
+   * can begin.
+   */
   private CompletionStage<Optional<Obstacle>> obstacle(
       ManagedCluster cluster, StartEvents starting) {
     Scheduler scheduler = environment.scheduler();
@@ -116,7 +123,10 @@ record ClusterStart(
         });
   }
 
-  /** Completes when {@code cluster} is ready; exceptionally with what was missing all the time. */
+  /**
+   * Completes when {@code cluster} is ready, or exceptionally with the condition that was still
+   * unmet at the timeout.
+   */
   CompletionStage<?> ready(ManagedCluster cluster, ClusterWatch watch) {
     CompletionStage<?> leaderSeen =
         cluster.capabilities().contains(Capability.LEADER)
@@ -153,7 +163,7 @@ record ClusterStart(
             false);
   }
 
-  /** Returns what the first node that logged a failure said of it. */
+  /** Returns the error from the first node whose log contains one, or an empty string. */
   private String logged(List<String> nodes) {
     return nodes.stream()
         .flatMap(node ->
@@ -174,12 +184,15 @@ record ClusterStart(
         log.tellsOfATakenPort());
   }
 
-  /** The events of a cluster that is starting: kept back until it is ready, and then handed on. */
+  /**
+   * Holds back node exits and infrastructure failures while the cluster starts, and forwards them
+   * once it is ready.
+   */
   private static final class StartEvents implements ClusterEvents {
 
     private final ClusterEvents later;
 
-    /** Completes with the first exit of a node, or fails with what the cluster has lost. */
+    /** Completes with the first exit of a node, or exceptionally on an infrastructure failure. */
     private final CompletableFuture<NodeExit> end = new CompletableFuture<>();
 
     private boolean handedOver;

@@ -23,12 +23,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch over a cluster, which is asked again and again: for a leader, for changes of leader, for
- * recovery. Owned by the scheduler's thread.
+ * Polls the status of a cluster's nodes in order to wait for a leader, detect leader changes, and
+ * wait for recovery. Confined to the scheduler's thread.
  */
 final class ClusterWatch {
 
-  /** A harness that was suspended must not call a system slow that it has hardly looked at. */
+  /**
+   * The minimum number of polls before a timeout. If the harness itself was suspended, it must not
+   * blame the system for the elapsed time.
+   */
   private static final int LEAST_LOOKS = 10;
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
@@ -46,7 +49,7 @@ final class ClusterWatch {
     this.cluster = cluster;
   }
 
-  /** Asks every node once; completes when each has answered or had time to. */
+  /** Queries the status of every node once. Completes when each has responded or timed out. */
   CompletionStage<ClusterView> look() {
     return ask(cluster.nodes(), ANSWER_WITHIN, "status of ", cluster::status)
         .thenApply(answers ->
@@ -58,10 +61,10 @@ final class ClusterWatch {
   }
 
   /**
-   * Asks each of {@code nodes}; completes with what became of that, when each has answered or had
-   * time to.
+   * Sends a query to each of {@code nodes}. Completes with the outcome per node when each has
+   * responded or timed out.
    *
-   * @param what what is asked for, before the node's name
+   * @param what describes the query in timeout messages, where it precedes the node's name
    */
   <A> CompletionStage<Map<String, CompletableFuture<A>>> ask(
       List<String> nodes,
@@ -80,8 +83,9 @@ final class ClusterWatch {
   }
 
   /**
-   * Looks until there is no {@code complaint} about what was seen; completes with that, or after
-   * {@code patience} with a {@link TimeoutException} that has the last complaint.
+   * Polls with {@code look} until {@code complaint} returns an empty string for the result, and
+   * completes with that result. After {@code patience} has elapsed, fails with a {@link
+   * TimeoutException} whose message is the last complaint.
    */
   <V> CompletionStage<V> until(
       Supplier<CompletionStage<V>> look, Duration patience, Function<V, String> complaint) {
@@ -118,17 +122,17 @@ final class ClusterWatch {
         });
   }
 
-  /** Ends every {@link #until} after its next look. */
+  /** Cancels every pending {@link #until} after its next poll. */
   void abandon(String why) {
     abandoned = why;
   }
 
   /**
-   * Begins to watch for changes of leader.
+   * Starts polling for leader changes.
    *
-   * @param onChange is told of each new one
-   * @param onEnd is told of each, as it was seen first, once it no longer claims to lead. One that
-   *     was cut off may go on for long after another was elected.
+   * @param onChange receives each new leader
+   * @param onEnd receives a leader's first observed status once it no longer claims leadership. A
+   *     partitioned leader may keep claiming it long after another was elected.
    */
   void watchLeader(Consumer<NodeStatus> onChange, Consumer<NodeStatus> onEnd) {
     watching = true;
@@ -157,7 +161,7 @@ final class ClusterWatch {
 
   private void compare(NodeStatus found, ClusterView view, Consumer<NodeStatus> onChange) {
     if (leader.isPresent() && !succeeds(found, leader.get(), view)) {
-      return; // The same leader, or one that has not heard yet that its time is over.
+      return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
     leader = Optional.of(found);
     if (watching) {
@@ -166,7 +170,10 @@ final class ClusterWatch {
     }
   }
 
-  /** Where there are no terms, a leader succeeds one that no longer claims to lead. */
+  /**
+   * Returns whether {@code found} replaces {@code last} as leader. If the terms are equal, as in
+   * systems without terms, it does so once {@code last} no longer claims leadership.
+   */
   private static boolean succeeds(NodeStatus found, NodeStatus last, ClusterView view) {
     return found.term() > last.term()
         || (found.term() == last.term()
@@ -184,9 +191,9 @@ final class ClusterWatch {
   }
 
   /**
-   * The answers of a cluster's nodes at one moment.
+   * The statuses of a cluster's nodes from one poll.
    *
-   * @param statuses one for each node that answered
+   * @param statuses one status for each node that responded
    */
   record ClusterView(List<NodeStatus> statuses) {
 
@@ -213,8 +220,8 @@ final class ClusterWatch {
     }
 
     /**
-     * Says, for people, what is missing until {@code nodes} follow one leader and have all applied
-     * {@code index}; empty if nothing is.
+     * Describes what is still missing before all {@code nodes} follow one leader and have applied
+     * {@code index}. Returns an empty string if nothing is missing.
      */
     String missing(long index, List<String> nodes) {
       List<String> silent =

@@ -22,12 +22,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of test commands, in the place of clients: each run of one is an operation in the
- * history. Owned by the scheduler's thread.
+ * Runs test commands instead of clients, and records each execution as an operation in the history.
+ * Confined to the scheduler's thread.
  */
 final class CommandLoad implements Composer.Log {
 
-  /** How far apart the processes are that a slot has one after the other. */
+  /** The increment between successive logical process numbers of one slot. */
   private static final int SLOTS = 100;
 
   private final Scheduler scheduler;
@@ -36,13 +36,16 @@ final class CommandLoad implements Composer.Log {
   private final CompletionStage<Composer> composer;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
-  /** Who runs the commands of each slot; another one after a command of which nothing is known. */
+  /**
+   * The current logical process of each slot. It is replaced after a command with an unknown
+   * outcome.
+   */
   private final Map<Integer, Integer> processes = new HashMap<>();
 
   /**
-   * Looks for the commands.
+   * Creates the load and starts discovering the commands in {@code places}.
    *
-   * @param people told of what went wrong
+   * @param people receives error messages for the user
    */
   CommandLoad(
       List<CommandPlace> places,
@@ -57,9 +60,10 @@ final class CommandLoad implements Composer.Log {
   }
 
   /**
-   * Runs what comes before all others, and then drivers and faults side by side.
+   * Runs the setup commands, and then the driver commands concurrently with the faults.
    *
-   * @return completes after {@code duration} of that, or when the run is stopped
+   * @return a stage that completes after the drivers have run for {@code duration}, or when the run
+   *     is stopped
    */
   CompletionStage<?> work(Duration duration, Runnable faults) {
     CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
@@ -74,12 +78,15 @@ final class CommandLoad implements Composer.Log {
     return CompletableFuture.anyOf(working.toCompletableFuture(), stopped);
   }
 
-  /** Ends the drivers, or lets them end; nothing is broken any more. */
+  /**
+   * Stops the driver commands or waits for them to finish. Called after the faults have been
+   * healed.
+   */
   CompletionStage<@Nullable Void> end(Duration patience) {
     return composer.thenCompose(all -> all.end(patience.toNanos()));
   }
 
-  /** Runs what comes after all others. */
+  /** Runs the final commands, which follow all others. */
   CompletionStage<@Nullable Void> conclude() {
     return composer.thenCompose(Composer::conclude);
   }

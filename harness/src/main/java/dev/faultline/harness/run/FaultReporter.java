@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The log of faults that a run keeps: writes them into the history, and tells people of them. Used
- * on the loop only.
+ * Records the faults of a run in the history and the ledger, and reports them to the user. Confined
+ * to the event loop.
  */
 final class FaultReporter implements FaultLog {
 

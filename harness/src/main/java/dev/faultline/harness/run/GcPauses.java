@@ -9,7 +9,7 @@ import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
 
-/** Measures how long the garbage collector holds this JVM up. */
+/** Tracks the longest garbage collection pause of this JVM. */
 final class GcPauses implements AutoCloseable {
 
   private final AtomicLong longestMillis = new AtomicLong();

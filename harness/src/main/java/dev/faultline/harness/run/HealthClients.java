@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Clients of a system that only its users' own programs speak to. Whatever they are asked, they
- * look whether their node is fit to serve.
+ * Placeholder clients for a system that is accessed only by the user's own programs. Every
+ * operation just runs the health check of the client's node.
  */
 record HealthClients(ManagedCluster cluster) implements ClientFactory {
 

@@ -14,11 +14,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Has a test command for a cluster that brings none: it looks which nodes are healthy. That none is
- * says nothing while they are broken; whether they recover is judged by others.
+ * Provides a default test command, which reports the healthy nodes, for a cluster that has no
+ * commands of its own. If no node is healthy, the outcome is unknown rather than a failure, because
+ * that is expected during faults. Recovery is checked separately.
  *
- * @param check fails for a node that is not healthy
- * @param others the places where the cluster could have commands of its own
+ * @param check the health check; fails for an unhealthy node
+ * @param others the locations that may contain the cluster's own commands
  */
 record HealthPlace(
     List<String> nodes, Function<String, CompletionStage<Void>> check, List<CommandPlace> others)

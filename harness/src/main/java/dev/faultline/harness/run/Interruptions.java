@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The interruptions of a run from outside: its user ends it, it loses something that it cannot do
- * without, a node ends by itself. The {@linkplain RunLife life} of the run is told, as soon as it
- * begins. Safe for use by several threads.
+ * Collects external events that affect a run: interruption by the user, infrastructure failures,
+ * and unexpected node exits. They are delivered to the run's {@linkplain RunLife life} cycle as
+ * soon as it has started. Thread-safe.
  */
 final class Interruptions {
 
@@ -20,10 +20,10 @@ final class Interruptions {
   private final CompletableFuture<String> loss = new CompletableFuture<>();
   private final CompletableFuture<RunLife> begun = new CompletableFuture<>();
 
-  /** Completes when the life has been told of all that has happened so far, in its order. */
+  /** Completes when all events so far have been delivered, in order. */
   private CompletableFuture<RunLife> told = begun;
 
-  /** The user ends the run. */
+  /** Signals that the user has interrupted the run. */
   void interrupt() {
     interrupted.completeExceptionally(new CancellationException(INTERRUPTED));
   }
@@ -32,17 +32,20 @@ final class Interruptions {
     return interrupted.isDone();
   }
 
-  /** Returns what fails when the user ends the run. */
+  /** Returns a future that completes exceptionally when the user interrupts the run. */
   CompletableFuture<Void> interrupted() {
     return interrupted;
   }
 
-  /** The run takes place in {@code jvm}, which must not go on without this one. */
+  /** Registers the child JVM that executes the run, so that an interruption terminates it too. */
   void elsewhere(Process jvm) {
     var unused = interrupted.whenComplete((unused2, unused3) -> jvm.destroy());
   }
 
-  /** Only the first thing that is lost counts: others follow from it. */
+  /**
+   * Aborts the run because of an infrastructure failure. Only the first failure is kept, since
+   * later ones are its consequences.
+   */
   void lose(String what) {
     loss.complete(what);
   }
@@ -55,7 +58,7 @@ final class Interruptions {
     return Optional.ofNullable(loss.getNow(null));
   }
 
-  /** Has the life take what has happened to nodes. */
+  /** Delivers a node event to the run, or queues it until the run has started. */
   synchronized void tell(Consumer<RunLife> news) {
     told =
         told.thenApply(life -> {

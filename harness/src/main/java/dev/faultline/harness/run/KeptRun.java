@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of released servers that a hunt makes. What it leaves is kept as {@link Run} does it, but
- * only if it broke a promise or could not be decided: to make it once more would take as long
- * again.
+ * A simulated run of unmodified servers within a hunt. If it finds a violation or its verdict is
+ * unknown, its results are stored as by {@link Run}, because repeating it would take just as long
+ * again. Otherwise its files are deleted.
  */
 public final class KeptRun {
 
@@ -29,26 +29,29 @@ public final class KeptRun {
   private @Nullable RunReport report;
 
   /**
-   * Prepares the run.
+   * Creates the run's directory.
    *
-   * @throws EnvironmentException if nothing can be kept in the request's directory
+   * @throws EnvironmentException if results cannot be stored in the request's directory
    */
   public KeptRun(RunRequest request) throws EnvironmentException {
     this.request = request;
     this.directory = new RunFiles(request, RunListener.SILENT).createDirectory(started);
   }
 
-  /** Returns where something of the run is kept; empty if it kept all promises. */
+  /**
+   * Returns the directory with the run's files; empty if they were deleted because the run was
+   * valid or abandoned.
+   */
   public Optional<Path> directory() {
     return Files.exists(directory.path()) ? Optional.of(directory.path()) : Optional.empty();
   }
 
   /**
-   * Carries the run out.
+   * Executes the run.
    *
-   * @param end gives the run up when it completes
-   * @return nothing if it was given up
-   * @throws EnvironmentException if the cluster does not come up; its logs are kept
+   * @param end abandons the run when it completes
+   * @return the finished run; empty if it was abandoned
+   * @throws EnvironmentException if the cluster does not start; its logs are kept
    */
   public Optional<SimulatedRun> carryOut(CompletableFuture<?> end)
       throws EnvironmentException, IOException {
@@ -65,7 +68,10 @@ public final class KeptRun {
     return seen.map(SimulatedRun.Seen::run);
   }
 
-  /** Has the run's screen and page say {@code remark} too, as {@code source} found it. */
+  /**
+   * Adds {@code remark}, attributed to {@code source}, to the run's stored report. Does nothing if
+   * the run was not stored.
+   */
   public void note(String source, String remark) throws IOException {
     if (report != null) {
       report = report.with(source, remark);

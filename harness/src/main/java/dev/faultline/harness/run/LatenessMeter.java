@@ -4,8 +4,8 @@ import dev.faultline.harness.loop.Scheduler;
 import java.time.Duration;
 
 /**
- * A measure of how late the harness itself was while it waited for something: the machine that kept
- * it from its work kept others from theirs. Owned by the scheduler's thread.
+ * Measures the harness's own scheduling delay during a wait. A large delay means that the machine
+ * was overloaded, which will have slowed the nodes too. Confined to the scheduler's thread.
  */
 final class LatenessMeter {
 
@@ -32,7 +32,7 @@ final class LatenessMeter {
         });
   }
 
-  /** Stops looking, and returns how late the harness was at most. */
+  /** Stops measuring and returns the maximum delay in nanoseconds. */
   long end() {
     over = true;
     return mostNanos;

@@ -51,12 +51,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The system that a scenario names and the workloads that it can choose from, with the class loader
- * of the user's plugins. It is closed when no class of theirs is used any more.
+ * The system that a scenario names and the available workloads, together with the class loader of
+ * the user's plugins. Close it when none of the plugins' classes is in use any more.
  *
- * <p>One loader has to load both: clients know an operation by its class.
+ * <p>The system and the workloads must share one class loader, because clients identify an
+ * operation by its class.
  *
- * @param plan the faults that the user has planned; a pipe tells them only once
+ * @param plan the user's fault plan, if any; kept here because a pipe can be read only once
  */
 record LoadedSystem(
     SystemUnderTest system,
@@ -65,16 +66,19 @@ record LoadedSystem(
     URLClassLoader plugins)
     implements AutoCloseable {
 
-  /** A class in a package, by the usual convention; such a one needs no entry in META-INF. */
+  /**
+   * Matches a conventional fully qualified class name. A system named this way needs no entry in
+   * META-INF.
+   */
   private static final Pattern CLASS_NAME = Pattern.compile("(\\w+\\.)+[A-Z][\\w$]*");
 
-  /** Sets the option by which a system's file is told that nodes are to be replaced. */
+  /** The system file argument that enables membership changes. */
   private static final String MEMBERS_CHANGE = "members=true";
 
   /**
    * Loads the system of {@code scenario}.
    *
-   * @throws UserError if there is none, or it cannot be told what the scenario says
+   * @throws UserError if the system does not exist or does not accept the scenario's options
    */
   static LoadedSystem of(Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
@@ -101,7 +105,7 @@ record LoadedSystem(
     List<String> arguments = new ArrayList<>(cluster.options().arguments());
     if (Preparation.isAskedFor(StandardFault.MEMBER, scenario)
         || plan.stream().anyMatch(given -> given.kinds().contains(StandardFault.MEMBER))) {
-      arguments.addFirst(MEMBERS_CHANGE); // What the user says comes later, and counts.
+      arguments.addFirst(MEMBERS_CHANGE); // The user's arguments come later and override it.
     }
     try {
       if (SystemFile.isNamedBy(name) && ComposeFile.is(Path.of(name))) {
@@ -131,10 +135,11 @@ record LoadedSystem(
   }
 
   /**
-   * Returns the faults that {@code speaking}, which is this system, and plugins bring. One that is
-   * asked for by the name of its class needs no entry in META-INF.
+   * Returns the custom faults provided by the system and by plugins. A fault requested by its class
+   * name needs no entry in META-INF.
    *
-   * @param asked the kinds that are asked for
+   * @param speaking this system, with TLS configured if the run uses it
+   * @param asked the requested fault kinds
    */
   List<FaultProvider> faults(SystemUnderTest speaking, Collection<? extends FaultKind> asked) {
     List<FaultProvider> faults = new ArrayList<>(speaking.faults());
@@ -210,9 +215,10 @@ record LoadedSystem(
   }
 
   /**
-   * Returns the system as it speaks with {@code certificates}, or plainly if there are none.
+   * Returns the system configured for TLS with {@code certificates}, or unchanged if there are
+   * none.
    *
-   * @throws UserError if it cannot speak TLS
+   * @throws UserError if the system does not support TLS
    */
   SystemUnderTest speaking(Optional<RunCertificates> certificates) {
     if (certificates.isEmpty()) {
@@ -242,9 +248,9 @@ record LoadedSystem(
   }
 
   /**
-   * Refuses a run whose workload has operations that the system's clients cannot perform.
+   * Rejects a run whose workload needs operations that the system's clients do not support.
    *
-   * @throws UserError naming them
+   * @throws UserError listing the unsupported operations
    */
   static void refuseWhatIsMissing(RunRequest run) {
     if (run.scenario().cluster().kind() == ClusterKind.EXISTING) {
@@ -252,9 +258,9 @@ record LoadedSystem(
     }
     Set<Class<? extends Operation>> known;
     try (ClientFactory clients = clients(run.system(), run.scenario())) {
-      known = clients.supports(); // They are never opened, since no node is there yet.
-    } catch (RuntimeException unused) { // Such as a system that only a test speaks to.
-      return; // Opening the clients will tell what is wrong with them.
+      known = clients.supports(); // No client is opened, since no node is running yet.
+    } catch (RuntimeException unused) { // For example, a system that only a test accesses.
+      return; // The error is reported when the clients are opened.
     }
     List<Class<? extends Operation>> missing = missing(run.workload(), known);
     if (!missing.isEmpty()) {

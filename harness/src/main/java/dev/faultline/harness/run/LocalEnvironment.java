@@ -44,14 +44,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This machine: real time, a thread for the loop and one for what blocks, a run directory, and
- * clusters of processes or containers.
+ * The environment of a run on the real machine: real time, one thread for the event loop and one
+ * for blocking tasks, a run directory, and real clusters such as processes or containers.
  */
 final class LocalEnvironment implements RunEnvironment {
 
   private static final OperatingSystemMXBean MACHINE = ManagementFactory.getOperatingSystemMXBean();
 
-  /** So many tasks for each processor leave a node a fraction of the time that it needs. */
+  /**
+   * The load average per processor at which the machine counts as overloaded, because a node gets
+   * only a fraction of the CPU time that it needs.
+   */
   private static final int TOO_MANY_TASKS = 3;
 
   private final RunRequest request;
@@ -67,9 +70,9 @@ final class LocalEnvironment implements RunEnvironment {
           Thread.ofPlatform().daemon().name("faultline-blocking").factory());
 
   /**
-   * Opens the environment of a run that is kept in {@code directory}.
+   * Opens the environment of a run that is stored in {@code directory}.
    *
-   * @param interruptions told of what befalls the loop
+   * @param interruptions notified of uncaught exceptions on the event loop
    */
   LocalEnvironment(RunRequest request, RunDirectory directory, Interruptions interruptions)
       throws EnvironmentException {
@@ -77,7 +80,7 @@ final class LocalEnvironment implements RunEnvironment {
     this.directory = directory;
     this.ledger = RunFiles.openLedger(directory);
     this.chaos = new ChaosSource(request.scenario(), directory, ledger);
-    // Two runs of one seed may go on at the same time, and need ports of their own.
+    // Concurrent runs with the same seed need different ports.
     this.random = request.scenario().seed().fork("ports" + ProcessHandle.current().pid()).random();
     this.loop =
         RealScheduler.start(
@@ -194,7 +197,10 @@ final class LocalEnvironment implements RunEnvironment {
     return files;
   }
 
-  /** Addresses that a node was told in a start that failed stay in its data. */
+  /**
+   * Deletes the logs and data of a failed start, because a node's data still contains the old
+   * addresses.
+   */
   private void deleteTraces() throws IOException {
     for (String node : request.scenario().cluster().nodeNames()) {
       Files.deleteIfExists(directory.logs(node).resolve("node.log"));
@@ -227,7 +233,7 @@ final class LocalEnvironment implements RunEnvironment {
 
   @Override
   public double tasksPerProcessor() {
-    // It is negative where the operating system does not tell.
+    // The load average is negative if the operating system does not provide it.
     return Math.max(MACHINE.getSystemLoadAverage() / MACHINE.getAvailableProcessors(), 0);
   }
 
@@ -244,8 +250,9 @@ final class LocalEnvironment implements RunEnvironment {
   }
 
   /**
-   * Ends the threads, and forgets what had to be cleaned up unless something is left. Private keys
-   * have no place among results that people pass on.
+   * Stops the threads and closes the ledger, which is kept only if resources remain to be cleaned
+   * up. Also deletes the certificates, because private keys must not end up in results that users
+   * share.
    */
   @Override
   public void close() throws IOException {

@@ -11,21 +11,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a node's log tells of why the node does not run.
+ * An excerpt of a node's log that explains why the node is not running.
  *
- * @param place where the whole log is, for people
- * @param cause why the first thing failed that did, in one line; empty if the log names no failure
- * @param tail the last lines, oldest first; none if the log cannot be read
+ * @param place the location of the full log, for display
+ * @param cause the cause of the first logged failure, in one line; empty if the log contains none
+ * @param tail the last lines, oldest first; empty if the log cannot be read
  */
 record LogTail(String place, Optional<String> cause, List<String> tail) {
 
   private static final int LINES = 40;
 
-  /** An exception of Java, such as it is logged or printed, with what it says. */
+  /** Matches a logged or printed Java exception and its message. */
   private static final Pattern EXCEPTION =
       Pattern.compile("(?<what>([\\w$]+\\.)+[A-Z][\\w$]*(Exception|Error)\\b(: .*)?)");
 
-  /** The last words of programs in Go and Rust. */
+  /** Matches the fatal error messages of Go and Rust programs. */
   private static final Pattern PANIC =
       Pattern.compile(
           "(^|\\s)(?<what>(panic: |fatal error: |panicked at |flag provided but not defined: ).*)");
@@ -33,14 +33,14 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
   private static final String PYTHON = "Traceback (most recent call last):";
   private static final String CAUSED_BY = "Caused by: ";
 
-  /** A frame of a stack trace, or the count of those that were left out. */
+  /** Matches a stack frame, or the line that counts omitted frames. */
   private static final Pattern FRAME =
       Pattern.compile("\\s+(at .*|\\.\\.\\. \\d+ (more|common .*))");
 
   /** Reads the log of the node whose files are in {@code directory}. */
   static LogTail in(Path directory) {
     try {
-      // A torn line of a killed process need not be UTF-8.
+      // The truncated last line of a killed process may not be valid UTF-8.
       return of(
           directory.toString(),
           Files.readAllLines(directory.resolve("node.log"), StandardCharsets.ISO_8859_1));
@@ -72,7 +72,7 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
     return Optional.empty();
   }
 
-  /** Follows a stack trace to the last cause that it names. */
+  /** Returns the root cause of the stack trace that starts with {@code first}. */
   private static String deepest(String first, List<String> after) {
     String cause = first;
     for (String line : after) {
@@ -85,7 +85,7 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
     return cause.strip();
   }
 
-  /** Returns the last {@code count} lines that are no frames of a stack trace. */
+  /** Returns the last {@code count} lines that are not stack frames. */
   List<String> last(int count) {
     List<String> said = tail.stream().filter(line -> !FRAME.matcher(line).matches()).toList();
     return said.subList(Math.max(0, said.size() - count), said.size());

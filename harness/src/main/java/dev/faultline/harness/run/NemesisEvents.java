@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the history's events of the nemesis: fault starts and stops, and the phases of a run. */
+/**
+ * Creates the nemesis events of a history: the starts and stops of faults, and the phases of a run.
+ */
 public final class NemesisEvents {
 
-  /** The phase of a run that was cut short. */
+  /** The phase that marks a run as stopped early. */
   static final String STOPPED = "stopped";
 
   private static final String CLOCK = "clock";
@@ -25,7 +27,10 @@ public final class NemesisEvents {
 
   private NemesisEvents() {}
 
-  /** The main phase begins; faults of {@code kinds} are planned, and operations at a rate. */
+  /**
+   * Returns the event that starts the main phase, with the planned fault kinds and the target rate
+   * of operations.
+   */
   static Event main(long timeNanos, List<String> kinds, double perSecond) {
     return phase(
         timeNanos,
@@ -34,13 +39,16 @@ public final class NemesisEvents {
             .with("rate", Json.of(Math.round(perSecond))));
   }
 
-  /** Tells what the clock on the wall showed at a time of the history. */
+  /** Returns an event that maps a time in the history to wall-clock time. */
   static Event clock(WallReading reading) {
     return event(
         reading.nanos(), CLOCK, new Json.Obj(Map.of(WALL, Json.of(reading.wall().toString()))));
   }
 
-  /** Returns what {@link #clock} told; empty if the history is older than that. */
+  /**
+   * Returns the wall-clock reading recorded by {@link #clock}; empty for older histories that have
+   * none.
+   */
   public static Optional<WallReading> clockIn(History history) {
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) == Event.NEMESIS) {
@@ -53,7 +61,9 @@ public final class NemesisEvents {
     return Optional.empty();
   }
 
-  /** Returns what {@link #clock} told, if {@code event} is that. */
+  /**
+   * Returns the wall-clock reading in {@code event}; empty unless it was created by {@link #clock}.
+   */
   static Optional<WallReading> clockIn(Event event) {
     return event.isNemesis()
             && event.f().equals(CLOCK)
@@ -63,12 +73,18 @@ public final class NemesisEvents {
         : Optional.empty();
   }
 
-  /** The cluster was observed to have recovered, {@code nanos} after healing began. */
+  /**
+   * Returns the event for a cluster that was observed to have recovered {@code nanos} after healing
+   * began.
+   */
   static Event recovered(long timeNanos, long nanos) {
     return phase(timeNanos, of("recovered").with("nanos", Json.of(nanos)));
   }
 
-  /** The cluster had its time to recover, and {@code missing} was still missing. */
+  /**
+   * Returns the event for a cluster that did not recover in time. {@code missing} describes the
+   * unmet condition.
+   */
   static Event unrecovered(
       long timeNanos, String missing, long lateNanos, double tasksPerProcessor) {
     return phase(
@@ -79,12 +95,15 @@ public final class NemesisEvents {
             .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(tasksPerProcessor))));
   }
 
-  /** The run was cut short, for {@code reason}; recovery was not awaited. */
+  /**
+   * Returns the event for a run that was stopped early for {@code reason}, without waiting for
+   * recovery.
+   */
   static Event stopped(long timeNanos, String reason) {
     return phase(timeNanos, of(STOPPED).with("reason", Json.of(reason)));
   }
 
-  /** A phase begins of which there is nothing more to say. */
+  /** Returns the event for the start of a phase that has no further details. */
   static Event phase(long timeNanos, String phase) {
     return phase(timeNanos, of(phase));
   }
@@ -93,7 +112,7 @@ public final class NemesisEvents {
     return phase(timeNanos, of("leader").with("node", Json.of(node)).with("term", Json.of(term)));
   }
 
-  /** A node that led in a term was seen to do so no longer. */
+  /** Returns the event for a node that was observed to be no longer the leader of {@code term}. */
   static Event deposed(long timeNanos, String node, long term) {
     return phase(timeNanos, of("deposed").with("node", Json.of(node)).with("term", Json.of(term)));
   }
@@ -114,7 +133,7 @@ public final class NemesisEvents {
         exit.about().equals(About.NOTHING) ? end : end.with(Phase.ABOUT, exit.about().json()));
   }
 
-  /** A program was seen to have told something new of an assertion. */
+  /** Returns the event for a new assertion report from a program. */
   static Event assertion(long timeNanos, Assertion told) {
     return event(timeNanos, Assertion.FUNCTION, told.json());
   }

@@ -8,15 +8,15 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 
-/** Results cannot be kept where the user wants them; nothing was started. */
+/** Thrown when results cannot be stored in the output directory. Nothing has been started. */
 public final class NotKeptException extends EnvironmentException {
 
   private static final long serialVersionUID = 1L;
 
   /**
-   * Makes one.
+   * Creates an exception for a failure to write to {@code directory}.
    *
-   * @param what was to be kept, such as {@code run}
+   * @param what the kind of result that was to be stored, such as {@code run}
    */
   public NotKeptException(String what, Path directory, IOException cause) {
     super(

@@ -43,12 +43,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A run with everything decided, and nothing started. What cannot be run is refused here.
+ * A validated run with all of its settings resolved, before anything has started. Invalid scenarios
+ * are rejected here.
  *
- * <p>It holds the classes of the user's plugins: close it when the run is over and nothing of its
- * system is asked any more.
+ * <p>It owns the class loader of the user's plugins. Close it when the run has finished and its
+ * system is no longer used.
  *
- * @param remarks what the user should know of the decisions, a line each
+ * @param remarks notes for the user about the choices made, one line each
  */
 public record Preparation(RunRequest request, List<String> remarks, LoadedSystem system)
     implements AutoCloseable {
@@ -57,7 +58,8 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
    * Prepares a run of {@code scenario}. The images of a compose file are inspected, and pulled if
    * necessary, only after the scenario has been validated.
    *
-   * @throws UserError if the scenario names what there is not, or asks for what cannot be
+   * @throws UserError if the scenario refers to something that does not exist or requests something
+   *     unsupported
    */
   public static Preparation of(Scenario scenario, Path runs, List<String> again) {
     return of(scenario, runs, again, true, true);
@@ -72,8 +74,8 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
   }
 
   /**
-   * Prepares a cluster for clients that are none of ours: it does not matter whether the system's
-   * own could carry out the workload. See the other one.
+   * Prepares a cluster for the user's own clients. Unlike preparing a run, this does not require
+   * the system's clients to support the workload.
    */
   public static Preparation ofCluster(Scenario scenario, Path runs, List<String> again) {
     return of(scenario, runs, again, false, true);
@@ -141,10 +143,10 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     return new Preparation(request, remarks, loaded);
   }
 
-  /** Refuses a planned fault whose commands cannot be given their values safely. */
+  /** Rejects a planned fault if values cannot be safely substituted into its commands. */
   private static void checkFaultCommands(BreakableCluster cluster, FaultPlan plan, Path runs) {
     ClusterKind kind = cluster.scenario().cluster().kind();
-    // Only local processes keep their data below the results, and validation has no such directory.
+    // Only local processes store their data in the results directory, and validation has none.
     boolean isBelowRuns = kind == ClusterKind.PROCESS && !runs.toString().isEmpty();
     String data = isBelowRuns ? runs.toAbsolutePath().normalize() + "/RUN/data/n1" : "/data";
     cluster.faults().stream()
@@ -155,7 +157,10 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     }
   }
 
-  /** Returns the workload that the system's file describes, if that is the one which was chosen. */
+  /**
+   * Returns the rules workload defined by the system file if that was chosen, and otherwise {@code
+   * chosen}.
+   */
   private static Workload workload(Workload chosen, SystemUnderTest system) {
     if (!(chosen instanceof RulesWorkload)) {
       return chosen;
@@ -180,7 +185,7 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     return Optional.of(RunCertificates.create(Instant.now(), scenario.load().duration()));
   }
 
-  /** Asks the system that scenarios call {@code system}. */
+  /** Loads the system named {@code system} and applies {@code question} to it. */
   static <T> T ask(String system, Function<SystemUnderTest, T> question) {
     return ask(
         Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, system))), question);
@@ -204,10 +209,10 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
   }
 
   /**
-   * Returns the links that all of {@code scenarios} can have, and that can do what the first one
-   * asks for, if there are any that can; empty if they have none in common.
+   * Returns a link backend that all {@code scenarios} support, preferring one that supports the
+   * faults of the first scenario. Returns empty if they have none in common.
    *
-   * @throws UserError if a system cannot be run in such a cluster
+   * @throws UserError if a system cannot run in the requested kind of cluster
    */
   public static Optional<LinkBackend> commonLinks(List<Scenario> scenarios) {
     Scenario first = scenarios.getFirst();
@@ -225,7 +230,7 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     }
   }
 
-  /** Returns why there can be no simulated cluster of {@code system}; empty if there can. */
+  /** Returns the reason why {@code system} cannot be simulated; empty if it can. */
   public static Optional<String> whyNotSimulated(SystemUnderTest system, SystemOptions options) {
     if (system instanceof SimulatedSystem) {
       return Optional.empty();
@@ -277,7 +282,10 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     }
   }
 
-  /** A sound system would seem broken. */
+  /**
+   * Rejects clock rate faults for a workload that relies on leases, because a correct system would
+   * fail.
+   */
   private static void refuseUnsteadyClocks(Workload workload, Set<Capability> needed) {
     if (workload.trustsClocks() && needed.contains(Capability.CLOCK_RATE)) {
       throw new UserError(
@@ -292,7 +300,10 @@ public record Preparation(RunRequest request, List<String> remarks, LoadedSystem
     return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind));
   }
 
-  /** Reads the plan of a run, such as one that it has kept, or that stands in its command. */
+  /**
+   * Reads a fault plan from {@code file}. If the path itself starts with an opening brace, it is
+   * parsed as an inline JSON plan.
+   */
   public static FaultPlan readPlan(Path file) {
     try {
       String text = file.toString();

@@ -26,28 +26,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The second judgement of a run, from what it has left on disk; a run that was killed has left its
- * history, scenario and plan.
+ * Checks a stored run again. This also works for a run that was killed, which leaves its history,
+ * scenario and plan on disk.
  */
 public final class Reanalysis {
 
-  /** The scenario that a run has kept, in a command. */
+  /** Matches a reference to a run's stored scenario file in a command line. */
   private static final Pattern OWN_SCENARIO = Pattern.compile("/scenario\\.yaml'?( |$)");
 
   private Reanalysis() {}
 
-  /** Judges the run in {@code path} again, with the plugins that it had. */
+  /** Checks the run in {@code path} again, with the plugins that it originally used. */
   public static RunReport of(Path path) throws IOException {
     return of(path, List.of(), unused -> {});
   }
 
   /**
-   * Judges the run in {@code path} again.
+   * Checks the run in {@code path} again.
    *
-   * @param plugins jars with its workload, instead of those that it had; none if they are there
-   * @param remarks is told what could not be judged again, and why
-   * @throws UserError if its scenario or plan cannot be understood
-   * @throws IOException if it cannot be read
+   * @param plugins jars that contain the run's workload and replace the original plugins; empty to
+   *     use the original ones
+   * @param remarks receives a message for anything that could not be checked again, with the reason
+   * @throws UserError if the run's scenario or plan is invalid
+   * @throws IOException if the run cannot be read
    */
   public static RunReport of(Path path, List<Path> plugins, Consumer<String> remarks)
       throws IOException {
@@ -66,10 +67,10 @@ public final class Reanalysis {
   }
 
   /**
-   * Puts the faults of another tool into the history of the run in {@code path}.
+   * Merges the faults of an external chaos tool into the history of the run in {@code path}.
    *
-   * @param told the file with the times of these faults
-   * @throws UserError if it cannot be understood
+   * @param told the file that lists these faults and their times
+   * @throws UserError if that file is invalid
    */
   public static void addChaos(Path path, Path told) throws IOException {
     RunDirectory directory = RunDirectory.open(path);
@@ -78,7 +79,10 @@ public final class Reanalysis {
     var unused = ChaosSource.add(directory, scenario, List.of(told));
   }
 
-  /** Returns the scenario of a run, with other {@code plugins} if there are any. */
+  /**
+   * Reads a run's stored scenario, replacing its plugins with {@code plugins} unless that list is
+   * empty.
+   */
   static Scenario scenario(Path file, List<Path> plugins) throws IOException {
     GivenOptions stored = GivenOptions.read(file);
     if (plugins.isEmpty()) {
@@ -111,13 +115,19 @@ public final class Reanalysis {
         errorTable(directory, scenario));
   }
 
-  /** Returns none if a run's own files repeat it: they may lie somewhere else by now. */
+  /**
+   * Returns the stored commands that reproduce the run, or none if they refer to the run's own
+   * files, which may have moved since.
+   */
   private static List<String> again(RunSummary before) {
     boolean ofItsOwn = before.again().stream().anyMatch(OWN_SCENARIO.asPredicate());
     return ofItsOwn ? List.of() : before.again();
   }
 
-  /** A run that was killed has not told its client's rules, which are known of systems of ours. */
+  /**
+   * Returns the clients' error classification table. A killed run has not stored it, but it is
+   * known for built-in systems.
+   */
   private static List<RunResults.ErrorRow> errorTable(RunDirectory directory, Scenario scenario)
       throws IOException {
     if (Files.exists(directory.resultsJson())) {
@@ -129,7 +139,9 @@ public final class Reanalysis {
         : List.of();
   }
 
-  /** The file that describes a system may be gone by now; its own name has to do. */
+  /**
+   * Derives the system's name from the scenario alone, because its system file may no longer exist.
+   */
   private static String systemName(Scenario scenario) {
     return SystemFile.isNamedBy(scenario.cluster().system())
         ? String.valueOf(Path.of(scenario.cluster().system()).getFileName())

@@ -23,17 +23,21 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * The wait until a cluster whose faults were all healed has recovered, as far as that can be seen:
- * one leader, and every node has applied what was known to be committed at the heal. Nodes that do
- * not tell what they have applied have a leader that answers a write over a fresh connection.
+ * Waits until the cluster has observably recovered after all faults were healed: there is one
+ * leader, and every node has applied the highest index known to be committed at the time of
+ * healing. If nodes do not report their applied index, the leader must accept a write over a new
+ * connection.
  *
- * <p>Where nodes tell nothing, every node has to answer a write, if all did before the faults. Else
- * some only follow: then one has to answer a write, and all others at least a read. Owned by the
- * scheduler's thread.
+ * <p>If nodes report no status at all, every node must accept a write, provided that all did before
+ * the faults. Otherwise some nodes are read-only replicas, so one node must accept a write and all
+ * others at least a read. Confined to the scheduler's thread.
  */
 final class RecoveryWait {
 
-  /** No workload uses this key, so that no history has to tell of what is written to it. */
+  /**
+   * The key for probe operations. No workload uses it, so the probes need not appear in the
+   * history.
+   */
   private static final String KEY = "faultline-recovery";
 
   private final Cluster cluster;
@@ -44,10 +48,10 @@ final class RecoveryWait {
   private long written;
   private boolean allTakeWrites;
 
-  /** The nodes that did not carry out {@code operation}, and what the first of them said. */
+  /** The nodes on which {@code operation} failed, and the error from the first of them. */
   private record Silent(Operation operation, List<String> nodes, String answer) {
 
-    /** Returns "" if there are none. */
+    /** Describes the failure; returns an empty string if no node failed. */
     String complaint() {
       return nodes.isEmpty()
           ? ""
@@ -57,9 +61,10 @@ final class RecoveryWait {
   }
 
   /**
-   * Makes one.
+   * Creates a recovery check.
    *
-   * @param lastResort what a node is asked for that knows neither writes nor messages
+   * @param lastResort the probe operation for a system that supports neither writes nor messages; a
+   *     read if empty
    */
   RecoveryWait(
       Cluster cluster,
@@ -74,7 +79,10 @@ final class RecoveryWait {
     this.answerWithin = answerWithin;
   }
 
-  /** Looks which nodes take writes while nothing is broken; completes when all had time to. */
+  /**
+   * Determines, before any fault, whether all nodes accept writes. Completes when all have
+   * responded or timed out.
+   */
   CompletionStage<?> meet() {
     return tellsLeader()
         ? CompletableFuture.completedFuture(null)
@@ -86,7 +94,10 @@ final class RecoveryWait {
     return cluster.capabilities().contains(Capability.LEADER);
   }
 
-  /** Completes with the recovery; exceptionally with what is missing after {@code patience}. */
+  /**
+   * Completes when the cluster has recovered, or exceptionally with the unmet condition after
+   * {@code patience}.
+   */
   CompletionStage<?> await(Duration patience) {
     return tellsLeader()
         ? untilLevel(patience)
@@ -106,7 +117,10 @@ final class RecoveryWait {
                 : watch.until(this::leaderThatDoesNotServe, patience, Silent::complaint));
   }
 
-  /** Looks for the leader each time: another one may follow it, and the first refuse writes. */
+  /**
+   * Attempts a write on the leader. The leader is looked up on every attempt, because a replaced
+   * leader may reject writes.
+   */
   private CompletionStage<Silent> leaderThatDoesNotServe() {
     return watch
         .look()
@@ -126,7 +140,9 @@ final class RecoveryWait {
                 : silent(silent.nodes(), new Operation.Read(KEY)));
   }
 
-  /** Completes with those of {@code nodes} that do not carry out {@code operation}. */
+  /**
+   * Sends {@code operation} to each of {@code nodes}, and completes with those on which it failed.
+   */
   private CompletionStage<Silent> silent(List<String> nodes, Operation operation) {
     return watch
         .ask(nodes, answerWithin, "an operation through ", node -> operate(node, operation))
@@ -160,7 +176,8 @@ final class RecoveryWait {
   }
 
   /**
-   * Returns a write, or a message for a system that knows only logs or queues, or the last resort.
+   * Returns a probe operation that the clients support: a write, a log append, an enqueue, or else
+   * the fallback.
    */
   private Operation write() {
     Set<Class<? extends Operation>> known = clients.supports();

@@ -26,14 +26,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run, from the sweep before it to the verdict after it.
+ * Executes one run, from the cleanup after earlier runs to the verdict.
  *
- * <p>{@link #execute} is called once and blocks; {@link #interrupt} may be called from any thread
- * meanwhile. However {@code execute} ends, nothing of the cluster is left.
+ * <p>{@link #execute} is called once and blocks. Meanwhile {@link #interrupt} may be called from
+ * any thread. The cluster is stopped regardless of how {@code execute} ends.
  */
 public final class Run {
 
-  /** The version of this Faultline; a word for classes that do not lie in a jar. */
+  /** The version of Faultline, or "development" if the classes are not loaded from a jar. */
   public static final String VERSION =
       Optional.ofNullable(Run.class.getPackage().getImplementationVersion()).orElse("development");
 
@@ -54,9 +54,9 @@ public final class Run {
   }
 
   /**
-   * Carries the run out.
+   * Executes the run and returns its report.
    *
-   * @throws EnvironmentException if it could not be started
+   * @throws EnvironmentException if the run could not be started
    * @throws IOException if its history cannot be read
    */
   public RunReport execute() throws EnvironmentException, IOException {
@@ -105,15 +105,16 @@ public final class Run {
   }
 
   /**
-   * Returns how long things took and how many; nothing unless time was virtual.
+   * Returns the run's performance metrics, such as election times and message counts. Empty unless
+   * the run was simulated.
    *
-   * @param history what this run has recorded
+   * @param history the history that this run recorded
    */
   public Map<RunFigure, Double> figures(History history) {
     return figures.apply(history);
   }
 
-  /** Judges what was recorded in {@code directory}, and keeps the verdict there. */
+  /** Checks the history in {@code directory} and stores the results there. */
   RunReport judge(
       RunDirectory directory, Instant started, long startedNanos, ClusterPhase.Result seen)
       throws IOException {
@@ -172,8 +173,8 @@ public final class Run {
   }
 
   /**
-   * Ends the run early and in order: everything is healed and ended, and what was recorded is
-   * checked.
+   * Stops the run early but cleanly: faults are healed, the cluster is stopped, and the history so
+   * far is checked.
    */
   public void interrupt() {
     interruptions.interrupt();

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A run of simulated unmodified servers that takes place in a JVM of its own, because this one
- * cannot simulate them: those who make runs, such as campaigns and tests, see no difference.
+ * Executes a simulated run of unmodified servers in a child JVM, for when the current JVM cannot
+ * simulate them. This is transparent to callers such as campaigns and tests.
  */
 final class RunElsewhere {
 
@@ -30,9 +30,9 @@ final class RunElsewhere {
   private static final String PLAN = "plan.json";
 
   /**
-   * The file that the other JVM writes at its end. After {@link #MADE} come the name of the run's
-   * directory and why it proved nothing, which its record need not tell: a client broke its
-   * contract. After {@link #REFUSED} come what was missing and what to do about it.
+   * The file that the child JVM writes before it exits. {@link #MADE} is followed by the name of
+   * the run's directory and the reason for an unknown verdict, which the history may not record, as
+   * when a client violated its contract. {@link #REFUSED} is followed by the error and its remedy.
    */
   private static final String OUTCOME = "outcome";
 
@@ -82,9 +82,10 @@ final class RunElsewhere {
   }
 
   /**
-   * Makes a run, and then ends this JVM, because a system's client may have left threads behind.
+   * The entry point of the child JVM. Executes a run and then exits explicitly, because a system's
+   * client may have left threads running.
    */
-  @SuppressWarnings("CatchThrowable") // Such as a full heap: the other JVM waits for an end.
+  @SuppressWarnings("CatchThrowable") // Even out of memory: the parent waits for an exit.
   public static void main(String[] words) {
     Path work = Path.of(words[0]);
     try {
@@ -96,10 +97,13 @@ final class RunElsewhere {
     }
   }
 
-  /** Makes the run that the files in {@code work} describe; returns the outcome. */
+  /**
+   * Executes the run described by the files in {@code work}, and returns the lines of the outcome
+   * file.
+   */
   private static List<String> make(Path work, String[] words) throws IOException {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
-      log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // Clients log all that they do.
+      log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // Clients log very verbosely.
     }
     Scenario scenario = Scenario.resolve(GivenOptions.read(work.resolve(SCENARIO)));
     List<String> again = List.of(words).subList(2, words.length);

@@ -18,40 +18,46 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The world in which there is a cluster and a run of it: time, threads and the cluster itself. A
- * run takes all of these from here, so that it can be led in virtual time.
+ * Supplies a run with time, threads and the cluster. A run obtains all of these through this
+ * interface, so that it can also execute in virtual time.
  */
 interface RunEnvironment extends AutoCloseable {
 
   Scheduler scheduler();
 
   /**
-   * Blocks until {@code stage} is complete: the one place where a run waits.
+   * Blocks until {@code stage} completes and returns its result. This is the only place where a run
+   * blocks.
    *
-   * @throws EnvironmentException if that is why it failed, as is an {@link IOException}
+   * @throws EnvironmentException if the stage failed with one; an {@link IOException} is rethrown
+   *     likewise
    */
   <T> T await(CompletionStage<T> stage) throws EnvironmentException, IOException;
 
-  /** In virtual time nothing blocks. */
+  /**
+   * Returns the executor for blocking tasks. By default they run inline, since nothing blocks in
+   * virtual time.
+   */
   default BlockingTasks blocking() {
     return new BlockingTasks(scheduler(), Runnable::run);
   }
 
-  /** Returns the clock on the wall, by which people compare a history with logs. */
+  /** Returns the wall clock, which lets users correlate a history with logs. */
   InstantSource wallClock();
 
-  /** Keeps a remark for people who look at what a killed harness was doing. */
+  /** Records a remark that helps to find out what the harness was doing if it is killed. */
   default void note(String remark) {}
 
   /**
-   * Lays out a cluster, with no node started; every attempt to start one begins with this. Blocks.
+   * Creates a cluster without starting its nodes. Called once for each attempt to start the
+   * cluster. Blocks.
    *
-   * @param events told of what happens to the cluster by itself
-   * @throws EnvironmentException if the machine lacks something
+   * @param events notified of events that the harness did not cause, such as node exits
+   * @throws EnvironmentException if the machine lacks a prerequisite
    */
   ManagedCluster createCluster(ClusterEvents events) throws EnvironmentException, IOException;
 
-  /** Returns where there are test commands, now that {@code cluster} runs. */
+  /** Returns the locations of test commands for the running {@code cluster}. */
   default List<CommandPlace> commandPlaces(ManagedCluster cluster) {
     return cluster.commandPlaces();
   }
@@ -62,36 +68,43 @@ interface RunEnvironment extends AutoCloseable {
   }
 
   /**
-   * Tells whether a node that ends while the cluster starts proves something of the system, so that
-   * the run goes on to tell it. Else such an end says only that there is no cluster.
+   * Returns whether a node's exit during startup is evidence of a bug in the system, in which case
+   * the run continues in order to report it. Otherwise the exit only means that the cluster failed
+   * to start.
    */
   default boolean provesSomething(NodeExit early) {
     return false;
   }
 
-  /** Returns the log of {@code node} of the cluster that was created last. */
+  /** Returns the log of {@code node} in the most recently created cluster. */
   LogTail log(String node);
 
-  /** Returns how many tasks want each processor; in virtual time each has one of its own. */
+  /**
+   * Returns the load average per processor; 0 in virtual time, where tasks do not compete for
+   * processors.
+   */
   default double tasksPerProcessor() {
     return 0;
   }
 
-  /** Returns where to look if the cluster does not get ready, in a sentence. */
+  /** Returns troubleshooting advice for a cluster that does not become ready. */
   String hint();
 
-  /** The cluster is up, and clients are about to begin. */
+  /** Called when the cluster is ready, just before the clients start. */
   void begins() throws IOException;
 
-  /** All that was broken is about to be healed. */
+  /** Called just before all faults are healed. */
   default void heals() {}
 
-  /** Returns how well the harness has run since clients began. */
+  /** Returns the harness's own scheduling delays and GC pauses since the clients started. */
   default HarnessHealth health() {
     return new HarnessHealth(0, 0, 0);
   }
 
-  /** Returns how long things took in {@code history} and how many, if time is virtual. */
+  /**
+   * Returns the performance metrics of the run that recorded {@code history}; empty unless time is
+   * virtual.
+   */
   default Map<RunFigure, Double> figures(History history) {
     return Map.of();
   }

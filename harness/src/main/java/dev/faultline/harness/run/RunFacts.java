@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The facts of a run beside its history.
+ * The metadata of a run that its history does not contain.
  *
- * @param links what stood in the links; empty if that is not known any more
- * @param systemVersion the version of the system, as a node of it told; empty if none did
- * @param again the commands that repeat it; empty if only its own scenario file does
- * @param data what was kept of the nodes' data; empty if none was to be kept
- * @param errorTable the rules by which its client told definite errors from others; empty if the
- *     client has none to show
+ * @param links the link backend; empty if it is no longer known
+ * @param systemVersion the version reported by a node; empty if none reported one
+ * @param again the commands that reproduce the run; empty if only its stored scenario file does
+ * @param data how much of the nodes' data was kept; empty if the data was not trimmed
+ * @param errorTable the rules by which the client distinguished definite from indefinite errors;
+ *     empty if the client exposes none
  */
 public record RunFacts(
     Scenario scenario,

@@ -13,15 +13,18 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** Works out the {@linkplain RunFigure figures} of a simulated run. */
+/** Computes the performance metrics ({@linkplain RunFigure figures}) of a simulated run. */
 final class RunFigures {
 
-  /** What clients do without a change of anything. */
+  /** The names of read-only operations. */
   private static final List<String> READS = List.of("read", "get", "observe", "watch", "poll");
 
   private RunFigures() {}
 
-  /** Returns those that {@code history} and the cluster tell; each is above 0. */
+  /**
+   * Returns the metrics that can be derived from {@code history} and the cluster's counters. All
+   * values are positive.
+   */
   static Map<RunFigure, Double> of(History history, ClusterEffort effort) {
     Map<RunFigure, Double> figures = new EnumMap<>(RunFigure.class);
     put(figures, RunFigure.ELECTION_TERMS, effort.terms(), effort.elections());
@@ -52,7 +55,9 @@ final class RunFigures {
     return writes;
   }
 
-  /** Returns the mean over all faults, from the moment at which each was in place. */
+  /**
+   * Returns the mean time from the start of an effective fault to the next successful operation.
+   */
   private static OptionalDouble firstAnswerNanos(History history) {
     return FaultWindows.of(history).windows().stream()
         .filter(fault -> fault.effect() == FaultWindow.Effect.EFFECTIVE)

@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The files that a run begins with and leaves: ledgers, its directory, the data of its nodes. */
+/** Manages the files of a run: ledgers, the run directory, and the nodes' data. */
 record RunFiles(RunRequest request, RunListener listener) {
 
   void sweep() throws EnvironmentException {
@@ -72,7 +72,7 @@ record RunFiles(RunRequest request, RunListener listener) {
     return Preparation.ask(Scenario.resolve(options), action);
   }
 
-  /** Makes the directory of the run, and keeps there what was decided. */
+  /** Creates the run directory and stores the resolved scenario and the fault plan in it. */
   RunDirectory createDirectory(Instant started) throws EnvironmentException {
     try {
       RunDirectory directory =
@@ -85,7 +85,10 @@ record RunFiles(RunRequest request, RunListener listener) {
     }
   }
 
-  /** Containers and packet filters are named after the run, and take no letters but these. */
+  /**
+   * Returns the run's id. Containers and packet filters are named after it, so it may contain only
+   * these characters.
+   */
   private static String id(RunDirectory directory) {
     String name = String.valueOf(directory.path().getFileName());
     String plain = name.replaceAll("[^A-Za-z0-9._-]+", "-");
@@ -112,7 +115,7 @@ record RunFiles(RunRequest request, RunListener listener) {
     return directory.path().resolve("tls");
   }
 
-  /** Deletes what of the nodes' data is more than is kept unasked; empty if that fails. */
+  /** Trims the nodes' data to the default size limit. Returns empty if that fails. */
   Optional<KeptData> trimData(RunDirectory directory) {
     try {
       return Optional.of(new NodeData(data(directory)).trim());
@@ -122,7 +125,10 @@ record RunFiles(RunRequest request, RunListener listener) {
     }
   }
 
-  /** What cannot be deleted does no harm, and must not hide the verdict. */
+  /**
+   * Deletes the nodes' data. A failure is only reported, because it is harmless and must not hide
+   * the verdict.
+   */
   void deleteData(RunDirectory directory) {
     try {
       FileTree.delete(data(directory));
@@ -132,18 +138,18 @@ record RunFiles(RunRequest request, RunListener listener) {
   }
 
   /**
-   * The data that the nodes of a finished run have left on disk.
+   * The data that the nodes of a finished run left on disk.
    *
-   * @param mostBytes how much is kept of a node unasked
+   * @param mostBytes the maximum number of bytes kept per node
    */
   record NodeData(Path directory, long mostBytes) {
 
-    /** Many times what a node of a run of a minute writes. */
+    /** The default limit, which is many times what a node writes in a one-minute run. */
     private static final long STANDARD_BYTES = 8_000_000;
 
     private static final int BLOCK_BYTES = 4096;
 
-    /** Smaller files are not worth looking for what was reserved and never written. */
+    /** The minimum size of a file that is worth scanning for preallocated, unwritten blocks. */
     private static final long WORTH_BYTES = 16L * BLOCK_BYTES;
 
     NodeData(Path directory) {
@@ -151,16 +157,17 @@ record RunFiles(RunRequest request, RunListener listener) {
     }
 
     /**
-     * A file, and how much of it was ever written.
+     * A file and the amount of data actually written to it.
      *
-     * @param bytes how many bytes lie in blocks that hold more than zeros
+     * @param bytes the number of bytes in blocks that are not all zeros
      */
     private record Sized(Path path, FileTime changed, long bytes) {}
 
     /**
-     * Deletes what is more than is kept of each node, those files first that were written longest
-     * ago: how a run ended is in the latest. Space that a node reserved and never wrote, as etcd
-     * does for its log, is given back and does not count; the files read as before.
+     * Deletes files until each node's data fits the limit. The most recently modified files are
+     * kept first, since they show how the run ended. Preallocated space that was never written, as
+     * in etcd's log, does not count and is released by making the file sparse, which does not
+     * change its content.
      */
     KeptData trim() throws IOException {
       long kept = 0;
@@ -191,7 +198,7 @@ record RunFiles(RunRequest request, RunListener listener) {
           }
         }
       } catch (DirectoryIteratorException e) {
-        throw e.getCause(); // Containers have folders that only their own users may read.
+        throw e.getCause(); // Some container directories are readable only by the container's user.
       }
       files.sort(Comparator.comparing(Sized::changed).reversed().thenComparingLong(Sized::bytes));
       return files;
@@ -202,7 +209,10 @@ record RunFiles(RunRequest request, RunListener listener) {
       return size < WORTH_BYTES ? size : writtenBytes(path, null);
     }
 
-    /** Counts the bytes of blocks that hold more than zeros, and puts them {@code into} a file. */
+    /**
+     * Counts the bytes in blocks that are not all zeros, and copies those blocks to {@code into}
+     * unless it is null.
+     */
     private static long writtenBytes(Path path, @Nullable RandomAccessFile into)
         throws IOException {
       byte[] zeros = new byte[BLOCK_BYTES];
@@ -224,8 +234,8 @@ record RunFiles(RunRequest request, RunListener listener) {
     }
 
     /**
-     * Puts a copy in place of {@code file} that has holes where nothing was written. Some systems
-     * reserve one large file and write all over it, so it is not enough to cut off its end.
+     * Replaces a mostly unwritten {@code file} with a sparse copy. Truncating would not be enough,
+     * because some systems preallocate one large file and write at scattered offsets.
      */
     private static void giveBack(Sized file) throws IOException {
       long size = Files.size(file.path());

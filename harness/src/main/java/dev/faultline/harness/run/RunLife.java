@@ -27,10 +27,11 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a run between a cluster that is up and a cluster that may go: clients and faults side
- * by side, heal and observed recovery while clients go on, final operations.
+ * Drives a run from the moment when the cluster is ready until it can be stopped. Clients and
+ * faults run concurrently; then the faults are healed and recovery is awaited while the clients
+ * continue; then the final operations run.
  *
- * <p>Everything happens on one scheduler, so that the same life can be led in virtual time. Public
+ * <p>Everything happens on one scheduler, so that the same code can run in virtual time. Public
  * methods may be called from any thread.
  */
 final class RunLife {
@@ -38,14 +39,14 @@ final class RunLife {
   private static final Duration PROGRESS_EVERY = Duration.ofMillis(250);
 
   /**
-   * The faults begin with the first success: who breaks what never worked shows nothing. After this
-   * time they begin all the same.
+   * The maximum wait for the first successful operation. Faults normally start only after it,
+   * because breaking a system that never worked proves nothing.
    */
   private static final Duration FIRST_SUCCESS_WITHIN = Duration.ofSeconds(10);
 
   private static final Duration LOOK_FOR_SUCCESS_EVERY = Duration.ofMillis(50);
 
-  /** How long clients go on once the cluster has recovered. */
+  /** How long the clients continue after the cluster has recovered. */
   private static final Duration LOAD_AFTER_RECOVERY = Duration.ofSeconds(1);
 
   private static final Duration HEAL_WITHIN = Duration.ofSeconds(60);
@@ -53,7 +54,10 @@ final class RunLife {
 
   private static final int UNKNOWN_EXIT_CODE = -1;
 
-  /** A cluster tells of an exit, and why, sooner than this; else the nemesis is believed. */
+  /**
+   * How long to wait for the cluster to report an exit and its cause, before recording the exit
+   * that the nemesis observed.
+   */
   private static final Duration TOLD_WITHIN = Duration.ofSeconds(2);
 
   private final RunRequest request;
@@ -68,7 +72,7 @@ final class RunLife {
   private final FaultReporter faults;
   private final PlanRunner nemesis;
 
-  /** What runs in the place of clients; null if they are ours. */
+  /** The test commands that replace the clients; null if the run uses clients. */
   private final @Nullable CommandLoad commands;
 
   private final Set<String> exited = new LinkedHashSet<>();
@@ -128,8 +132,8 @@ final class RunLife {
   }
 
   /**
-   * Leads the life. The cluster must be ready. The stage completes on the scheduler, with what
-   * clients did that their contract forbids.
+   * Executes all phases of the run. The cluster must be ready. The returned stage completes on the
+   * scheduler, with descriptions of any violations of the client contract.
    */
   CompletionStage<List<String>> lead() {
     return CompletableFuture.completedFuture(null)
@@ -162,7 +166,10 @@ final class RunLife {
     scheduler.post(() -> noteExit(exit));
   }
 
-  /** Is called on the scheduler, and gives it no task: that would change what a seed leads to. */
+  /**
+   * Records a power failure. Called on the scheduler. It must not post a task, because that would
+   * change the run that a seed produces.
+   */
   void powerFailed(List<String> nodes) {
     if (!over) {
       recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
@@ -170,9 +177,10 @@ final class RunLife {
   }
 
   /**
-   * The nemesis found that {@code node} has ended. Whether that counts against the system is known
-   * by whoever is told of exits by the cluster, which may be under way; a run that is stopped by
-   * then has a reason of its own.
+   * Handles an exit of {@code node} that the nemesis observed. The cluster's own notification may
+   * still be in flight, and its listener decides whether the system is to blame. The exit is
+   * therefore recorded only after a delay, and only if the run has not been stopped by then for a
+   * reason of its own.
    */
   private void foundExited(String node) {
     scheduler.after(
@@ -219,7 +227,7 @@ final class RunLife {
           });
     }
     CompletableFuture<?> clients =
-        load.begin().toCompletableFuture(); // Ends if the run is stopped.
+        load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
     strikeAfterSuccess(scheduler.nowNanos() + FIRST_SUCCESS_WITHIN.toNanos(), clients, over);
     return CompletableFuture.anyOf(clients, over);
@@ -250,7 +258,7 @@ final class RunLife {
               failure == null ? failures : List.of(String.valueOf(failure.getMessage()));
           left.forEach(this::tell);
           if (failure != null || !nemesis.failedActs().isEmpty()) {
-            // The system cannot recover from what is still broken, and is not to blame.
+            // The system is not to blame if it cannot recover from a fault that is still active.
             stopNow("not everything could be healed: " + left.getFirst());
           }
           return null;
@@ -283,7 +291,7 @@ final class RunLife {
         });
   }
 
-  /** Clients go on until they have met the cluster that has recovered. */
+  /** Stops the clients, after letting them run briefly against the recovered cluster. */
   private CompletionStage<?> endLoad() {
     CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     long waitNanos = recovered && !stopped ? LOAD_AFTER_RECOVERY.toNanos() : 0;
@@ -296,7 +304,10 @@ final class RunLife {
                 : commands.end(request.scenario().recovery()));
   }
 
-  /** A cluster that did not recover is looked at all the same: what it lost is worth knowing. */
+  /**
+   * Runs the final reads or commands. They run even if the cluster did not recover, in order to
+   * reveal lost data.
+   */
   private CompletionStage<?> finalPhase() {
     if (stopped) {
       return CompletableFuture.completedFuture(null);
@@ -316,7 +327,7 @@ final class RunLife {
     watch.stopWatching();
     if (!stopped) {
       recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
-    } // Else recovery was not awaited, and the history must not look as if it had been.
+    } // A stopped run did not wait for recovery, and its history must not suggest that it did.
     over = true;
     return load.close();
   }

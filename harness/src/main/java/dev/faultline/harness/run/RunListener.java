@@ -5,37 +5,37 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A listener to which a run tells how it goes, for display. Called by several threads, one at a
- * time: implementations are quick and never throw.
+ * Receives the progress of a run for display. It is called from several threads, but never
+ * concurrently. Implementations must return quickly and must not throw.
  *
- * <p>Every method does nothing unless overridden.
+ * <p>All methods do nothing by default.
  */
 public interface RunListener {
 
   RunListener SILENT = new RunListener() {};
 
-  /** The run begins; everything that it leaves goes to {@code directory}. */
+  /** Called when the run starts. All of its files are stored in {@code directory}. */
   default void started(Path directory) {}
 
-  /** A new part of the run begins, such as {@code starting 5 nodes}. */
+  /** Called when a new phase begins, such as {@code starting 5 nodes}. */
   default void phase(String what) {}
 
-  /** Something happened that people should see: a fault began, a leader took over. */
+  /** Called for an event that users should see, such as the start of a fault or a leader change. */
   default void event(Duration sinceStart, String what) {}
 
-  /** How the run stands; called a few times a second. */
+  /** Called a few times per second with the current status of the run. */
   default void progress(Standing standing) {}
 
   default void ended() {}
 
   /**
-   * How a run stands.
+   * A snapshot of a run's progress.
    *
-   * @param sinceStart how long clients have been at work
-   * @param planned how long they are going to be
-   * @param operations how those that have ended did so
-   * @param activeFaults the faults that are active, for people; empty if there are none
-   * @param leader the leader seen last and its term, for people
+   * @param sinceStart how long the clients have been running
+   * @param planned how long they are planned to run
+   * @param operations the number of completed operations by outcome
+   * @param activeFaults the active faults, for display; empty if there are none
+   * @param leader the most recently observed leader and its term, for display
    */
   record Standing(
       Duration sinceStart,

@@ -35,10 +35,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run that was judged, in every form in which it is shown and kept.
+ * The result of a checked run, which can be displayed and stored in all supported formats.
  *
- * <p>All of it is worked out from the history and from what the checkers found, so that a recording
- * whose harness was killed can be reported like any other.
+ * <p>Everything is derived from the history and the checkers' results, so a run whose harness was
+ * killed can be reported like any other.
  */
 public record RunReport(
     RunFacts about,
@@ -52,7 +52,7 @@ public record RunReport(
     results = List.copyOf(results);
   }
 
-  /** Returns what is to be known of the run without reading its history. */
+  /** Returns a summary of the run that can be used without reading its history. */
   public RunSummary summary() {
     FaultWindows nemesis = FaultWindows.of(history);
     int leaders = LeaderTimeline.of(nemesis).terms().size();
@@ -88,7 +88,7 @@ public record RunReport(
         about.data().orElse(null));
   }
 
-  /** Returns the kinds of faults that another tool has made. */
+  /** Returns the kinds of the faults that an external chaos tool injected. */
   private Stream<String> othersIn(FaultWindows nemesis) {
     return nemesis.windows().stream()
         .filter(fault ->
@@ -96,7 +96,10 @@ public record RunReport(
         .map(FaultWindow::fault);
   }
 
-  /** What the run has kept of its scenario and its plan says all, wherever they came from. */
+  /**
+   * Returns a command that reproduces the run from its stored scenario and plan, which are complete
+   * regardless of where they came from.
+   */
   private String again() {
     List<String> words =
         new ArrayList<>(List.of("run", "-f", ShellCommand.portable(directory.scenarioYaml())));
@@ -124,17 +127,20 @@ public record RunReport(
     };
   }
 
-  /** Returns the report of the same run, of which {@code more} is known than its record tells. */
+  /**
+   * Returns a copy of this report whose verdict is combined with {@code more}, a verdict that the
+   * history alone does not yield.
+   */
   RunReport and(Verdict more) {
     ExitCode worst = ExitCode.worst(List.of(exitCode, ExitCode.of(more)));
     return new RunReport(about, directory, history, results, verdict.and(more), worst);
   }
 
-  /** Returns this report with a remark that breaks no promise. */
+  /** Returns a copy of this report with an added warning, which does not affect the verdict. */
   RunReport with(String source, String remark) {
     List<CheckResult> all = new ArrayList<>(results);
     all.add(
-        Math.min(1, all.size()), // The first one says what was promised.
+        Math.min(1, all.size()), // The workload's checker must stay first.
         new CheckResult(
             source,
             Verdict.valid(),
@@ -164,7 +170,7 @@ public record RunReport(
     CyclePictures.replace(directory.cycles(), results);
   }
 
-  /** Returns the rules by which clients of etcd's tell definite errors from others. */
+  /** Returns the rules by which the etcd client distinguishes definite from indefinite errors. */
   static List<ErrorRow> etcdErrors() {
     return ErrorTable.etcd().rows().stream()
         .map(rule ->

@@ -20,15 +20,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A run to be carried out, everything about it decided.
+ * The fully resolved configuration of a run.
  *
- * @param faults the faults that the system and plugins bring
- * @param links what stands in the links
- * @param runs the directory that run directories lie in
- * @param again the commands that repeat this run, best first
- * @param certificates what its nodes and clients speak TLS with, if they do; the system knows it
- * @param keepData whether the nodes' data are kept even if nothing is wrong
- * @param watch told of what the nodes do, if they are simulated
+ * @param faults the custom faults that the system and plugins provide
+ * @param links the backend that injects network faults
+ * @param runs the parent directory of run directories
+ * @param again the commands that reproduce this run, best first
+ * @param certificates the TLS certificates of the nodes and clients, if TLS is enabled; {@code
+ *     system} is already configured with them
+ * @param keepData whether to keep the nodes' data even if the run is valid
+ * @param watch observes the nodes if they are simulated
  */
 public record RunRequest(
     Scenario scenario,
@@ -48,22 +49,25 @@ public record RunRequest(
     again = List.copyOf(again);
   }
 
-  /** Tells whether the run needs a JVM that can simulate unmodified servers, and this is none. */
+  /**
+   * Returns whether the run simulates unmodified servers and the current JVM is not set up for
+   * that.
+   */
   public boolean needsOtherJvm() {
     return UnmodifiedServers.areIn(scenario.cluster().kind(), system)
         && !UnmodifiedServers.find().orElseThrow().isReady();
   }
 
-  /** Returns what its cluster could suffer with {@code other} links. */
+  /** Returns the faults that the cluster would support with the link backend {@code other}. */
   public SupportedFaults supportedFaults(LinkBackend other) {
     return ClusterFaults.supported(
         scenario.cluster(), BreakableCluster.capabilities(scenario, other, system), system, faults);
   }
 
   /**
-   * Returns the faults that the system and plugins bring, in a cluster of this run.
+   * Returns the custom faults of the system and plugins, bound to {@code cluster}.
    *
-   * @param ledger told what the next run has to end if this one is killed
+   * @param ledger receives entries for the faults that the next run must end if this one is killed
    */
   OwnFaults ownFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
     return faults.isEmpty()

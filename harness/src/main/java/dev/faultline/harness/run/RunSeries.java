@@ -16,9 +16,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Many runs, one after another or several at once, until there are no more or {@link #interrupt} is
- * called. Campaigns, comparisons and hunts are such series: what differs is which run comes next,
- * and what is kept of it. All methods may be called from any thread.
+ * Executes a series of runs, sequentially or in parallel, until none are left or {@link #interrupt}
+ * is called. Campaigns, comparisons and hunts are such series; they differ in how they choose the
+ * next run and what they keep of it. All methods may be called from any thread.
  */
 public final class RunSeries {
 
@@ -26,27 +26,30 @@ public final class RunSeries {
   private volatile boolean interrupted;
 
   /**
-   * The runs of a series. Both methods are called by the thread that makes the series.
+   * Supplies the runs of a series and consumes their results. Both methods are called on the thread
+   * that executes the series.
    *
-   * @param <T> what comes of a run
+   * @param <T> the result of a run
    */
   public interface Plan<T> {
 
     /**
-     * Returns what makes the next run, and then returns what came of it, or nothing if the run was
-     * given up. Empty if there is no other run, or none before another one has ended.
+     * Returns a task that executes the next run and returns its result, or empty if the run was
+     * abandoned. This method returns empty if no runs are left, or if none can start until another
+     * has finished.
      */
     Optional<Callable<Optional<T>>> next();
 
-    /** Takes what came of a run. They come in the order in which they began. */
+    /** Consumes the result of a run. Results arrive in the order in which the runs were started. */
     void take(T made) throws IOException;
   }
 
   /**
-   * Makes the runs of {@code plan}. The first that breaks off ends the others, as does the first
-   * that was given up; what comes after it is not taken.
+   * Executes the runs of {@code plan}, up to {@code atOnce} in parallel. The series ends at the
+   * first run that throws or is abandoned, and the results of later runs are discarded.
    *
-   * @param ahead how many runs may have begun, or be about to, before the first of them is taken
+   * @param ahead the maximum number of runs that have been submitted but whose results have not
+   *     been consumed
    */
   public <T> void make(int atOnce, int ahead, Plan<T> plan)
       throws IOException, EnvironmentException {
@@ -80,7 +83,10 @@ public final class RunSeries {
     }
   }
 
-  /** Makes one run of the series on this thread; {@link #interrupt} ends it in order. */
+  /**
+   * Executes one run of the series on the calling thread, so that {@link #interrupt} can stop it
+   * cleanly.
+   */
   public RunReport execute(Run run) throws EnvironmentException, IOException {
     underWay.add(run);
     try {
@@ -93,7 +99,7 @@ public final class RunSeries {
     }
   }
 
-  /** Ends the runs that are going on in order, and begins no other. */
+  /** Cleanly stops the runs in progress, and prevents further runs from starting. */
   public void interrupt() {
     interrupted = true;
     underWay.forEach(Run::interrupt);
@@ -103,7 +109,7 @@ public final class RunSeries {
     return interrupted;
   }
 
-  /** Blocks until {@code run} is over; returns its result, or throws why there is none. */
+  /** Blocks until {@code run} has finished, and returns its result or rethrows its exception. */
   private static <T> T result(Future<T> run) throws IOException, EnvironmentException {
     try {
       return Uninterruptibles.getUninterruptibly(run);

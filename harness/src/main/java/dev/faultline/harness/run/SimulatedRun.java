@@ -53,14 +53,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run in a simulated cluster that leaves nothing behind: the caller waits for it, and its history
- * stays in memory. {@link Run} does the same again, and keeps it.
+ * The result of a simulated run that is executed synchronously and stores nothing; its history
+ * stays in memory. {@link Run} can repeat the same run and store it.
  *
- * @param moments how often its nodes reached each of the moments that they tell of, and which
- *     assertions should be reached in some run; 0 for those that were not
- * @param combinations when, in its own time, one of them first followed another one soon
- * @param nearest how near its programs came to what they have numbers for, and when
- * @param figures how long things took, and how many
+ * @param moments the hit count of each coverage point that the nodes declare, and of each assertion
+ *     that should be reached in some run; 0 if it was not reached
+ * @param combinations for each pair of coverage points, the simulated time at which one first
+ *     closely followed the other
+ * @param nearest for each numeric assertion, how close the programs came to its target, and when
+ * @param figures performance metrics, such as election times and message counts
  */
 public record SimulatedRun(
     History history,
@@ -78,19 +79,19 @@ public record SimulatedRun(
   }
 
   /**
-   * Carries out {@code request}, whose cluster must be a simulated one.
+   * Executes {@code request}, which must specify a simulated cluster.
    *
-   * @throws EnvironmentException if the cluster does not come up
+   * @throws EnvironmentException if the cluster does not start
    */
   public static SimulatedRun of(RunRequest request) throws EnvironmentException, IOException {
     return of(request, new CompletableFuture<>()).orElseThrow();
   }
 
   /**
-   * Carries out {@code request} as {@link #of(RunRequest)} does.
+   * Executes {@code request} like {@link #of(RunRequest)}, but allows the run to be abandoned.
    *
-   * @param end gives the run up when it completes
-   * @return nothing if it was given up
+   * @param end abandons the run when it completes
+   * @return the finished run; empty if it was abandoned
    */
   public static Optional<SimulatedRun> of(RunRequest request, CompletableFuture<?> end)
       throws EnvironmentException, IOException {
@@ -105,7 +106,7 @@ public record SimulatedRun(
     }
   }
 
-  /** A run, and what was seen of its cluster. */
+  /** A finished run together with the result of its cluster phase. */
   record Seen(SimulatedRun run, ClusterPhase.Result cluster) {}
 
   static Optional<Seen> of(RunRequest request, SimulatedEnvironment world, CompletableFuture<?> end)
@@ -159,19 +160,25 @@ public record SimulatedRun(
     return Optional.of(new Seen(run, seen.get()));
   }
 
-  /** A hunt makes a run on each core: threads beside them would only cost time. */
+  /**
+   * Limits the checker to one thread. A hunt already executes one run per core, so more threads
+   * would only add overhead.
+   */
   private static Checker inThisThread(Checker checker) {
     return checker instanceof LinearizabilityChecker searching ? searching.withThreads(1) : checker;
   }
 
   /**
-   * A world for which the caller waits. Its time jumps from one event to the next, and everything
-   * in it follows from the scenario's seed. Its nodes are made for it, or servers as they are
-   * released.
+   * The simulated environment of a run. Virtual time jumps from one event to the next while the
+   * caller blocks, and the scenario's seed determines everything. The nodes are either written for
+   * the simulator or unmodified servers.
    */
   static final class SimulatedEnvironment implements RunEnvironment {
 
-    /** The processor time that a node may take for one thing; it takes microseconds. */
+    /**
+     * The CPU time after which a node's handling of one event counts as a hang. It normally takes
+     * microseconds.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final RunRequest request;
@@ -180,10 +187,10 @@ public record SimulatedRun(
     private final boolean isUnmodified;
     private final VirtualScheduler scheduler = new VirtualScheduler();
 
-    /** The cluster, if its nodes are made for this world. */
+    /** The cluster, if its nodes are written for the simulator; empty for unmodified servers. */
     private volatile Optional<SimulatedCluster> cluster = Optional.empty();
 
-    /** The cluster, of whatever nodes. */
+    /** The cluster, of either kind. */
     private @Nullable ManagedCluster created;
 
     private Optional<CommandFiles> commands = Optional.empty();
@@ -193,18 +200,18 @@ public record SimulatedRun(
     private Supplier<ClusterEffort> effort = () -> new ClusterEffort(0, 0, 0, 0, 0);
 
     /**
-     * Makes one.
+     * Creates an environment.
      *
-     * @param logs where each released server gets a directory for its log
+     * @param logs the parent of the log directories of unmodified servers
      */
     SimulatedEnvironment(RunRequest request, Path logs) {
       this(request, logs, new CompletableFuture<>());
     }
 
     /**
-     * Makes one that can be given up.
+     * Creates an environment whose run can be abandoned.
      *
-     * @param end gives it up when it completes
+     * @param end abandons the run when it completes
      */
     SimulatedEnvironment(RunRequest request, Path logs, CompletableFuture<?> end) {
       this.request = request;
@@ -220,8 +227,8 @@ public record SimulatedRun(
     }
 
     /**
-     * Blocks until {@code stage} is complete, or the run is given up. Then its cluster ends at once
-     * and not in order, which would take as long as the rest of the run.
+     * Blocks until {@code stage} completes or the run is abandoned. An abandoned run's cluster is
+     * closed immediately, because an orderly shutdown would take as long as the rest of the run.
      */
     <T> Optional<T> awaitUnlessGivenUp(CompletionStage<T> stage)
         throws EnvironmentException, IOException {
@@ -231,7 +238,7 @@ public record SimulatedRun(
         return Optional.of(LocalEnvironment.result(stage));
       }
       CompletableFuture<Boolean> closed = new CompletableFuture<>();
-      scheduler.post(() -> { // Nobody else may touch it.
+      scheduler.post(() -> { // The cluster is confined to the scheduler.
         try {
           if (created != null) {
             created.close();
@@ -262,8 +269,8 @@ public record SimulatedRun(
     }
 
     /**
-     * The same in every run, so that histories can be compared byte for byte; released servers
-     * write their logs by it.
+     * Returns a virtual wall clock that is the same in every run, so that histories can be compared
+     * byte for byte. Unmodified servers use it for their logs.
      */
     @Override
     public InstantSource wallClock() {
@@ -272,8 +279,9 @@ public record SimulatedRun(
     }
 
     /**
-     * Draws how bad the world is by itself. It is calm for a released server that is to suffer no
-     * faults: many promise nothing beyond the first node that is gone.
+     * Randomly chooses the background faults of the simulated environment. An unmodified server
+     * without planned faults gets calm settings, because many such systems guarantee nothing once a
+     * node is lost.
      */
     private WorldSettings settings() {
       WorldSettings drawn = drawnSettings();
@@ -370,7 +378,10 @@ public record SimulatedRun(
       return files;
     }
 
-    /** Returns where histories of test commands are; null if there are none. */
+    /**
+     * Returns the directory that contains the histories of test commands; null if the run has no
+     * test commands.
+     */
     @Nullable Path logsOfCommands() {
       return commands.isPresent() ? logs : null;
     }
@@ -404,7 +415,7 @@ public record SimulatedRun(
           + "The same seed reproduces this failure.";
     }
 
-    /** Returns what the clock of this world showed at time 0 of {@code history}. */
+    /** Returns the virtual time that corresponds to time 0 of {@code history}. */
     long beginNanos(History history) {
       Instant epoch = wallClock().instant().minusNanos(scheduler.nowNanos());
       return NemesisEvents.clockIn(history)
@@ -412,7 +423,7 @@ public record SimulatedRun(
           .orElse(0L);
     }
 
-    /** Returns how often nodes have reached each of the moments that they tell of, if they do. */
+    /** Returns the hit count of each coverage point that the nodes declare, if any. */
     SortedMap<String, Long> moments() {
       return cluster.map(SimulatedCluster::moments).orElseGet(TreeMap::new);
     }
@@ -422,7 +433,10 @@ public record SimulatedRun(
       return RunFigures.of(history, effort.get());
     }
 
-    /** Returns when one of the moments first followed another one soon. */
+    /**
+     * Returns, for each pair of coverage points, the time at which one first closely followed the
+     * other.
+     */
     SortedMap<String, Long> combinations() {
       return cluster.map(SimulatedCluster::combinations).orElseGet(TreeMap::new);
     }

@@ -34,15 +34,21 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * A cluster that is up for clients which the harness does not know, and that is broken and healed
- * by hand. Every method blocks. Safe for use by several threads; faults begin one after the other.
+ * A running cluster for the user's own clients, in which the caller injects and heals faults
+ * manually. All methods block. Thread-safe; faults are injected one at a time.
  */
 public final class StandingCluster implements AutoCloseable {
 
-  /** A fault stays until all is healed; a step wants a time all the same. */
+  /**
+   * The nominal duration of a fault. Faults last until they are healed, but a step requires a
+   * duration.
+   */
   private static final Duration UNTIL_HEALED = Duration.ofDays(1);
 
-  /** Most effects are seen within a second or two; a machine that is busy takes longer. */
+  /**
+   * The timeout for observing a fault's effect. Most take a second or two, but longer on a busy
+   * machine.
+   */
   private static final Duration SEEN_WITHIN = Duration.ofSeconds(20);
 
   private final RunFiles files;
@@ -86,13 +92,13 @@ public final class StandingCluster implements AutoCloseable {
   }
 
   /**
-   * Starts the cluster of {@code request}, whose workload and plan are left aside, and waits until
-   * it is ready.
+   * Starts the cluster of {@code request} and waits until it is ready. The request's workload and
+   * fault plan are not executed.
    *
-   * @param recorder is told of the faults, on a thread of the cluster's own
-   * @throws EnvironmentException if it does not come up; nothing is left of it then
-   * @throws IllegalArgumentException if it is a simulated one, which clients from outside cannot
-   *     speak to
+   * @param recorder receives the fault events, on the cluster's event loop
+   * @throws EnvironmentException if the cluster does not start; its resources are then released
+   * @throws IllegalArgumentException if the cluster is simulated, since external clients could not
+   *     reach it
    */
   public static StandingCluster start(RunRequest request, Recorder recorder)
       throws EnvironmentException, IOException {
@@ -112,7 +118,10 @@ public final class StandingCluster implements AutoCloseable {
       firstExit.complete(exit);
     }
 
-    /** Those who use the cluster notice at once, and the next start says why. */
+    /**
+     * Ignored: the cluster's users notice the failure immediately, and the next start reports its
+     * cause.
+     */
     @Override
     public void lost(String why) {}
   }
@@ -147,19 +156,20 @@ public final class StandingCluster implements AutoCloseable {
     return List.copyOf(exits);
   }
 
-  /** Asks all nodes who leads them now; empty if none claims to. */
+  /** Queries all nodes and returns the current leader; empty if no node claims leadership. */
   public Optional<String> leader() {
     return result(
-            onLoop(() -> new ClusterWatch(environment.scheduler(), cluster).look())) // A look each.
+            // One query per node.
+            onLoop(() -> new ClusterWatch(environment.scheduler(), cluster).look()))
         .leader()
         .map(NodeStatus::node);
   }
 
   /**
-   * Begins a fault, which stays until all is {@linkplain #heal healed}, and waits until its effect
-   * is known.
+   * Injects a fault and waits until its effect is known. The fault lasts until all faults are
+   * {@linkplain #heal healed}.
    *
-   * @throws dev.faultline.nemeses.PlanException if the cluster cannot suffer that
+   * @throws dev.faultline.nemeses.PlanException if the cluster does not support the fault
    */
   public synchronized FaultRecord strike(FaultSpec spec) {
     Fault fault = drawer.draw(spec);
@@ -170,17 +180,21 @@ public final class StandingCluster implements AutoCloseable {
   }
 
   /**
-   * Takes every fault away, and waits until the cluster is as ready as it was in the beginning.
+   * Heals all faults and waits until the cluster is ready again, by the same criteria as at
+   * startup.
    *
-   * @return what is not in order; empty if all is well
+   * @return descriptions of the remaining problems; empty if there are none
    */
   public synchronized List<String> heal() {
     List<String> troubles = result(nemesis.healAll());
-    nemesis = nemesis(); // One that has healed everything applies no more faults.
+    nemesis = nemesis(); // A runner injects no more faults after it has healed everything.
     return troubles.isEmpty() ? result(onLoop(this::missing)) : troubles;
   }
 
-  /** A node that has ended by itself stays away: who waits for it is told at once. */
+  /**
+   * Waits until the cluster is ready, and completes with the unmet conditions. Completes
+   * immediately if a node has exited unexpectedly, because it will not return.
+   */
   private CompletionStage<List<String>> missing() {
     ClusterWatch watch = new ClusterWatch(environment.scheduler(), cluster);
     CompletionStage<List<String>> ready =
@@ -199,9 +213,9 @@ public final class StandingCluster implements AutoCloseable {
   }
 
   /**
-   * Ends the cluster; its logs stay.
+   * Stops the cluster. Its logs are kept.
    *
-   * @throws IOException if something of it is left, which the next run takes away
+   * @throws IOException if some resources could not be removed; the next run removes them
    */
   @Override
   public synchronized void close() throws IOException {

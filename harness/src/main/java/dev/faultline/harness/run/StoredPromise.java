@@ -23,20 +23,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The checker of a stored run's workload. If that came with a plugin which is not there any more,
- * what was found when the run was made stands.
+ * The checker for the workload of a stored run. If the workload came from a plugin that is no
+ * longer available, the checker returns the run's original result.
  *
- * @param plugins has its classes
+ * @param plugins the class loader of the checker
  */
 public record StoredPromise(Checker checker, URLClassLoader plugins) implements AutoCloseable {
 
   /**
-   * Finds the checker of the run in {@code path} if its history does not tell what was promised. No
-   * history tells that of a plugin's operations, or by which model transactions are isolated.
+   * Returns the checker of the run in {@code path} if the history alone does not determine the
+   * guarantees to check. That is the case for a plugin's workload, and for the isolation level of
+   * transactions.
    *
-   * @param plugins jars with the workload, instead of those that the run had
-   * @return empty if no run is there, or its history tells all
-   * @throws UserError if the workload is missing
+   * @param plugins jars that contain the workload and replace the run's original plugins
+   * @return the checker; empty if {@code path} contains no run or its history is sufficient
+   * @throws UserError if the workload is not available
    */
   public static Optional<StoredPromise> beyondHistory(Path path, List<Path> plugins)
       throws IOException {
@@ -54,7 +55,10 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
     return Optional.of(promise);
   }
 
-  /** The plugin of a system is not needed for a workload of ours. */
+  /**
+   * Loads the workload's checker. Plugins are not loaded for a built-in workload, even if the
+   * system came from one.
+   */
   private static StoredPromise of(Scenario scenario) {
     boolean isOurs = WorkloadCatalog.isOurs(scenario.workload());
     URLClassLoader plugins = Plugins.loader(isOurs ? List.of() : scenario.cluster().plugins());
@@ -63,9 +67,10 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
   }
 
   /**
-   * Finds the checker for {@code scenario}.
+   * Returns the checker for {@code scenario}, falling back to the stored result if a plugin's
+   * workload is not available.
    *
-   * @param remarks is told if the workload is missing
+   * @param remarks receives a message if the workload is not available
    */
   static StoredPromise of(Scenario scenario, RunDirectory directory, Consumer<String> remarks)
       throws IOException {

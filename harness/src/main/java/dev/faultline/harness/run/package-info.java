@@ -1,17 +1,18 @@
 /**
- * The life of one run, from a resolved scenario to a verdict and an exit code.
+ * Executes one run, from a resolved scenario to a verdict and an exit code.
  *
- * <p>Sweep what dead harnesses left, start the cluster, wait for an observed leader; then clients
- * and fault plan side by side; then heal everything, wait for <em>observed</em> recovery, read
- * every key once more through every node; stop, check, report. Everything between the start and the
- * stop of the cluster runs on one {@link dev.faultline.harness.loop.Scheduler}, and every step has
- * a deadline: a hung client, node or fault can never hang a run.
+ * <p>A run removes resources left behind by crashed Faultline processes, starts the cluster, and
+ * waits until it observes a leader. It then runs the clients and the fault plan concurrently.
+ * Afterwards it heals all faults, waits until it <em>observes</em> recovery, and reads every key
+ * through every node. Finally it stops the cluster, checks the history and writes the report.
+ * Everything between starting and stopping the cluster runs on one {@link
+ * dev.faultline.harness.loop.Scheduler}. Every step has a deadline, so a hung client, node or fault
+ * cannot hang the run.
  *
- * <p>Time, threads and the cluster come from a {@link dev.faultline.harness.run.RunEnvironment}.
- * {@link dev.faultline.harness.run.LocalEnvironment} is this machine, and the one place where a run
- * waits; tests lead whole runs in virtual time, on one thread.
- *
- * <p>{@code RunLifeTest} and {@code ClusterPhaseTest} hold it, in virtual time.
+ * <p>A {@link dev.faultline.harness.run.RunEnvironment} supplies time, threads and the cluster.
+ * {@link dev.faultline.harness.run.LocalEnvironment} uses the real machine, and is the only place
+ * where a run blocks. Tests execute whole runs in virtual time on a single thread; see {@code
+ * RunLifeTest} and {@code ClusterPhaseTest}.
  */
 @NullMarked
 package dev.faultline.harness.run;

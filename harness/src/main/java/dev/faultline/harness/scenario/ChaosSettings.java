@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who tells of faults that another tool makes during the run.
+ * The sources that report the faults which an external chaos tool injects during the run.
  *
- * @param file to which the tool appends when its faults begin and end
- * @param command what prints the same, and goes on for as long as the run
+ * @param file a file to which the tool appends a line when a fault begins or ends
+ * @param command a command that prints such lines for the duration of the run
  */
 public record ChaosSettings(Optional<Path> file, Optional<String> command) {
 
@@ -42,8 +42,8 @@ public record ChaosSettings(Optional<Path> file, Optional<String> command) {
   }
 
   /**
-   * Returns the node of each name that another tool may call it by: its own, its machine's, or
-   * where it serves clients.
+   * Maps each name that an external tool may use for a node to that node. The accepted names are
+   * the node's own name, its host, and its client address.
    */
   public static Map<String, String> names(ClusterSettings cluster) {
     Map<String, String> names = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ public record ChaosSettings(Optional<Path> file, Optional<String> command) {
       if (i < cluster.endpoints().size()) {
         InetSocketAddress endpoint = cluster.endpoints().get(i);
         String address = endpoint.getAddress().getHostAddress();
-        // Nodes behind forwarded ports have one address together.
+        // Nodes behind forwarded ports share one address.
         if (cluster.endpoints().stream().filter(one -> same(one, endpoint)).count() == 1) {
           names.put(address, nodes.get(i));
         }

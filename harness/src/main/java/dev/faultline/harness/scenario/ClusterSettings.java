@@ -15,15 +15,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The cluster of a run: which system, on how many nodes, and how they are run.
+ * The cluster settings of a run: the system, the number of nodes, and how they are run.
  *
- * @param system the name of the system under test, or the absolute path of the file that describes
- *     it
- * @param plugins jars with classes of the user's own, as absolute paths
- * @param links what stands in the links, if that is not left to be chosen by the faults
- * @param hosts the machines that are reached by ssh
- * @param endpoints where the nodes of a cluster that runs already serve clients
- * @param services the names of the nodes, if they are services of a compose file
+ * @param system the name of the system under test, or the absolute path of its system file
+ * @param plugins the absolute paths of jars with the user's classes
+ * @param links the backend that injects network faults; empty to choose one that supports the
+ *     requested faults
+ * @param hosts the SSH hosts
+ * @param endpoints the client addresses of an existing cluster's nodes
+ * @param services the node names, if the nodes are services of a Compose file
  */
 public record ClusterSettings(
     String system,
@@ -173,10 +173,13 @@ public record ClusterSettings(
               HostSettings.KEYS.stream())
           .toList();
 
-  /** The times that the system goes by; they stand further below in a file. */
+  /** The system's timing keys, which appear further down in a scenario file. */
   static final List<ScenarioKey<?>> TIMES = List.of(HEARTBEAT, ELECTION);
 
-  /** Returns how many nodes the user has named, where each is named. */
+  /**
+   * Returns the number of hosts or endpoints that the user listed, for cluster kinds with one per
+   * node.
+   */
   private static Optional<String> named(GivenOptions all) {
     return switch (CLUSTER.read(all)) {
       case SSH -> named(HostSettings.HOSTS, all);

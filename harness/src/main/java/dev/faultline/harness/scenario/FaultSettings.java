@@ -15,11 +15,17 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 
-/** The faults of a run: which kinds there are, and when; or the plan that says so. */
+/**
+ * The fault settings of a run: either the fault kinds with their interval and duration, or an
+ * explicit plan.
+ */
 public record FaultSettings(
     List<FaultSpec> kinds, Duration every, Duration lasting, Optional<Path> plan) {
 
-  /** A cluster that is somebody else's is only broken if that is asked for. */
+  /**
+   * Returns whether faults are off by default. An existing cluster gets faults only on explicit
+   * request.
+   */
   private static boolean isLeftAlone(GivenOptions all) {
     return all.text(FaultSettings.FAULTS).isEmpty()
         && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING;
@@ -27,7 +33,7 @@ public record FaultSettings(
 
   static final String NONE = "none";
 
-  /** The default where links cannot be cut. */
+  /** The default faults for clusters that do not support network faults. */
   static final String WITHOUT_LINKS = "kill,pause";
 
   public static final ScenarioKey<List<FaultSpec>> FAULTS =
@@ -70,8 +76,9 @@ public record FaultSettings(
   static final List<ScenarioKey<?>> KEYS = List.of(FAULTS, EVERY, FOR, PLAN);
 
   /**
-   * A name that nothing can bring is refused here, since here it is known where it was written.
-   * What files and plugins bring is known once they are loaded.
+   * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where
+   * its source position is known. Faults from system files and plugins can be checked only once
+   * those are loaded.
    */
   private static List<FaultSpec> specs(GivenOptions.Given given, GivenOptions all) {
     List<FaultSpec> specs = given.elements().map(FaultSpec::parse).toList();
@@ -96,7 +103,7 @@ public record FaultSettings(
     try {
       return !Systems.ofClassPath().named(system).faults().isEmpty();
     } catch (UserError | IllegalArgumentException unused) {
-      return true; // The search for the system will say what is wrong.
+      return true; // Loading the system reports the error.
     }
   }
 

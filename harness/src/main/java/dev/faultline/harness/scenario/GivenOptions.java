@@ -24,10 +24,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options that a scenario file and the command line give, as text, and where each was given.
+ * The unparsed options from a scenario file and the command line, with the source position of each.
  * Immutable.
  *
- * <p>A file is one flat mapping in YAML. A list stands for its elements with commas between.
+ * <p>A scenario file is a flat YAML mapping. A list is equivalent to its elements separated by
+ * commas.
  */
 public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
 
@@ -36,11 +37,11 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   private static final Path HERE = Path.of("");
 
   /**
-   * One option.
+   * The value of one option.
    *
-   * @param parts the elements of a list, or a single text
-   * @param where a file with line and column, or an option
-   * @param beside the directory that files are named from
+   * @param parts the elements of a list, or a single string
+   * @param where the source position: a file with line and column, or a command-line option
+   * @param beside the directory against which relative paths are resolved
    */
   record Given(List<String> parts, String where, Path beside) {
 
@@ -60,7 +61,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       return Arrays.stream(text().split(",")).map(String::strip).filter(one -> !one.isEmpty());
     }
 
-    /** Two are the same if they say the same, wherever they say it. */
+    /** Compares the text only, not the source position. */
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Given given && text().equals(given.text());
@@ -71,7 +72,10 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       return text().hashCode();
     }
 
-    /** What a scenario file names lies beside it; what an option names, where the command runs. */
+    /**
+     * Resolves a path against the scenario file's directory, or the working directory for a
+     * command-line option.
+     */
     Path file(String name) {
       return beside.resolve(name).toAbsolutePath().normalize();
     }
@@ -88,10 +92,10 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   /**
-   * Returns what a file that is no scenario says of one key of a scenario.
+   * Returns a single scenario option that was read from another kind of file, such as a campaign.
    *
-   * @param file the file, beside which others are that it names
-   * @throws UserError if the value is anything else
+   * @param file the source file; relative paths are resolved against its directory
+   * @throws UserError if the value is neither a scalar nor a list of scalars
    */
   public static GivenOptions of(ScenarioKey<?> key, YamlNode value, Path file) {
     return new GivenOptions(
@@ -102,7 +106,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
    * Reads a scenario file.
    *
    * @throws IOException if the file cannot be read
-   * @throws UserError if it is no scenario
+   * @throws UserError if it is not a valid scenario
    */
   public static GivenOptions read(Path file) throws IOException {
     GivenOptions given = of(YamlNode.read(file), "a scenario", file);
@@ -130,9 +134,10 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   /**
-   * Returns these options over those that the file about {@code system} gives for its runs.
+   * Returns these options combined with the run defaults from the system file of {@code system}.
+   * These options take precedence.
    *
-   * @throws UserError if that file is there and cannot be understood
+   * @throws UserError if the system file exists but is invalid
    */
   public GivenOptions overThoseOf(String system) {
     Optional<Path> file =
@@ -151,7 +156,8 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       if (!SystemFile.isNamedBy(system)
           && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING
           && !options.containsKey(FaultSettings.FAULTS)) {
-        return all.with(FaultSettings.FAULTS, FaultSettings.NONE); // What others run is left alone.
+        // Never break an existing cluster by default.
+        return all.with(FaultSettings.FAULTS, FaultSettings.NONE);
       }
       return all.options.containsKey(FaultSettings.FAULTS)
               || ClusterSettings.CLUSTER.read(all) != ClusterKind.PROCESS
@@ -159,7 +165,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
           ? all
           : all.with(FaultSettings.FAULTS, FaultSettings.WITHOUT_LINKS);
     } catch (IOException unused) {
-      return this; // Loading the system tells what is wrong.
+      return this; // Loading the system reports the error.
     }
   }
 
@@ -229,12 +235,12 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
     return new GivenOptions(Maps.filterKeys(options, other -> !other.equals(key)));
   }
 
-  /** Returns what was given for {@code key}; empty if nothing was, or only blanks. */
+  /** Returns the value given for {@code key}; empty if it is missing or blank. */
   public Optional<String> text(ScenarioKey<?> key) {
     return Optional.ofNullable(options.get(key)).flatMap(Given::optional);
   }
 
-  /** Returns the file, line and column of each key that a file gives, by its word. */
+  /** Returns the file, line and column of each key that was set in a file, by key name. */
   Map<String, String> places() {
     Map<String, String> places = new LinkedHashMap<>();
     options.forEach((key, given) -> {
@@ -245,18 +251,18 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
     return places;
   }
 
-  /** Returns those that only workloads in plugins can have. */
+  /** Returns the options that are not built in, and so can belong only to plugin workloads. */
   GivenOptions ofPlugins() {
     return new GivenOptions(Maps.filterKeys(options, Scenario::isOfPlugin));
   }
 
-  /** Tells whether {@code key} was given without a value. */
+  /** Returns whether {@code key} was given without a value. */
   boolean leavesBlank(ScenarioKey<?> key) {
     Given given = options.get(key);
     return given != null && given.text().isEmpty();
   }
 
-  /** Returns what was given for {@code key}, or its default if that is nothing or blank. */
+  /** Returns the value given for {@code key}, or its default if it is missing or blank. */
   Given given(ScenarioKey<?> key) {
     Given given = options.get(key);
     return given == null || given.text().isEmpty()

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The machines of a cluster that is reached by ssh.
+ * The settings for a cluster of SSH hosts.
  *
- * @param hosts what ssh calls them, one for each node
- * @param user who logs in there; as ssh's configuration says if empty
- * @param config a configuration for ssh instead of the user's own
- * @param clocksMayBeSet whether faults may set the wall clocks of the machines
+ * @param hosts the SSH host names, one per node
+ * @param user the login user; empty to use the SSH configuration
+ * @param config an SSH configuration file to use instead of the user's
+ * @param clocksMayBeSet whether faults may set the hosts' wall clocks
  */
 public record HostSettings(
     List<String> hosts, Optional<String> user, Optional<Path> config, boolean clocksMayBeSet) {
@@ -123,7 +123,7 @@ public record HostSettings(
     return inOrderOfNodes(hosts);
   }
 
-  /** Reads a file such as Jepsen's {@code nodes}. */
+  /** Reads a file with one host per line, such as Jepsen's {@code nodes}. */
   private static List<String> listed(Path file) {
     try {
       List<String> names =
@@ -143,13 +143,19 @@ public record HostSettings(
     }
   }
 
-  /** Nodes are called n1, n2 and so on. Hosts that have these names get the nodes of theirs. */
+  /**
+   * Sorts hosts that are named like the nodes (n1, n2 and so on), so that each runs the node of the
+   * same name.
+   */
   private static List<String> inOrderOfNodes(List<String> hosts) {
     List<String> nodes = ClusterSettings.nodeNames(hosts.size());
     return nodes.containsAll(hosts) ? nodes : List.copyOf(hosts);
   }
 
-  /** Reads an address. Names are the user's to look up: each may stand for several nodes. */
+  /**
+   * Parses an IP address and port. Host names are not resolved, because one name may stand for
+   * several nodes.
+   */
   private static InetSocketAddress endpoint(String text) {
     try {
       HostAndPort parts = HostAndPort.fromString(text);

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The load on a cluster: how many clients there are, how fast, how long, and how patient.
+ * The client load of a run: the number of clients, their request rate, the duration, and the
+ * request timeout.
  *
- * @param commands the folder with the test commands that run in their place, if any do
+ * @param commands the directory of test commands that replace the clients, if any
  */
 public record LoadSettings(
     int concurrency,

@@ -60,7 +60,7 @@ public record Scenario(
         }
       };
 
-  /** A name that YAML takes for nothing else. */
+  /** Matches a name that needs no quotes in YAML. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._+-]*");
 
   private static final Pattern NAME_IN_ANY_SCRIPT = Pattern.compile("[^\\p{Cc}/\\\\]{1,100}");
@@ -151,14 +151,14 @@ public record Scenario(
   }
 
   /**
-   * Returns the key that is called {@code word}. If it is none of ours, a workload in a plugin may
-   * have it: what is no key at all is refused when the plugins are known.
+   * Returns the key called {@code word}. An unknown key is assumed to belong to a plugin workload,
+   * and is rejected later if no loaded plugin defines it.
    */
   public static ScenarioKey<?> named(String word) {
     return key(word).orElseGet(() -> ScenarioKey.ofPlugin(word));
   }
 
-  /** Tells whether only a workload in a plugin can have {@code key}. */
+  /** Returns whether {@code key} is not built in, and so can belong only to a plugin workload. */
   static boolean isOfPlugin(ScenarioKey<?> key) {
     return !BY_WORD.containsKey(key.word());
   }
@@ -208,9 +208,9 @@ public record Scenario(
   }
 
   /**
-   * Returns {@code name} as a run, or a campaign, is called by it.
+   * Validates the name of a run or campaign, and returns it in Unicode normalization form C.
    *
-   * @throws IllegalArgumentException if it cannot be a name
+   * @throws IllegalArgumentException if it is not a valid name
    */
   public static String checkedName(String name) {
     String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
@@ -231,7 +231,10 @@ public record Scenario(
     return value(key.word());
   }
 
-  /** Returns every key that it has a value for: ours, and those of workloads in plugins. */
+  /**
+   * Returns all keys that have a value in this scenario: the built-in keys and those of plugin
+   * workloads.
+   */
   public List<ScenarioKey<?>> allKeys() {
     return Stream.concat(KEYS.stream(), ofPlugins.options().keySet().stream()).toList();
   }
@@ -240,7 +243,7 @@ public record Scenario(
     return new Scenario(values, others, places, provisional);
   }
 
-  /** Returns {@code mistake}, told of the place in a file where its key is given, if it has one. */
+  /** Returns {@code mistake} with the file position of its key, if that key was set in a file. */
   public UserError placed(UserError mistake) {
     String place = places.get(mistake.where());
     return place == null ? mistake : new UserError(place, mistake.what());
@@ -258,14 +261,14 @@ public record Scenario(
     return Objects.hash(values, ofPlugins);
   }
 
-  /** Returns the value of an option that workloads have, ours or those in plugins. */
+  /** Returns the value of an option of a built-in or plugin workload. */
   <T> T option(Option<T> option) {
     return Workloads.have(option)
         ? value(StoredNames.documentedKey(option.name()))
         : ScenarioKey.of(option).read(ofPlugins);
   }
 
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Put there by this very key.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Stored by this same key.
   private <T> T value(String name) {
     return (T) Objects.requireNonNull(values.get(name), name);
   }
@@ -322,7 +325,7 @@ public record Scenario(
         get(FaultSettings.PLAN));
   }
 
-  /** Returns who tells of faults that are none of ours. */
+  /** Returns the sources that report faults injected by an external tool. */
   public ChaosSettings chaos() {
     return new ChaosSettings(get(ChaosSettings.CHAOS_FILE), get(ChaosSettings.CHAOS_COMMAND));
   }
@@ -339,7 +342,7 @@ public record Scenario(
     return get(CHECK_TIME);
   }
 
-  /** Returns what the world does that its seed does not say, if the cluster is a simulated one. */
+  /** Returns the simulator settings that add to or override what the seed determines. */
   public WorldOptions world() {
     return new WorldOptions(
         get(WorldOptions.WITH), get(WorldOptions.WITHOUT), get(WorldOptions.BRANCH));
@@ -350,10 +353,10 @@ public record Scenario(
   }
 
   /**
-   * Returns a remark for each of {@code given} that changes nothing, because another one decides.
+   * Returns a warning for each key in {@code given} that has no effect because of another option.
    *
-   * @param given what stands on the command line. A file may say everything, as the one that each
-   *     run leaves does
+   * @param given the keys set on the command line. Keys from files are exempt, because a file may
+   *     list every key, as a run's stored scenario does
    */
   public List<String> unused(Collection<ScenarioKey<?>> given) {
     return given.stream()
@@ -363,12 +366,12 @@ public record Scenario(
         .toList();
   }
 
-  /** Returns this scenario as a file that {@link GivenOptions#read} reads. */
+  /** Returns this scenario as YAML that {@link GivenOptions#read} accepts. */
   public String toYaml() {
     return yaml(KEYS.stream().map(this::storedLine));
   }
 
-  /** Returns the lines of this scenario's file, without the keys that change nothing in it. */
+  /** Returns the YAML lines of this scenario, omitting keys that have no effect on it. */
   public Stream<String> usedLines() {
     List<ScenarioKey<?>> ofWorkloads = Workloads.options();
     Set<String> known = WorkloadCatalog.optionsOf(this);

@@ -33,27 +33,27 @@ public record ScenarioKey<T>(
     Function<T, String> writer,
     Function<Scenario, Optional<String>> unused) {
 
-  /** Stands for the value of what is on or off. */
+  /** The help placeholder for the value of a boolean flag. */
   private static final String ON_OFF = "true|false";
 
   @FunctionalInterface
   interface Reader<T> {
 
     /**
-     * Returns the value.
+     * Parses the value.
      *
-     * @param all everything that was given, for a value that depends on another one
-     * @throws IllegalArgumentException if there is no such value; says why
+     * @param all all given options, for a value that depends on another one
+     * @throws IllegalArgumentException if the value is invalid; the message explains why
      */
     T read(GivenOptions.Given given, GivenOptions all);
   }
 
   /**
-   * Creates a key.
+   * Creates a key that is never reported as ignored.
    *
-   * @param argument what stands for the value in help texts
-   * @param defaultText what holds when nothing is given; empty if that is worked out
-   * @param writer writes a value in YAML; empty if there is nothing to say
+   * @param argument the placeholder for its value in help
+   * @param defaultText the default value; empty if the default is computed
+   * @param writer formats a value as YAML; returns an empty string to omit the key
    */
   ScenarioKey(
       String word,
@@ -65,7 +65,7 @@ public record ScenarioKey<T>(
     this(word, argument, defaultText, description, reader, writer, unused -> Optional.empty());
   }
 
-  /** Reads a key of a stored map. */
+  /** Deserializes a key of a stored JSON map. */
   @JsonCreator
   static ScenarioKey<?> named(String word) {
     return Scenario.named(word);
@@ -82,8 +82,8 @@ public record ScenarioKey<T>(
   }
 
   /**
-   * Returns the key of an option that no workload of ours has. Its value stays text, which a
-   * workload in a plugin understands.
+   * Returns the key for an option that no built-in workload has. Its value remains a string, which
+   * a plugin workload parses.
    */
   static ScenarioKey<String> ofPlugin(String word) {
     return new ScenarioKey<>(
@@ -159,15 +159,15 @@ public record ScenarioKey<T>(
                     .formatted(text, String.join(", ", names), NearestName.hint(text, names))));
   }
 
-  /** Returns {@code text} as YAML that is read as text, even if it looks like a number. */
+  /** Quotes {@code text} so that YAML reads it as a string, even if it looks like a number. */
   static String quoted(String text) {
     return "'" + text.replace("'", "''") + "'";
   }
 
   /**
-   * Returns this key with the rule that tells where it changes nothing.
+   * Returns a copy of this key with a rule that determines when it has no effect.
    *
-   * @param unused returns why, or nothing of a scenario that uses it
+   * @param unused returns why a scenario ignores the key, or empty if the scenario uses it
    */
   ScenarioKey<T> unusedWhere(Function<Scenario, Optional<String>> unused) {
     return new ScenarioKey<>(word, argument, defaultText, description, reader, writer, unused);
@@ -175,7 +175,7 @@ public record ScenarioKey<T>(
 
   /** Returns the description, followed by the default if there is one. */
   public String help() {
-    // Workloads in plugins may describe an option in a clause.
+    // A plugin workload's description may lack a final period.
     String sentence = description.endsWith(".") ? description : description + ".";
     return defaultText.isEmpty() ? sentence : sentence + " Default: " + defaultText + ".";
   }
@@ -219,7 +219,9 @@ public record ScenarioKey<T>(
     }
   }
 
-  /** Returns the line of a scenario file that gives {@code value}; empty if none is needed. */
+  /**
+   * Returns the scenario file line that sets this key to {@code value}; empty if no line is needed.
+   */
   String line(T value) {
     String text = writer.apply(value);
     return text.isEmpty() ? "" : word + ": " + text + "\n";
@@ -231,7 +233,7 @@ public record ScenarioKey<T>(
     return text.isEmpty() ? "" : storedWord() + ": " + storedText(text) + "\n";
   }
 
-  /** A word means one thing. */
+  /** Compares keys by name only. */
   @Override
   public boolean equals(Object other) {
     return other instanceof ScenarioKey<?> key && word.equals(key.word);

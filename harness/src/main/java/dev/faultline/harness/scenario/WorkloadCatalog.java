@@ -29,18 +29,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every workload that users can choose: ours, and those that a {@link WorkloadProvider} in a plugin
- * or on the class path brings. Immutable.
+ * All available workloads: the built-in ones, and those from a {@link WorkloadProvider} in a plugin
+ * or on the class path. Immutable.
  */
 public record WorkloadCatalog(List<WorkloadFactory> all) {
 
-  /** The class path stays as it is, so that one look at it is enough. */
+  /** Cached, because the class path does not change. */
   private static @Nullable WorkloadCatalog ofClassPath;
 
   /**
-   * A workload with what it was made from.
+   * A workload and the scenario from which it was created.
    *
-   * @param scenario the scenario, in which every option of the workload has its value
+   * @param scenario the scenario, with a value for every option of the workload
    */
   public record Chosen(Workload workload, Scenario scenario) {}
 
@@ -49,9 +49,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   /**
-   * Returns our workloads, and those on the class path.
+   * Returns the built-in workloads and those on the class path.
    *
-   * @throws UserError if one of the latter cannot be used beside the others
+   * @throws UserError if a workload on the class path cannot be loaded or conflicts with another
    */
   public static synchronized WorkloadCatalog ofClassPath() {
     if (ofClassPath == null) {
@@ -61,9 +61,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   /**
-   * Finds every workload that {@code loader} sees.
+   * Returns the built-in workloads and all those that are visible to {@code loader}.
    *
-   * @throws UserError if one cannot be used beside the others; says what to do
+   * @throws UserError if a workload cannot be loaded or conflicts with another
    */
   public static WorkloadCatalog in(ClassLoader loader) {
     List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
@@ -94,7 +94,10 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     }
   }
 
-  /** Options that workloads of ours have may be shared; they mean the same then. */
+  /**
+   * Rejects workload options that clash with built-in scenario keys. A plugin may reuse an option
+   * of a built-in workload, with the same meaning.
+   */
   private static void refuseOptionsOfOurs(WorkloadFactory factory, String bringer) {
     for (Option<?> option : factory.options()) {
       if (Scenario.key(option.name()).isPresent() && !Workloads.have(option)) {
@@ -106,7 +109,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     }
   }
 
-  /** Tells whether the workload called {@code name} is one of ours. */
+  /** Returns whether the workload called {@code name} is built in. */
   public static boolean isOurs(String name) {
     return name.equals(RulesWorkload.NAME)
         || name.equals(CommandsWorkload.NAME)
@@ -114,8 +117,8 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   /**
-   * Returns the keys that only workloads have which are none of ours: those on the class path and
-   * in the plugins that {@code given} names.
+   * Returns the additional keys of custom workloads, on the class path and in the plugins that
+   * {@code given} names.
    */
   public static List<ScenarioKey<?>> keysBeside(GivenOptions given) {
     return ofPlugins(ClusterSettings.PLUGIN.read(given)).keys();
@@ -127,7 +130,10 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** Returns a catalog to read in, none of whose workloads can be made. */
+  /**
+   * Returns a catalog for inspection only. Its class loader is closed, so its workloads cannot be
+   * created.
+   */
   private static WorkloadCatalog ofPlugins(List<Path> jars) {
     if (jars.isEmpty()) {
       return ofClassPath();
@@ -168,9 +174,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   /**
-   * Makes the workload that {@code scenario} names, with its options.
+   * Creates the workload that {@code scenario} names, with its options.
    *
-   * @throws UserError if there is none, or the options do not fit the cluster
+   * @throws UserError if there is no such workload, or its options do not suit the cluster
    */
   public Chosen choose(Scenario scenario) {
     refuseUnknown(scenario.ofPlugins());
@@ -185,12 +191,12 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     return new Chosen(create(factory, whole), whole);
   }
 
-  /** Returns the workload called {@code name}, before its options have values. */
+  /** Returns the factory of the workload called {@code name}. */
   public WorkloadFactory named(String name) {
-    if (name.equals(RulesWorkload.NAME)) { // Only a system can say what that is.
+    if (name.equals(RulesWorkload.NAME)) { // Only a system file can define it.
       return RulesWorkload.UNSAID;
     }
-    if (name.equals(CommandsWorkload.NAME)) { // It has no operations to choose it for.
+    if (name.equals(CommandsWorkload.NAME)) { // Not in the catalog, since it has no operations.
       return CommandsWorkload.FACTORY;
     }
     List<String> known = all.stream().map(WorkloadFactory::name).toList();
@@ -203,7 +209,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
                     .formatted(name, NearestName.choice(name, known))));
   }
 
-  /** Returns what is said with the option's value, which may be its default. */
+  /** Returns {@code said} with an explicit value for the option, which may be its default. */
   private static <T> GivenOptions withValue(Option<T> option, GivenOptions said) {
     ScenarioKey<T> key = ScenarioKey.of(option);
     return said.with(key, option.writer().apply(key.read(said)));
@@ -216,7 +222,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       var unused =
           workload.mainPhase(
               scenario.cluster().nodeNames(),
-              scenario.load().concurrency()); // Refuses what does not fit.
+              scenario.load().concurrency()); // Throws if the settings do not fit.
       return workload;
     } catch (IllegalArgumentException e) {
       throw new UserError(where, String.valueOf(e.getMessage()));

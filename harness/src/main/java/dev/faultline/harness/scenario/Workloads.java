@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Our own workloads, with all their options; a {@link WorkloadCatalog} has those of users too. */
+/**
+ * The built-in workloads and their options. A {@link WorkloadCatalog} also includes custom
+ * workloads.
+ */
 public final class Workloads {
 
   public static final List<WorkloadFactory> ALL =
@@ -48,7 +51,7 @@ public final class Workloads {
                   : NearestName.spelled(given.text(), names()).orElse(given.text()),
           name -> name);
 
-  /** The key of each option that any workload has, by its name. */
+  /** The scenario key of every built-in workload option, by name. */
   private static final Map<String, ScenarioKey<?>> OPTIONS = new TreeMap<>();
 
   static {
@@ -67,22 +70,25 @@ public final class Workloads {
     return ALL.stream().map(WorkloadFactory::name).toList();
   }
 
-  /** Tells whether {@code option} is one that workloads of ours have. */
+  /** Returns whether a built-in workload has {@code option}. */
   static boolean have(Option<?> option) {
     return ALL.stream().anyMatch(workload -> workload.options().contains(option));
   }
 
-  /** Returns the key that chooses the workload, and those of all options. */
+  /** Returns the key that selects the workload, followed by the keys of all workload options. */
   static Stream<ScenarioKey<?>> keys() {
     return Stream.concat(Stream.of(WORKLOAD), options().stream());
   }
 
-  /** Returns the keys that only some workloads have. */
+  /** Returns the keys of all workload options. */
   static List<ScenarioKey<?>> options() {
     return List.copyOf(OPTIONS.values());
   }
 
-  /** Returns the key of {@code option}, which one of {@code among} may have, or several. */
+  /**
+   * Returns the scenario key for {@code option}. It is reported as ignored if the selected workload
+   * is in {@code among} and lacks the option.
+   */
   static <T> ScenarioKey<T> key(Option<T> option, List<WorkloadFactory> among) {
     return ScenarioKey.of(option)
         .unusedWhere(scenario ->

@@ -1,18 +1,17 @@
 /**
- * Scenarios: everything that a run can be told.
+ * Scenarios, which hold all configuration of a run.
  *
- * <p>Each {@link dev.faultline.harness.scenario.ScenarioKey} is a key of scenario files and an
- * option of the command line: {@code duration: 30s} in a file is {@code --duration 30s} there, and
- * the command line wins. A key is declared once, with its help text and with how its value is read
- * and written, in the record of its subject: {@link
- * dev.faultline.harness.scenario.ClusterSettings}, {@link
- * dev.faultline.harness.scenario.LoadSettings}, {@link
+ * <p>Each {@link dev.faultline.harness.scenario.ScenarioKey} is both a key in scenario files and a
+ * command-line option: {@code duration: 30s} in a file equals {@code --duration 30s}, and the
+ * command line takes precedence. A key is declared once, together with its help text, parser and
+ * formatter, in the record for its topic: {@link dev.faultline.harness.scenario.ClusterSettings},
+ * {@link dev.faultline.harness.scenario.LoadSettings} or {@link
  * dev.faultline.harness.scenario.FaultSettings}. Workloads declare their own {@linkplain
  * dev.faultline.workloads.Option options}, which {@link dev.faultline.harness.scenario.Workloads}
- * collects. What was given resolves to a {@link dev.faultline.harness.scenario.Scenario}, with
- * nothing left open, the seed included.
+ * collects. The given options resolve to a {@link dev.faultline.harness.scenario.Scenario}, in
+ * which every value is fixed, including the seed.
  *
- * <p>{@code ScenarioTest} holds how keys are read and written.
+ * <p>{@code ScenarioTest} tests how keys are read and written.
  */
 @NullMarked
 package dev.faultline.harness.scenario;

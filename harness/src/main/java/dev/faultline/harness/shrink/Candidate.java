@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A run that may show a finding.
+ * The configuration of a run that may reproduce a finding.
  *
- * @param options its scenario but for its faults
- * @param plan its faults
+ * @param options its scenario, apart from the faults
+ * @param plan its fault plan
  */
 record Candidate(GivenOptions options, FaultPlan plan) {
 
-  /** Returns the same run with another value for {@code key}, as a scenario file has it. */
+  /**
+   * Returns a copy with {@code key} set to {@code value}, whose string form must be in scenario
+   * file syntax.
+   */
   Candidate with(ScenarioKey<?> key, Object value) {
     return new Candidate(
         options.overlaidWith(GivenOptions.ofOptions(Map.of(key, value.toString()))), plan);
@@ -27,7 +30,7 @@ record Candidate(GivenOptions options, FaultPlan plan) {
     return new Candidate(options, other);
   }
 
-  /** Returns the same run without those faults that its nodes are too few for. */
+  /** Returns a copy without the faults that need more nodes than the cluster has. */
   Candidate withPlanThatFits() {
     List<String> nodes = scenario().cluster().nodeNames();
     return with(new FaultPlan(plan.steps().stream().filter(step -> fits(step, nodes)).toList()));
@@ -42,7 +45,7 @@ record Candidate(GivenOptions options, FaultPlan plan) {
     }
   }
 
-  /** Returns its scenario, which may name a plan that is not this one. */
+  /** Returns the resolved scenario. Its plan option may differ from this candidate's plan. */
   Scenario scenario() {
     return Scenario.resolve(options);
   }

@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The steps of a story that clients know of: the operations that prove the finding. */
+/**
+ * Produces the client steps of a story (an annotated trace): the operations that prove the finding.
+ */
 record ClientSteps(History history, Subject subject, ShownLists lists) {
 
-  /** How many revisions in a row a watch is shown with on each side of what matters. */
+  /** The number of ranges of consecutive revisions shown on each side of a watch's anomaly. */
   private static final int ROWS_SHOWN = 3;
 
   static List<StoryStep> of(History history, Subject subject) {
@@ -27,7 +29,10 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
     return subject.invocations().stream().map(steps::step).toList();
   }
 
-  /** An answer is told when it came: that is when a client could rely on it. */
+  /**
+   * Returns the step for an operation. A response is placed at its completion time, since that is
+   * when the client could rely on it.
+   */
   private StoryStep step(int invocation) {
     int completion = history.counterpart(invocation);
     if (!Subject.isAnswered(history, invocation)) {
@@ -94,7 +99,10 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
     return lease.isEmpty() ? "" : " of " + lease;
   }
 
-  /** Says which revisions a watch told of, in its order: a gap or a step back is easily seen. */
+  /**
+   * Describes the revisions that a watch delivered, as ranges in delivery order, so that a gap or a
+   * regression stands out.
+   */
   private String followed(Json told) {
     List<long[]> rows = new ArrayList<>();
     String end = "";
@@ -124,7 +132,10 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
         + (end.isEmpty() ? "" : ", and " + end);
   }
 
-  /** Returns the first row that goes back, or else the one after what the finding names. */
+  /**
+   * Returns the index of the first range that goes backwards, or else of the first one after the
+   * lowest revision that the finding names.
+   */
   private int firstWrong(List<long[]> rows) {
     for (int i = 1; i < rows.size(); i++) {
       if (rows.get(i)[0] <= rows.get(i - 1)[1]) {
@@ -144,12 +155,12 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
   }
 
   /**
-   * Shows of long lists that clients read the part where they differ. Lists that begin with the
-   * same element are taken for one list, read at several times.
+   * Abbreviates long lists that clients read to the part where they differ. Lists with the same
+   * first element are treated as one list read at different times.
    */
   static final class ShownLists {
 
-    /** Lists up to this length are shown whole. */
+    /** Lists up to this length are shown in full. */
     private static final int SHORT = 8;
 
     private static final int ALIKE_SHOWN = 2;
@@ -176,7 +187,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
           && elements.stream().noneMatch(element -> element instanceof Json.Array);
     }
 
-    /** Returns {@code value} as text, with what is left out of its lists counted. */
+    /** Formats {@code value}, replacing the omitted parts of its lists with their length. */
     String text(Json value) {
       return Subject.text(shortened(value)).replaceAll("\"(… [^\"]*)\"", "$1");
     }

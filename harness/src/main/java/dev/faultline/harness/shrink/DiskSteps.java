@@ -16,7 +16,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The steps of a story that are about files: which a node begins, removes, and leaves torn. */
+/**
+ * Produces the story steps about files: those that a node creates, deletes, or leaves with a torn
+ * write.
+ */
 final class DiskSteps {
 
   private static final int MOST_WHOLE_FILES = 3;
@@ -25,16 +28,16 @@ final class DiskSteps {
   private final Subject subject;
   private final Teller teller;
 
-  /** How the lives of each node have ended, in order. */
+  /** The power losses of each node, in order. */
   private final Map<String, List<LostPower>> powerCuts = new HashMap<>();
 
-  /** The nodes that have lost their power, and not begun since. */
+  /** The nodes that have lost power and not restarted since. */
   private final Set<String> down = new HashSet<>();
 
   /** The files on each node's disk. */
   private final Map<String, List<String>> files = new HashMap<>();
 
-  /** The file that each node wrote to when it gave the vote that the finding is about. */
+  /** The file that each node was writing to when it cast the vote involved in the finding. */
   private final Map<String, String> votes = new HashMap<>();
 
   private final Queue<NewFiles> newFiles = EvictingQueue.create(MOST_NEW_FILES);
@@ -55,12 +58,12 @@ final class DiskSteps {
     down.remove(node);
   }
 
-  /** Tells whether {@code node} has lost its power, and not begun since. */
+  /** Returns whether {@code node} has lost power and not restarted since. */
   boolean isDown(String node) {
     return down.contains(node);
   }
 
-  /** Takes that {@code node} has just written the vote that the finding is about. */
+  /** Records that {@code node} has just persisted the vote involved in the finding. */
   void voted(String node) {
     List<String> now = files.getOrDefault(node, List.of());
     if (!now.isEmpty()) {
@@ -68,7 +71,10 @@ final class DiskSteps {
     }
   }
 
-  /** Where a node's disk lacks something, it matters which file that was written to. */
+  /**
+   * Tracks the files that a sync created or deleted. If the finding is about data missing from a
+   * node's disk, it matters which file held that data.
+   */
   void synced(LifeEvent.Synced synced) {
     List<String> before = files.put(synced.node(), synced.files());
     if (before == null
@@ -94,7 +100,7 @@ final class DiskSteps {
     }
   }
 
-  /** Tells of the last files that were begun before a node failed. */
+  /** Adds steps for the last files that were created before a node failed. */
   void tellNewFiles() {
     for (NewFiles begun = newFiles.poll(); begun != null; begun = newFiles.poll()) {
       teller.tell(
@@ -104,7 +110,10 @@ final class DiskSteps {
     }
   }
 
-  /** Tells what a node has found on its disk, if it has failed to start after a loss of power. */
+  /**
+   * Adds a step that lists the files left on a node's disk, if it failed to restart after a power
+   * loss.
+   */
   void tellLeft(String node) {
     if (!isDown(node)) {
       return;
@@ -126,7 +135,10 @@ final class DiskSteps {
             + (shown.size() < left.size() ? ", among others" : ""));
   }
 
-  /** A node that does not start may stumble over what an earlier life of its own had to mend. */
+  /**
+   * Adds a step for a torn write from an earlier power loss. A failure to start may be caused by a
+   * file that an earlier incarnation had to repair.
+   */
   private void tellEarlierTear(List<LostPower> earlier, LostPower last) {
     Map<String, Integer> sizes = new HashMap<>();
     last.files().forEach(file -> sizes.put(file.name(), file.sizeBytes()));

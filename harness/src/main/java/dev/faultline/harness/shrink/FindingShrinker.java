@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Makes the finding of a stored run small, and keeps the run that shows it best. */
+/** Minimizes a stored failing run, and stores the smallest run that reproduces its finding. */
 public final class FindingShrinker {
 
-  /** How often a simulated run is made again with another seed, where its own does not help. */
+  /**
+   * The maximum number of seeds to try for a simulated candidate whose own seed does not reproduce
+   * the finding.
+   */
   private static final int MOST_SEEDS = 64;
 
   private static final int FIRST_TRIES = 20;
@@ -32,11 +35,12 @@ public final class FindingShrinker {
   private final Trials trials;
 
   /**
-   * Prepares it.
+   * Creates a shrinker.
    *
-   * @param out where the smallest run is kept
-   * @param tries how often a run with real nodes is made before it counts as showing nothing
-   * @param progress told in a clause what the smallest run that shows the finding has by now
+   * @param out the directory in which the smallest run is stored
+   * @param tries the number of runs on a real cluster before a candidate counts as not reproducing
+   *     the finding
+   * @param progress receives a short description of the smallest reproducing run so far
    */
   public FindingShrinker(
       StoredFinding finding, Path out, int tries, TimeLimit limit, Consumer<String> progress) {
@@ -50,13 +54,13 @@ public final class FindingShrinker {
   }
 
   /**
-   * Searches until nothing more can be left out, or the time is over.
+   * Searches until nothing more can be removed or the time limit is reached.
    *
-   * @return the smallest run that was found; empty if the finding did not show again
+   * @return the smallest run found; empty if the finding could not be reproduced
    */
   public Optional<SmallFinding> shrink() throws IOException, EnvironmentException {
     try (PlannedRun planned = PlannedRun.of(candidate)) {
-      planned.prepare(out).close(); // Says what is missing, such as a plugin.
+      planned.prepare(out).close(); // Reports missing prerequisites, such as a plugin.
     }
     Optional<ShownFinding> first =
         trials.show(candidate, simulated ? FIRST_TRIES : tries, Long.MAX_VALUE);
@@ -70,12 +74,12 @@ public final class FindingShrinker {
     return Optional.of(SmallFinding.of(report, nodes));
   }
 
-  /** Returns how many runs were made. */
+  /** Returns the number of runs executed. */
   public long runs() {
     return trials.runs();
   }
 
-  /** Makes a simulated run once more, which keeps it. */
+  /** Repeats a simulated run in order to store it. */
   private RunReport keep(Candidate smallest, NodeStory nodes)
       throws IOException, EnvironmentException {
     try (PlannedRun planned = PlannedRun.of(smallest);
@@ -87,19 +91,22 @@ public final class FindingShrinker {
   }
 
   /**
-   * A finding that was made small.
+   * A minimized finding.
    *
-   * @param report the run that shows it, kept like any other
-   * @param steps what happened, for people
+   * @param report the stored run that reproduces it
+   * @param steps its story: an annotated trace of what happened
    */
   public record SmallFinding(RunReport report, List<StoryStep> steps) {
 
-    /** Returns the story in lines that a screen of {@code width} columns has room for. */
+    /** Returns the story as lines wrapped to {@code width} columns. */
     public List<String> story(int width) {
       return Story.lines(steps, width);
     }
 
-    /** Tells the story of a run, and keeps it with the run, whose page tells it too. */
+    /**
+     * Builds the story of a run, stores it in the run directory, and regenerates the report so that
+     * it includes the story.
+     */
     static SmallFinding of(RunReport report, NodeStory nodes) throws IOException {
       List<StoryStep> steps = Story.tell(report.history(), report.results(), nodes);
       SmallFinding small = new SmallFinding(report, steps);

@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a story that nodes know of, gathered from what happened to them. Here are those that
- * do not depend on the protocol: lives, crashes and proposals.
+ * Produces the node steps of a story (an annotated trace) from node events. This class handles the
+ * protocol-independent events: restarts, crashes and proposals.
  */
 abstract class NodeSteps {
 
@@ -32,28 +32,31 @@ abstract class NodeSteps {
   private final SnapshotSteps snapshots;
   private final List<StoryStep> steps = new ArrayList<>();
 
-  /** What judges saw who found a promise broken. */
+  /** The events that invariant checkers cited as evidence of a violation. */
   private final Set<NodeEvent> proof = new HashSet<>();
 
-  /** What was told already, and what is told only the first time. */
+  /** The keys of steps already added, for steps that appear only once. */
   private final Set<String> told = new HashSet<>();
 
-  /** What the next life of a node begins with. */
+  /** The state that each node recovered from disk for its next incarnation. */
   private final Map<String, LifeEvent.Found> boots = new HashMap<>();
 
-  /** Which life each node took the last one for. */
+  /** The incarnation number that each node used last. */
   private final Map<String, Long> incarnations = new HashMap<>();
 
-  /** Where each client's proposal took effect first. */
+  /** The log entry in which each client proposal first took effect. */
   private final Map<String, LogEntry> effects = new HashMap<>();
 
-  /** When the latest entry that has a store forget its past was applied first. */
+  /** The first application of the latest compaction entry, which discards old revisions. */
   private LifeEvent.@Nullable Applied compaction;
 
-  /** Whether a store could not apply a command. */
+  /** Whether a state machine failed to apply a command. */
   private boolean hasUnappliedEntry;
 
-  /** Whether a node has ended with an exception of its own, and not for a broken promise. */
+  /**
+   * Whether a node crashed with its own exception, rather than being stopped for an invariant
+   * violation.
+   */
   private boolean hasThrown;
 
   NodeSteps(Subject subject) {
@@ -62,7 +65,9 @@ abstract class NodeSteps {
     this.snapshots = new SnapshotSteps(subject, this::tell);
   }
 
-  /** Returns the steps that {@code events} make, by the world's clock; to be called once. */
+  /**
+   * Returns the steps for {@code events}, timed by the simulator's clock. Must be called only once.
+   */
   final List<StoryStep> of(List<? extends NodeEvent> events) {
     for (NodeEvent event : events) {
       if (event instanceof NodeEvent.Failed failed) {
@@ -80,10 +85,10 @@ abstract class NodeSteps {
     return steps;
   }
 
-  /** Takes the next event, and tells what matters of it. */
+  /** Processes the next event, and adds a step if it is relevant. */
   abstract void see(NodeEvent event);
 
-  /** Takes an event that means the same in each protocol. */
+  /** Processes a protocol-independent event. */
   final void seeLife(NodeEvent event) {
     switch (event) {
       case NodeEvent.Began began -> begin(began);
@@ -104,7 +109,10 @@ abstract class NodeSteps {
     }
   }
 
-  /** What breaks a promise is the finding itself, and so is what an exception says. */
+  /**
+   * Adds the steps for a node failure. An invariant violation or an exception's message is not
+   * repeated, since it is the finding itself.
+   */
   private void fail(NodeEvent.Failed failed) {
     disk.tellNewFiles();
     disk.tellLeft(failed.node());
@@ -145,11 +153,14 @@ abstract class NodeSteps {
     }
   }
 
-  /** Where a refused write was seen, it matters by which way its proposal took effect. */
+  /**
+   * Adds a step for a forwarded proposal if the finding is a read of a rejected write, where it
+   * matters how that write took effect.
+   */
   private void forward(LifeEvent.Forwarded forwarded) {
     LogEntry proposal = forwarded.proposal();
     if (subject.finding().is(RevisionAnomaly.ABORTED_READ)
-        && proposal.value() != null // Deletions of a key are all alike.
+        && proposal.value() != null // Deletions of a key are indistinguishable.
         && subject.includes(proposal)
         && isNew("forwarded to " + forwarded.peer() + ": " + proposal.proposal())) {
       prove(
@@ -160,8 +171,8 @@ abstract class NodeSteps {
   }
 
   /**
-   * Tells of a proposal that takes effect for the second time, and of one that never does, because
-   * another one had its number.
+   * Adds a step for a proposal that is applied twice, or that is wrongly skipped as a duplicate
+   * because another had the same number.
    */
   final void applied(LifeEvent.Applied applies) {
     LogEntry entry = applies.entry();
@@ -177,7 +188,7 @@ abstract class NodeSteps {
       return;
     }
     boolean same = first.effect().equals(entry.effect());
-    // Where stores differ after an entry, what made them so is not known.
+    // If the state machines diverge, it is unknown which entry caused it.
     if (first.index() != entry.index()
         && same != applies.duplicate()
         && (subject.breaks(ServerPromise.SAME_CONTENTS, ServerPromise.SAME_SNAPSHOT)
@@ -193,22 +204,22 @@ abstract class NodeSteps {
     }
   }
 
-  /** Tells whether {@code event} proves that a promise was broken. */
+  /** Returns whether {@code event} is evidence of an invariant violation. */
   final boolean isProof(NodeEvent event) {
     return proof.contains(event);
   }
 
-  /** Tells whether a node has thrown an exception of its own. */
+  /** Returns whether a node has crashed with its own exception. */
   final boolean hasThrown() {
     return hasThrown;
   }
 
-  /** Tells whether {@code what} is seen for the first time. */
+  /** Marks the key {@code what} as seen, and returns whether it was new. */
   final boolean isNew(String what) {
     return told.add(what);
   }
 
-  /** Has {@code what} count as new again. */
+  /** Marks the key {@code what} as not seen. */
   final void forget(String what) {
     told.remove(what);
   }

@@ -25,24 +25,28 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps what the nodes of a run did, to be told with its finding. Nodes of processes tell nothing.
+ * Collects the events of a run's nodes for the story of its finding. Nodes that are real processes
+ * report no events.
  */
 final class NodeStory implements NodeWatch {
 
-  /** A message that takes longer has been held up. */
+  /** A message that takes longer than this counts as delayed. */
   private static final long LATE_NANOS = 100_000_000;
 
   private final List<NodeEvent> events = new ArrayList<>();
 
-  /** The last message of each sort that each node sent to each other, until one of them failed. */
+  /** The last message of each type between each pair of nodes, up to the first node failure. */
   private final Map<Channel, NodeEvent.Sent> lastWords = new LinkedHashMap<>();
 
-  /** When each message was sent that may still arrive. */
+  /** The send time of each message that may still arrive. */
   private final Map<Object, Long> sentNanos = new MapMaker().weakKeys().makeMap();
 
   private boolean hasFailure;
 
-  /** Heartbeats go on where entries do not, and so are of another sort. */
+  /**
+   * A sender, receiver and message type. Heartbeats count as a separate type, because they continue
+   * when replication has stopped.
+   */
   private record Channel(String from, String to, Class<?> sort, boolean hasEntries) {
 
     static Channel of(NodeEvent.Sent sent) {
@@ -56,8 +60,8 @@ final class NodeStory implements NodeWatch {
   }
 
   /**
-   * Keeps {@code event}. What messages mean is told by other events, but for the last ones before a
-   * node fails.
+   * Records {@code event}. Messages are omitted because other events describe their effects, except
+   * for the last ones before a node fails.
    */
   @Override
   public void happened(NodeEvent event) {
@@ -80,7 +84,10 @@ final class NodeStory implements NodeWatch {
     }
   }
 
-  /** A message stands before what the node has made of it, and is told of only after that. */
+  /**
+   * Inserts a received message before the events that it caused, since it is reported only after
+   * them.
+   */
   private void hear(LifeEvent.HeardLast heard) {
     int first = events.size();
     while (first > 0
@@ -98,16 +105,19 @@ final class NodeStory implements NodeWatch {
     }
   }
 
-  /** Tells whether the nodes have told nothing, as released servers and processes do. */
+  /**
+   * Returns whether the nodes reported no events, as is the case for unmodified servers and real
+   * processes.
+   */
   boolean isSilent() {
     return events.isEmpty();
   }
 
   /**
-   * Returns the steps that matter to {@code subject}.
+   * Returns the steps that are relevant to {@code subject}.
    *
-   * @param offsetNanos what the run's clock shows when the world's shows nothing
-   * @param endNanos when the finding was certain, by the run's clock
+   * @param offsetNanos the history time that corresponds to simulator time 0
+   * @param endNanos the history time at which the finding was established
    */
   List<StoryStep> steps(History history, Subject subject, long offsetNanos, long endNanos) {
     NodeSteps ofNodes =
@@ -142,15 +152,15 @@ final class NodeStory implements NodeWatch {
   }
 
   /**
-   * Says why a read came too early, if it did: the node that answered it had not asked whether it
-   * may, or had not applied yet what another node had. Times are the world's.
+   * Explains why a read was served too early, if it was: the serving node had not confirmed the
+   * read, or had not yet applied an entry that another node had. Times are in simulator time.
    */
   private Optional<StoryStep> whyTooEarly(
       String node, long askedNanos, long answeredNanos, Subject subject) {
     Optional<LifeEvent.ServedRead> served =
         until(answeredNanos, LifeEvent.ServedRead.class)
             .filter(read -> read.nanos() >= askedNanos && read.node().equals(node))
-            .min(Comparator.comparing(LifeEvent.ServedRead::confirmed)); // The worst of them.
+            .min(Comparator.comparing(LifeEvent.ServedRead::confirmed)); // Unconfirmed first.
     long servedNanos = served.map(NodeEvent::nanos).orElse(answeredNanos);
     List<String> reasons = new ArrayList<>();
     served
@@ -162,7 +172,7 @@ final class NodeStory implements NodeWatch {
                         + read.term()
                         + ", although no majority has confirmed its leadership since the request"
                     : "answers without contacting a leader"));
-    // The last entry that the finding is about and that any node had applied when it was asked.
+    // The last relevant entry that any node had applied when the read was invoked.
     until(askedNanos, LifeEvent.Applied.class)
         .map(LifeEvent.Applied::entry)
         .filter(subject::includes)
@@ -183,7 +193,8 @@ final class NodeStory implements NodeWatch {
   }
 
   /**
-   * Tells whether {@code entry} had to be applied for each read that a leader allowed meanwhile.
+   * Returns whether every read index that a leader gave the node in this interval covered {@code
+   * entry}.
    */
   private boolean hadToWait(String node, long askedNanos, long servedNanos, LogEntry entry) {
     List<RaftEvent.AllowedRead> allowed =
@@ -194,9 +205,10 @@ final class NodeStory implements NodeWatch {
   }
 
   /**
-   * Says whose turn it was when the node gave a lock or an office to {@code place}, if it was
-   * another one's all the time from the question to the answer. Places and leases that may have
-   * ended count no more, even if a log has them again: that may have been refused.
+   * Describes who was first in line when the node granted a lock or leadership to the queue key
+   * {@code place}, if another waiter was ahead of it from request to response. Keys and leases that
+   * may have ended are ignored even if they reappear in the log, since that write may have been
+   * rejected.
    */
   Optional<String> whoWaitedLonger(String node, String place, long askedNanos, long answeredNanos) {
     SortedMap<Long, LogEntry> applied = new TreeMap<>();
@@ -205,7 +217,7 @@ final class NodeStory implements NodeWatch {
         .forEach(entry -> applied.put(entry.index(), entry));
     String line = place.substring(0, place.lastIndexOf('/') + 1);
     long askedIndex = appliedIndex(node, askedNanos);
-    Map<String, Long> waiting = new LinkedHashMap<>(); // Since which entry, the oldest first.
+    Map<String, Long> waiting = new LinkedHashMap<>(); // Entry index by key, oldest first.
     Set<String> ended = new HashSet<>();
     for (LogEntry entry : applied.headMap(appliedIndex(node, answeredNanos) + 1).values()) {
       String key = Objects.requireNonNullElse(entry.key(), "");
@@ -238,7 +250,7 @@ final class NodeStory implements NodeWatch {
                     waiting.values().iterator().next()));
   }
 
-  /** Returns the events of one kind that had happened by {@code nanos}, in order. */
+  /** Returns the events of type {@code kind} up to time {@code nanos}, in order. */
   private <E extends NodeEvent> Stream<E> until(long nanos, Class<E> kind) {
     return events.stream()
         .filter(event -> event.nanos() <= nanos)

@@ -17,24 +17,24 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a story that nodes with Paxos know of: numbers, promises and what was accepted. */
+/** Produces the story steps of Paxos nodes: ballot numbers, promises and accepted values. */
 final class PaxosSteps extends NodeSteps {
 
   private final SortedSetMultimap<Long, String> promisers = TreeMultimap.create();
 
-  /** The first entry that was proposed for each slot under each number. */
+  /** The first entry proposed for each pair of slot and ballot number. */
   private final Map<List<Long>, LogEntry> proposed = new HashMap<>();
 
-  /** From which slot on promises under a number tell what was accepted. */
+  /** For each ballot number, the first slot for which promises must report accepted values. */
   private final Map<Long, Long> firstSlots = new HashMap<>();
 
-  /** What was proposed last for the slots that matter. */
+  /** The latest proposal for each relevant slot. */
   private final Map<Long, PaxosEvent.Proposed> proposals = new HashMap<>();
 
   private final SetMultimap<LogEntry, String> acceptors =
       MultimapBuilder.linkedHashKeys().treeSetValues().build();
 
-  /** The last entry that the finding is about and that some node has applied. */
+  /** The last relevant entry that any node has applied. */
   private @Nullable LogEntry chosen;
 
   PaxosSteps(Subject subject) {
@@ -95,7 +95,10 @@ final class PaxosSteps extends NodeSteps {
     }
   }
 
-  /** Returns what a node has accepted in the slots that it was asked about, and kept to itself. */
+  /**
+   * Returns the values that a node had accepted in the requested slots but omitted from its
+   * promise.
+   */
   private List<String> untold(PaxosEvent.Promised promised) {
     long firstSlot = firstSlots.getOrDefault(promised.number(), Long.MAX_VALUE);
     return acceptors.entries().stream()
@@ -154,7 +157,10 @@ final class PaxosSteps extends NodeSteps {
     }
   }
 
-  /** A read that misses what is chosen is what a reader looks for. */
+  /**
+   * Adds a step for a read that is allowed at a slot before a relevant chosen value, which explains
+   * a stale read.
+   */
   private void allowRead(PaxosEvent.AllowedRead allowed) {
     if (chosen != null && allowed.slot() < chosen.index() && !subject.invocations().isEmpty()) {
       prove(
@@ -168,7 +174,7 @@ final class PaxosSteps extends NodeSteps {
     applied(applies);
     LogEntry entry = applies.entry();
     if (entry.proposal() == null || !subject.includes(entry) || !isNew("applied " + entry)) {
-      return; // What the first node does others do after it.
+      return; // Only the first node to apply an entry is shown.
     }
     if (chosen == null || chosen.index() < entry.index()) {
       chosen = entry;

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A candidate that is run like any other scenario, with its plan in a file for as long. */
+/**
+ * A candidate whose fault plan is in a temporary file, so that it can run like any other scenario.
+ * Closing it deletes the file.
+ */
 record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
 
   private static final List<ScenarioKey<?>> NOT_TOLD = List.of(Scenario.NAME, FaultSettings.PLAN);
@@ -30,7 +33,7 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
   /**
    * Prepares the run.
    *
-   * @param runs the directory that run directories lie in
+   * @param runs the parent directory of run directories
    */
   Preparation prepare(Path runs) {
     Scenario scenario = candidate.with(FaultSettings.PLAN, plan).scenario();
@@ -38,8 +41,8 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
   }
 
   /**
-   * Returns the command that makes this run, with its plan in it: whoever gets a finding has none
-   * of the files here. There is none if the system itself is described in one.
+   * Returns the command that reproduces this run. The plan is inlined, because whoever receives the
+   * finding does not have the local files. Returns none if the run needs a system file or plugins.
    */
   private List<String> again(Scenario scenario) {
     String system = scenario.cluster().system();
@@ -61,7 +64,7 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
     return List.of(ShellCommand.of(words));
   }
 
-  /** Has the scenario that a run has kept name the plan that lies beside it. */
+  /** Rewrites the run's stored scenario to refer to the plan in its own directory. */
   void settle(RunDirectory directory) throws IOException {
     Path kept = directory.planJson().toAbsolutePath().normalize();
     Files.writeString(

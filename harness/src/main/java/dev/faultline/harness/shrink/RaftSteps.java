@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a story that nodes with Raft know of: votes, leaders and logs. */
+/** Produces the story steps of Raft nodes: votes, leaders and log changes. */
 final class RaftSteps extends NodeSteps {
 
-  /** Promises that are broken by how a single message is taken. */
+  /** The invariants that can be violated by the handling of a single message. */
   private static final Promise[] AT_A_MESSAGE = {
     ServerPromise.VOTES_IF_IT_CAN,
     ServerPromise.MAJORITY_ELECTS,
@@ -31,19 +31,19 @@ final class RaftSteps extends NodeSteps {
 
   private static final int MOST_READS = 3;
 
-  /** What was told last to be written to each key, until that is deleted. */
+  /** The last write shown for each key, until the key is deleted. */
   private final Map<String, String> written = new HashMap<>();
 
-  /** When each node has begun last. */
+  /** The time of each node's latest start. */
   private final Map<String, Long> beginNanos = new HashMap<>();
 
-  /** When each node has last asked about a read, by its name and the read's number. */
+  /** The latest read index request, by node name and request number. */
   private final Map<String, RaftEvent.AskedRead> questions = new HashMap<>();
 
-  /** The last answers to such questions. */
+  /** The most recent responses to read index requests. */
   private final Queue<RaftEvent.AllowedRead> allowances = EvictingQueue.create(MOST_READS);
 
-  /** The last entry that the finding is about and that some leader has committed. */
+  /** The last relevant entry that any leader has committed. */
   private @Nullable LogEntry committed;
 
   RaftSteps(Subject subject) {
@@ -118,7 +118,10 @@ final class RaftSteps extends NodeSteps {
     }
   }
 
-  /** A node that fails at a message does so by what it makes of that one. */
+  /**
+   * Adds a step for the last message that a node received before it failed, if handling that
+   * message may be the cause.
+   */
   private void hear(LifeEvent.HeardLast heard) {
     List<String> answers =
         heard.answers().stream()
@@ -143,7 +146,10 @@ final class RaftSteps extends NodeSteps {
     return hasThrown() || subject.breaks(AT_A_MESSAGE);
   }
 
-  /** An answer that is still under way may be taken for that to another read then. */
+  /**
+   * Adds a step if a node reuses a request number from before its restart, since a delayed response
+   * could then be matched to the wrong read.
+   */
   private void askRead(RaftEvent.AskedRead asked) {
     RaftEvent.AskedRead before = questions.put(asked.node() + " " + asked.token(), asked);
     long begun = beginNanos.getOrDefault(asked.node(), Long.MIN_VALUE);
@@ -160,7 +166,7 @@ final class RaftSteps extends NodeSteps {
   private void vote(RaftEvent.Voted voted) {
     String vote = "votes for " + voted.candidate() + " in term " + voted.term();
     if (!isNew(voted.node() + " " + vote)) {
-      return; // It has told that before.
+      return; // This vote was already shown.
     }
     if (voted.own().compareTo(voted.candidates()) > 0) {
       prove(
@@ -175,7 +181,8 @@ final class RaftSteps extends NodeSteps {
 
   private void append(RaftEvent.Appended appended) {
     LogEntry entry = appended.entry();
-    if (entry.key() != null && entry.value() == null) { // Who writes it again makes it anew.
+    // After a deletion, the same write is shown again.
+    if (entry.key() != null && entry.value() == null) {
       forget("held " + written.remove(entry.key()));
     }
     if (LogEntry.MEMBERS.equals(entry.key())) {
@@ -190,14 +197,19 @@ final class RaftSteps extends NodeSteps {
     }
   }
 
-  /** Members decide who is a majority, and so matter to all that nodes promise each other. */
+  /**
+   * Returns the importance of a membership entry. Membership defines the majority, so it is
+   * relevant to every invariant among nodes.
+   */
   private Weight weightOfMembers(LogEntry entry) {
     return subject.includes(entry)
         ? Weight.PROOF
         : subject.invocations().isEmpty() ? Weight.TURN : Weight.BACKGROUND;
   }
 
-  /** Returns what the first of several entries with the same content stands for. */
+  /**
+   * Returns a key that is equal for entries with the same effect, so that only the first is shown.
+   */
   private static String what(LogEntry entry) {
     return entry.effect().orElse(entry.toString());
   }
@@ -228,7 +240,10 @@ final class RaftSteps extends NodeSteps {
     }
   }
 
-  /** Beside the commits, these steps show from when a leader has taken a read's index. */
+  /**
+   * Adds the request and response for a read index. Together with the commits, they show when the
+   * leader chose that index.
+   */
   private void tellRead(RaftEvent.AllowedRead allowed) {
     RaftEvent.AskedRead asked = questions.get(allowed.reader() + " " + allowed.token());
     if (asked != null) {
@@ -248,7 +263,7 @@ final class RaftSteps extends NodeSteps {
                     : ", although no majority has answered a heartbeat sent after that request"));
   }
 
-  /** A read that misses what is committed is what a reader looks for. */
+  /** Adds a step for a read index below a relevant committed entry, which explains a stale read. */
   private void allowRead(RaftEvent.AllowedRead allowed) {
     allowances.add(allowed);
     if (committed != null

@@ -5,12 +5,12 @@ import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
 import java.util.Optional;
 
-/** Says what messages of Raft mean, in words that follow "sends" or "gets". */
+/** Describes Raft messages as phrases that can follow "sends" or "receives". */
 final class RaftWords {
 
   private RaftWords() {}
 
-  /** Returns nothing for a message that stories do not tell of. */
+  /** Returns the description of {@code message}; empty for messages that stories do not show. */
   static Optional<String> of(Object message) {
     return Optional.ofNullable(
         switch (message) {

@@ -15,12 +15,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A run that has shown the finding.
+ * A run that reproduced the finding.
  *
- * @param candidate what was run
- * @param scenario its scenario
- * @param history what clients and nemesis did
- * @param results what each checker found
+ * @param candidate the configuration that was run
+ * @param scenario its resolved scenario
+ * @param history its history
+ * @param results the result of each checker
  */
 record ShownFinding(
     Candidate candidate, Scenario scenario, History history, List<CheckResult> results) {
@@ -30,8 +30,8 @@ record ShownFinding(
   }
 
   /**
-   * Returns how much there is to take in, for a reader and for the next run: a fault weighs as much
-   * as a hundred operations.
+   * Returns the cost that shrinking minimizes, which measures the run's complexity for a reader and
+   * for the next run. One fault weighs as much as a hundred operations.
    */
   long burden() {
     List<FaultStep> faults = candidate.plan().steps();
@@ -49,7 +49,7 @@ record ShownFinding(
             / 100;
   }
 
-  /** Returns in a clause what there is to the run until the finding is complete. */
+  /** Describes the size of the run up to the point where the finding was established. */
   String size() {
     return "%s, %s, %s, %s in %s"
         .formatted(
@@ -60,7 +60,7 @@ record ShownFinding(
             NumberText.duration(lasted().toNanos()));
   }
 
-  /** Returns how many operations clients had begun when the finding was complete. */
+  /** Returns the number of operations invoked before the finding was established. */
   int operations() {
     int operations = 0;
     int last = lastEvent();
@@ -72,13 +72,13 @@ record ShownFinding(
     return operations;
   }
 
-  /** Returns how long after the begin of the main phase everything had happened that is needed. */
+  /** Returns the time from the start of the main phase until the finding was established. */
   Duration lasted() {
     long beginNanos = FaultWindows.of(history).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
     return Duration.ofNanos(history.timeNanos(lastEvent()) - beginNanos);
   }
 
-  /** Returns the index of the event with which the first violation was complete. */
+  /** Returns the index of the event that completed the first violation. */
   int lastEvent() {
     return results.stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)

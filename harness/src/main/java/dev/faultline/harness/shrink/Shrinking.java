@@ -24,29 +24,34 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The search for a small run that shows a finding. One thing after the other is left out or made
- * smaller, as long as the finding shows; then all of them again with more runs for each, because a
- * rare finding seldom shows at once.
+ * Searches for a small run that reproduces a finding. It removes or reduces one thing at a time,
+ * and keeps each change that still reproduces the finding. When no change succeeds, it retries them
+ * all with more runs each, because a rare finding seldom reproduces on the first attempt.
  */
 final class Shrinking {
 
   /**
-   * How many runs a change is given.
+   * The number of runs with which each change is tried.
    *
-   * @param first at first
-   * @param most when nothing else helps
+   * @param first the initial number
+   * @param most the maximum, to which the number grows while no change succeeds
    */
   record Patience(int first, int most) {
     private static final int GROWTH = 4;
   }
 
-  /** What comes after the last event that proves the finding and may belong to it. */
+  /**
+   * The time kept after the last event that proves the finding, since later events may be part of
+   * it.
+   */
   private static final Duration MARGIN = Duration.ofMillis(100);
 
   private static final Duration SHORTEST_RUN = Duration.ofMillis(500);
   private static final long STEP_MILLIS = 100;
 
-  /** The earliest time for the first fault: clients have something to lose by then. */
+  /**
+   * The earliest time for the first fault, by which clients have written data that could be lost.
+   */
   private static final Duration FIRST_FAULT = Duration.ofMillis(200);
 
   private static final Duration SHORTEST_FAULT = Duration.ofMillis(50);
@@ -66,9 +71,9 @@ final class Shrinking {
   private int runsForEach;
 
   /**
-   * Prepares it.
+   * Creates a search.
    *
-   * @param shown the run to begin with
+   * @param shown the run to start from
    */
   Shrinking(
       ShownFinding shown,
@@ -84,7 +89,10 @@ final class Shrinking {
     this.runsForEach = patience.first();
   }
 
-  /** Searches until nothing more can be left out, or the time is over. */
+  /**
+   * Searches until nothing more can be removed or the time limit is reached, and returns the
+   * smallest run.
+   */
   ShownFinding search() throws IOException, EnvironmentException {
     while (!limit.isOver()) {
       long before = best.burden();
@@ -103,7 +111,7 @@ final class Shrinking {
     shorten();
     lessenAll();
     lessen(LoadSettings.RATE, RATES);
-    if (best.scenario().cluster().services().isEmpty()) { // Those have names, and stay.
+    if (best.scenario().cluster().services().isEmpty()) { // Named Compose services are kept.
       lessen(ClusterSettings.NODES, NODES);
     }
     lessen(KEYS_AT_ONCE, KEYS);
@@ -119,10 +127,13 @@ final class Shrinking {
           faults -> shows(best.candidate().with(WorldOptions.WITHOUT, allBut(faults))));
     }
     shortenFaults();
-    shows(best.candidate()); // Another seed may do with less.
+    shows(best.candidate()); // Another seed may give a smaller run.
   }
 
-  /** Ends the run right after what proves the finding, and then perhaps in half the time. */
+  /**
+   * Tries to end the run right after the finding is established, or else to halve its duration.
+   * Repeats while either succeeds.
+   */
   private void shorten() throws IOException, EnvironmentException {
     Duration now = best.scenario().load().duration();
     Duration enough = rounded(best.lasted().plus(MARGIN));
@@ -141,7 +152,10 @@ final class Shrinking {
     return Duration.ofMillis(Math.ceilDiv(duration.toMillis(), STEP_MILLIS) * STEP_MILLIS);
   }
 
-  /** Moves the first fault to the earliest time, and all others by as much. */
+  /**
+   * Tries to move the first fault to the earliest allowed time, shifting the others by the same
+   * amount.
+   */
   private void comeToThePoint() throws IOException, EnvironmentException {
     List<FaultStep> steps = best.candidate().plan().steps();
     Duration wait =
@@ -176,7 +190,7 @@ final class Shrinking {
     }
   }
 
-  /** Gives {@code key} the smallest of {@code numbers} with which the finding shows. */
+  /** Sets {@code key} to the smallest of {@code numbers} that still reproduces the finding. */
   private void lessen(ScenarioKey<?> key, List<Integer> numbers)
       throws IOException, EnvironmentException {
     double now = Double.parseDouble(best.candidate().options().text(key).orElse(key.defaultText()));
@@ -187,7 +201,10 @@ final class Shrinking {
     }
   }
 
-  /** Tries a small load at once: what takes a large one to show seldom shows in between. */
+  /**
+   * Tries a small load and cluster in one step. A finding that needs a large load rarely reproduces
+   * at intermediate sizes.
+   */
   private void lessenAll() throws IOException, EnvironmentException {
     if (best.scenario().load().rate() > SMALL_RATE) {
       shows(
@@ -233,14 +250,14 @@ final class Shrinking {
     return shown.isPresent();
   }
 
-  /** Tells whether a part of a list is enough. */
+  /** Tests whether a sublist is sufficient to reproduce the finding. */
   interface Trial<T> {
     boolean suffices(List<T> part) throws IOException, EnvironmentException;
   }
 
   /**
-   * Returns {@code all} without what is not needed. Large parts are left out first, as in delta
-   * debugging (Zeller and Hildebrandt, 2002).
+   * Returns {@code all} without the elements that {@code trial} does not need. Large chunks are
+   * removed first, as in delta debugging (Zeller and Hildebrandt, 2002).
    */
   static <T> List<T> smallest(List<T> all, Trial<T> trial)
       throws IOException, EnvironmentException {

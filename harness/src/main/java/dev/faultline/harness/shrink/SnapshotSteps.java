@@ -10,23 +10,23 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The steps of a story that are about snapshots: who makes, sends and takes one. */
+/** Produces the story steps about snapshots: which nodes create, send and install them. */
 final class SnapshotSteps {
 
   private final Subject subject;
   private final Teller teller;
   private final Weight weight;
 
-  /** Who has been told to send each node a snapshot, until one has arrived. */
+  /** For each node, the senders already shown as sending it a snapshot. Reset when one arrives. */
   private final Map<String, Set<String>> senders = new HashMap<>();
 
-  /** The last entries of the snapshots that some node has written. */
+  /** The last entry index of each snapshot that any node has written. */
   private final Set<Long> keptIndexes = new HashSet<>();
 
-  /** What each part of a snapshot held when it was sent first. */
+  /** The hash of each snapshot part when it was first sent. */
   private final Map<String, Integer> parts = new HashMap<>();
 
-  /** The part that was wanted last of each snapshot. */
+  /** The most recently requested part of each snapshot transfer. */
   private final Map<String, Integer> wanted = new HashMap<>();
 
   SnapshotSteps(Subject subject, Teller teller) {
@@ -42,7 +42,7 @@ final class SnapshotSteps {
             : Weight.BACKGROUND;
   }
 
-  /** Takes the next event, and tells what matters of it. */
+  /** Processes the next event, and adds a step if it is relevant. */
   void see(NodeEvent event) {
     switch (event) {
       case LifeEvent.SentPart sent -> send(sent);
@@ -94,7 +94,10 @@ final class SnapshotSteps {
     }
   }
 
-  /** A snapshot that was taken meanwhile matters where the node makes none any more. */
+  /**
+   * Adds a step for a stored snapshot. If the finding is that a node stopped taking snapshots, it
+   * matters that the node installed a newer one while writing its own.
+   */
   private void keep(LifeEvent.KeptSnapshot kept) {
     About about = subject.about();
     if (subject.breaks(ServerPromise.REGULAR_SNAPSHOTS)
@@ -106,7 +109,7 @@ final class SnapshotSteps {
           "finishes writing its own snapshot, which it started before it installed the one up to entry "
               + about.entries().getFirst());
     } else if (weight == Weight.PROOF && keptIndexes.add(kept.index())) {
-      teller.tell( // Others do the same later.
+      teller.tell( // Only the first node to store it is shown.
           kept,
           Weight.BACKGROUND,
           "has stored a snapshot up to entry " + kept.index() + ", replacing its log");

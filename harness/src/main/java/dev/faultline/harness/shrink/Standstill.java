@@ -19,19 +19,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tells who waits for whom where nodes with Raft get no further: what they said last to each other,
- * and whom each takes for a member.
+ * Explains why a Raft cluster makes no progress, by showing the last messages between the nodes and
+ * each node's view of the membership.
  *
- * @param events all that has happened until then
- * @param endNanos when that was found, by the world's clock. Nodes that are stuck say the same
- *     again and again, also later
+ * @param events all node events up to the finding
+ * @param endNanos the simulator time at which the stall was detected. Steps are capped at this
+ *     time, because stuck nodes keep repeating their messages
  */
 record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
 
-  /** A follower is behind whose log has stood still for so long while its leader's has grown. */
+  /**
+   * A follower counts as lagging if its leader's log last grew more than this long after its own.
+   */
   private static final long STUCK_NANOS = 1_000_000_000;
 
-  /** Returns the steps, given the last message of each sort between any two nodes. */
+  /** Returns the steps, given the last message of each type between each pair of nodes. */
   List<StoryStep> of(Collection<NodeEvent.Sent> lastWords) {
     Optional<RaftEvent.Led> elected =
         Streams.findLast(
@@ -41,7 +43,7 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
             .filter(sent -> elected.isEmpty() || !isSettled(sent, elected.get()))
             .sorted(Comparator.comparingLong(NodeEvent::nanos))
             .toList();
-    // What a node says to several is one step, at the time of the last.
+    // The same message to several peers becomes one step, at the time of the last.
     Map<List<String>, List<NodeEvent.Sent>> alike = new LinkedHashMap<>();
     for (NodeEvent.Sent sent : said) {
       RaftWords.of(sent.message())
@@ -62,7 +64,10 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
     return steps;
   }
 
-  /** What was said before the last election is over, and so are votes that came late for it. */
+  /**
+   * Returns whether a message is obsolete: it was sent before the last election, or is a late vote
+   * for it.
+   */
   private static boolean isSettled(NodeEvent.Sent sent, RaftEvent.Led elected) {
     return sent.nanos() <= elected.nanos()
         || (sent.message() instanceof RaftMessage.VoteResponse vote
@@ -70,7 +75,10 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
             && vote.term() <= elected.term());
   }
 
-  /** All about votes matters; of the rest what passes to and from a node that stays behind. */
+  /**
+   * Returns whether a message is relevant: any vote message, or replication to or from a lagging
+   * node.
+   */
   private boolean matters(NodeEvent.Sent sent, List<NodeEvent.Sent> said) {
     return switch (sent.message()) {
       case RaftMessage.VoteRequest unused -> true;
@@ -83,7 +91,10 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
     };
   }
 
-  /** Tells whether the finding names {@code node}, or its last words show that it lacks entries. */
+  /**
+   * Returns whether the finding names {@code node}, or the last messages show that it is missing
+   * entries.
+   */
   private boolean isBehind(String node, List<NodeEvent.Sent> said) {
     return subject.about().nodes().contains(node)
         || said.stream()
@@ -98,7 +109,7 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
                 });
   }
 
-  /** Returns when {@code node} has last put an entry into its log. */
+  /** Returns the time at which {@code node} last appended an entry to its log. */
   private long grownNanos(String node) {
     return events.reversed().stream()
         .filter(event -> event instanceof RaftEvent.Appended && event.node().equals(node))
@@ -107,7 +118,9 @@ record Standstill(Subject subject, List<NodeEvent> events, long endNanos) {
         .orElse(0);
   }
 
-  /** Says whom each node takes for a member, if members have ever changed. */
+  /**
+   * Returns steps that show each node's view of the membership, if the membership has ever changed.
+   */
   private List<StoryStep> members() {
     SortedMap<String, RaftEvent.HasMembers> last = new TreeMap<>();
     for (NodeEvent event : events) {

@@ -14,13 +14,13 @@ import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A finding in a run's directory, and what it takes to run it again. */
+/** The finding of a stored run, with the configuration needed to run it again. */
 public record StoredFinding(RunReport report, Candidate candidate) {
 
   /**
    * Reads the finding of the run in {@code directory}.
    *
-   * @throws UserError if nothing is wrong with the run, or it cannot be understood
+   * @throws UserError if the run's verdict is not INVALID, or its files are invalid
    */
   public static StoredFinding read(Path directory) throws IOException {
     RunReport report = Reanalysis.of(directory);
@@ -47,7 +47,10 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     return FindingKind.allIn(report.results()).getFirst();
   }
 
-  /** Returns in a clause how much there is to the run. */
+  /**
+   * Returns a short description of the run's size: its faults, nodes, clients, operations and
+   * duration.
+   */
   public String size() {
     return new ShownFinding(candidate, scenario(), report.history(), report.results()).size();
   }

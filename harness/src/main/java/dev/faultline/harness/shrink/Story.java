@@ -27,28 +27,31 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What led to a finding, step by step: few enough to be read in a minute. Told from what clients
- * saw and, of a simulated run, from what the nodes themselves did.
+ * Builds the <em>story</em> of a finding: an annotated trace of the steps that led to it, short
+ * enough to read in a minute. It uses the clients' history and, for a simulated run, the nodes'
+ * internal events.
  */
 final class Story {
 
   private static final int MOST_STEPS = 16;
 
-  /** What happens again and again is told of the last few times. */
+  /**
+   * The maximum number of times that a recurring step is shown. The latest occurrences are kept.
+   */
   private static final int MOST_ALIKE = 3;
 
   private static final String FAULT = "fault: ";
 
-  /** What happened so shortly before the finding most likely led to it. */
+  /** Steps within this time before the finding most likely caused it, and count as essential. */
   private static final long LAST_MOMENT_NANOS = 1_000_000;
 
   private Story() {}
 
   /**
-   * Tells the story of the first finding of a run, which is its last step.
+   * Returns the story of a run's first finding. The finding itself is the last step.
    *
-   * @param results what each checker found
-   * @param nodes what the run's nodes did
+   * @param results the result of each checker
+   * @param nodes the events of the run's nodes
    */
   static List<StoryStep> tell(History history, List<CheckResult> results, NodeStory nodes) {
     Subject subject = Subject.of(history, results);
@@ -81,7 +84,7 @@ final class Story {
     return told;
   }
 
-  /** Returns what the run's clock shows when that of its simulated world shows nothing. */
+  /** Returns the history time that corresponds to simulator time 0. */
   private static long offsetNanos(History history) {
     return NemesisEvents.clockIn(history)
         .map(clock -> clock.nanos() - Duration.between(Instant.EPOCH, clock.wall()).toNanos())
@@ -91,7 +94,7 @@ final class Story {
   private static List<StoryStep> stepsOf(FaultWindow fault) {
     if (fault.startEvent() == fault.stopEvent()
         || (fault.isStopped() && fault.startNanos() == fault.stopNanos())) {
-      return List.of(); // It never began. One that was too short to be observed may still matter.
+      return List.of(); // It never started. A fault too short to be observed may still matter.
     }
     String what = ScreenText.plain(FaultDescription.what(fault));
     StoryStep begin = new StoryStep(fault.startNanos(), Weight.TURN, FAULT + what);
@@ -102,7 +105,10 @@ final class Story {
         : List.of(begin);
   }
 
-  /** The time of a node's end stands before the line already. */
+  /**
+   * Describes the finding. The time of a node's exit is omitted, because the line already starts
+   * with it.
+   */
   private static String withoutTime(History history, Finding finding) {
     if (!finding.is(LogsChecker.Trouble.EXITED)) {
       return finding.claim();
@@ -114,7 +120,7 @@ final class Story {
         : Members.text(exit, "node") + " crashed" + (reason.isEmpty() ? "" : ": " + reason);
   }
 
-  /** Returns a story in lines of up to {@code width} columns, one or more for each step. */
+  /** Formats a story as lines of up to {@code width} columns, one or more per step. */
   static List<String> lines(List<StoryStep> story, int width) {
     List<String> lines = new ArrayList<>();
     for (StoryStep step : story) {
@@ -124,7 +130,10 @@ final class Story {
     return lines;
   }
 
-  /** What is needed most stays; of the rest the last, which are nearest to the finding. */
+  /**
+   * Selects the steps to show. The most important are kept first and, among equals, those closest
+   * to the finding.
+   */
   static List<StoryStep> fewest(List<StoryStep> known, long lastMomentNanos) {
     Map<String, Integer> alike = new HashMap<>();
     List<StoryStep> fresh =
@@ -166,11 +175,11 @@ final class Story {
   }
 
   /**
-   * Something that a story may tell.
+   * A candidate step for a story.
    *
-   * @param nanos when it happened, by the run's clock
-   * @param weight how much the story needs it
-   * @param text what happened, in a clause
+   * @param nanos when it happened, in history time
+   * @param weight its importance
+   * @param text a clause that describes what happened
    * @param endOf if this step ends a fault, the text of the step that began it; otherwise empty
    */
   record StoryStep(long nanos, Weight weight, String text, String endOf) {
@@ -179,13 +188,13 @@ final class Story {
       this(nanos, weight, text, "");
     }
 
-    /** How much a story needs a step, the most needed last. */
+    /** The importance of a step, in ascending order. */
     enum Weight {
-      /** It helps to see how things came about, if there is room. */
+      /** Context that is shown if there is room. */
       BACKGROUND,
-      /** It changes which node leads, which are there, or which hear each other. */
+      /** A turning point: a change of leader, of the running nodes, or of their connectivity. */
       TURN,
-      /** Without it the finding cannot be understood. */
+      /** Essential for understanding the finding. */
       PROOF
     }
   }

@@ -29,15 +29,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a finding is about, in the words of clients and of logs.
+ * The subject of a finding: the client operations and writes that it involves. Used to select the
+ * relevant log entries and events.
  *
- * @param finding the violation that the headline of the run tells of
- * @param invocations where its operations were invoked, in order
- * @param writes what these wrote, each with its key
+ * @param finding the violation that the run's headline reports
+ * @param invocations the history indexes of the invocations of its operations, in order
+ * @param writes the writes of those operations, each as key and value
  */
 record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
 
-  /** A place in the line for a lock or an office, which ends with the number of its lease. */
+  /** Matches a key in the wait queue of a lock or election, which ends with its lease id in hex. */
   private static final Pattern PLACE = Pattern.compile(".*/([0-9a-f]{1,16})");
 
   private static final String DELETED = "null";
@@ -66,7 +67,10 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return new Subject(first, List.copyOf(invocations), writes);
   }
 
-  /** What never came, such as recovery, is known for sure when the run ends. */
+  /**
+   * Creates a finding at the last event, since a liveness failure such as a missing recovery is
+   * certain only when the run ends.
+   */
   private static Finding atTheEnd(History history, List<CheckResult> results) {
     String claim =
         results.stream()
@@ -95,7 +99,10 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return finding.about();
   }
 
-  /** Tells whether the finding is that something never came, so that it matters who waits. */
+  /**
+   * Returns whether the finding is a liveness failure, for which it matters what the nodes are
+   * waiting for.
+   */
   boolean waits() {
     return finding.is(RecoveryChecker.Failure.NOT_RECOVERED)
         || breaks(
@@ -104,17 +111,17 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
             ServerPromise.TAKES_PROPOSALS);
   }
 
-  /** Tells whether the finding names revisions, of which a compaction may have taken some away. */
+  /** Returns whether the finding names revisions, some of which a compaction may have discarded. */
   boolean isAboutRevisions() {
     return !about().revisions().isEmpty();
   }
 
-  /** Tells whether the finding is that one of {@code promises} was broken. */
+  /** Returns whether the finding is a violation of one of the invariants in {@code promises}. */
   boolean breaks(Promise... promises) {
     return Arrays.stream(promises).anyMatch(promise -> promise.word().equals(about().which()));
   }
 
-  /** Tells whether the finding is about what {@code entry} carries, or about its place. */
+  /** Returns whether the finding involves the content or the index of {@code entry}. */
   boolean includes(LogEntry entry) {
     String key = entry.key();
     String value = entry.value();
@@ -129,12 +136,15 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
           || about().values().containsKey(key)
           || key.equals(finding.key());
     }
-    // An appended element is written with all that were there before, after a comma.
+    // An append is logged as the whole comma-separated list, with the new element last.
     return writes.contains(write(key, value))
         || writes.contains(write(key, value.substring(value.lastIndexOf(',') + 1)));
   }
 
-  /** Returns the deletions that would take away what an operation got: a lock, office or lease. */
+  /**
+   * Returns the deletions that would revoke the lock, leadership or lease that an operation
+   * acquired.
+   */
   private static Set<String> losses(History history, int invocation) {
     Set<String> losses = new LinkedHashSet<>();
     losses.add(write(history.key(invocation) + ".lock", DELETED));
@@ -149,34 +159,39 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return losses;
   }
 
-  /** Names the lease that a place in a line is held with, as logs do; "" if it names none. */
+  /**
+   * Returns the lease of a wait queue key, named as in log entries; an empty string if the key has
+   * none.
+   */
   static String lease(String place) {
     Matcher lease = PLACE.matcher(place);
     return lease.matches() ? "lease " + Long.parseUnsignedLong(lease.group(1), 16) : "";
   }
 
-  /** Returns the key by which an operation got a lock or an office, or null. */
+  /**
+   * Returns the wait queue key through which an operation acquired a lock or leadership, or null.
+   */
   static @Nullable String place(History history, int invocation) {
     return beside(history, invocation).get(LockOperation.STORE_KEY) instanceof Json.Text(String it)
         ? it
         : null;
   }
 
-  /** Returns what was told beside the answer to an operation. */
+  /** Returns the metadata of an operation's completion. */
   private static Map<String, Json> beside(History history, int invocation) {
     int completion = history.counterpart(invocation);
     Json.Obj meta = completion < 0 ? null : history.meta(completion);
     return meta == null ? Map.of() : meta.members();
   }
 
-  /** Returns what an operation writes: of a compare-and-set the second value. */
+  /** Returns the value that an operation writes; for a compare-and-set, the new value. */
   static String written(History history, int invocation) {
     Json value = history.value(invocation);
     return text(
         value instanceof Json.Array(List<Json> pair) && pair.size() == 2 ? pair.getLast() : value);
   }
 
-  /** Tells whether an operation changes nothing. */
+  /** Returns whether an operation is read-only. */
   static boolean onlyReads(History history, int invocation) {
     return switch (history.f(invocation)) {
       case "read" -> true;
@@ -198,7 +213,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return key + "=" + value;
   }
 
-  /** Tells whether the operation that was invoked at {@code invocation} is known to have ended. */
+  /** Returns whether the operation invoked at index {@code invocation} has a known outcome. */
   static boolean isAnswered(History history, int invocation) {
     int completion = history.counterpart(invocation);
     return completion >= 0 && history.type(completion) != EventType.INFO;

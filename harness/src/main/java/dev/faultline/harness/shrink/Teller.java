@@ -3,7 +3,7 @@ package dev.faultline.harness.shrink;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 
-/** Takes a step of a story, which the name of the event's node stands before. */
+/** Adds a step to a story. The step's text is prefixed with the name of the event's node. */
 interface Teller {
   void tell(NodeEvent event, Weight weight, String text);
 }

@@ -3,7 +3,7 @@ package dev.faultline.harness.shrink;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a search, by the clock or because somebody asks for it. Safe from any thread. */
+/** Ends a search at a deadline or on request. Thread-safe. */
 public final class TimeLimit {
 
   private final long endNanos;
@@ -12,12 +12,12 @@ public final class TimeLimit {
   private boolean stopped;
   private @Nullable Runnable interruption;
 
-  /** Begins to count. */
+  /** Creates a limit that expires {@code time} from now. */
   public TimeLimit(Duration time) {
     this.endNanos = System.nanoTime() + time.toNanos();
   }
 
-  /** Ends the search, and the run that is under way. */
+  /** Stops the search and interrupts the run in progress. */
   public synchronized void stop() {
     stopped = true;
     if (interruption != null) {
@@ -25,7 +25,10 @@ public final class TimeLimit {
     }
   }
 
-  /** Has {@code interrupt} end the run that begins once the search is stopped, if it is not yet. */
+  /**
+   * Registers the action that interrupts the current run when the search is stopped. Runs it
+   * immediately if the search has already been stopped.
+   */
   synchronized void whenStopped(Runnable interrupt) {
     interruption = interrupt;
     if (stopped) {

@@ -21,16 +21,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs that tell whether a candidate shows the finding.
+ * Runs candidates to test whether they reproduce the finding.
  *
- * <p>In simulated clusters, each thing that a candidate leaves out changes all that happens later
- * by chance. So a candidate is tried with its own seed and with others; the one that shows the
- * finding becomes a part of what is found. A candidate whose runs are short gets more of them: as
- * many as fit into the time that the asked number took before.
+ * <p>In simulation, any change to a candidate alters all later random choices. A candidate is
+ * therefore tried with its own seed and then with others, and the seed that reproduces the finding
+ * becomes part of the result. Candidates with short runs get more attempts: as many as fit into the
+ * time that the requested number would have taken before.
  *
- * <p>Real nodes do not do the same again for the same seed: a candidate is simply run as often as
- * one has patience for. Of all runs only the directory of the last one that showed the finding
- * stays.
+ * <p>Real clusters are not deterministic, so a candidate is simply run up to the requested number
+ * of times. Only the directory of the last run that reproduced the finding is kept.
  */
 final class Trials {
 
@@ -40,16 +39,16 @@ final class Trials {
   private final TimeLimit limit;
   private long runs;
 
-  /** How long the last simulated run took that showed the finding. */
+  /** The real time taken by the last simulated run that reproduced the finding. */
   private long shownNanos;
 
-  /** The last run with real nodes that showed the finding. */
+  /** The last run on a real cluster that reproduced the finding. */
   private @Nullable RunReport kept;
 
   /**
-   * Prepares them.
+   * Creates a runner of trials for findings of the given kind.
    *
-   * @param out where the directories of runs with real nodes lie
+   * @param out the parent directory for runs on real clusters
    */
   Trials(FindingKind kind, boolean simulated, Path out, TimeLimit limit) {
     this.kind = kind;
@@ -59,10 +58,12 @@ final class Trials {
   }
 
   /**
-   * Runs {@code candidate} up to {@code most} times, until it shows the finding. What cannot be run
-   * at all, such as a plan that names nodes which there are not, does not show it.
+   * Runs {@code candidate} until it reproduces the finding, up to {@code most} times, or more often
+   * if its simulated runs are short. An invalid candidate, such as one whose plan names missing
+   * nodes, counts as not reproducing it.
    *
-   * @param below what the {@linkplain ShownFinding#burden burden} of the run must stay below
+   * @param below the exclusive upper bound for the run's cost ({@linkplain ShownFinding#burden
+   *     burden})
    */
   Optional<ShownFinding> show(Candidate candidate, int most, long below)
       throws IOException, EnvironmentException {
@@ -84,19 +85,19 @@ final class Trials {
           return shown;
         }
       } catch (UserError unused) {
-        return Optional.empty(); // Such as fewer clients than the workload takes.
+        return Optional.empty(); // For example, fewer clients than the workload needs.
       } catch (EnvironmentException e) {
         if (!simulated && !limit.isOver()) {
           throw e;
         }
-        // With this seed a node ended before there was a cluster, which another finding is; or the
-        // search was stopped while nodes started.
+        // Either a node exited during startup with this seed, which is a different finding, or the
+        // search was stopped while the nodes were starting.
       }
       if (simulated) {
         next =
             candidate
                 .with(Scenario.SEED, candidate.scenario().seed().fork("run " + runs))
-                .with(WorldOptions.BRANCH, ""); // Only the seed that it left has a course to leave.
+                .with(WorldOptions.BRANCH, ""); // Branches apply only to the original seed.
       }
     }
     return Optional.empty();
@@ -136,12 +137,12 @@ final class Trials {
         : Optional.empty();
   }
 
-  /** Returns how many runs were made. */
+  /** Returns the number of runs executed. */
   long runs() {
     return runs;
   }
 
-  /** Returns the last run with real nodes that showed the finding. */
+  /** Returns the last run on a real cluster that reproduced the finding. */
   RunReport kept() {
     return Objects.requireNonNull(kept, "no run reproduced the finding");
   }

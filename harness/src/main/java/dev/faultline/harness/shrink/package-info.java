@@ -1,12 +1,13 @@
 /**
- * Findings made small: the same kind of finding, with the fewest faults, nodes, clients and
- * operations that still show it, and its story on a page.
+ * Minimizes failing runs. Shrinking searches for a run with the same kind of finding and the fewest
+ * faults, nodes, clients and operations. It then writes the run's <em>story</em>, a one-page
+ * annotated trace.
  *
- * <p>{@link dev.faultline.harness.shrink.Shrinking} says what is left out, in which order. Whether
- * a smaller run still shows the finding is tried by {@link dev.faultline.harness.shrink.Trials}: in
- * simulations, which take milliseconds, or for real.
+ * <p>{@link dev.faultline.harness.shrink.Shrinking} decides what to remove, and in which order.
+ * {@link dev.faultline.harness.shrink.Trials} tests whether a smaller run still reproduces the
+ * finding, either in simulation, which takes milliseconds, or on a real cluster.
  *
- * <p>{@code DeltaDebuggingTest} and {@code StoriesTest} hold it.
+ * <p>Tested by {@code DeltaDebuggingTest} and {@code StoriesTest}.
  */
 @NullMarked
 package dev.faultline.harness.shrink;

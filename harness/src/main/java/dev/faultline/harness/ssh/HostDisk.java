@@ -44,7 +44,10 @@ final class HostDisk {
     return () -> isToBlame(knowing, life);
   }
 
-  /** If the agent has died, all I/O has failed since, so the disk is to blame. */
+  /**
+   * Asks the agent whether the node's incarnation {@code life} received an injected error. If the
+   * agent has died, all I/O has failed since, so the result is true.
+   */
   private synchronized boolean isToBlame(Process knowing, String life) {
     try {
       return Boolean.parseBoolean(ask(knowing, Request.IS_TO_BLAME, life));
@@ -67,7 +70,10 @@ final class HostDisk {
     return DiskAgent.state(ask(Request.TRY_OUT, ""));
   }
 
-  /** After a reboot of the host, this first mounts the disk again in its previous state. */
+  /**
+   * Sends a request to the agent. If the agent has exited, as after a reboot of the host, this
+   * first remounts the disk in its previous state.
+   */
   private String ask(Request request, String argument) throws IOException {
     if (!agent.isAlive()) {
       host.awaitConnection();

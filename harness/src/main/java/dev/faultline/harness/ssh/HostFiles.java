@@ -73,7 +73,10 @@ record HostFiles(SshCommand ssh, String directory, String name) {
     return process;
   }
 
-  /** Appends to {@code copy} whatever it lacks of {@code file} in the run directory. */
+  /**
+   * Starts copying the remote {@code file}, relative to the run directory, to {@code copy} as it
+   * grows. Copying resumes at the current size of {@code copy}.
+   */
   Follower follow(String file, Path copy) throws IOException {
     Files.write(copy, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     List<String> command =

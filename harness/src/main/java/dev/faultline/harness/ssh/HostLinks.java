@@ -70,7 +70,10 @@ final class HostLinks implements ClusterLinks {
     return new LinkedHashMap<>(peers);
   }
 
-  /** Each host replaces all of its packet filter rules atomically. */
+  /**
+   * Applies {@code states} to the links. Each host replaces all of its packet filter rules
+   * atomically.
+   */
   @Override
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
     Map<Link, LinkState> before = shaped;
@@ -159,7 +162,10 @@ final class HostLinks implements ClusterLinks {
     return healed;
   }
 
-  /** A connection needs packets in both directions, even if its data flow in one. */
+  /**
+   * Returns both directions of {@code link}, because a TCP connection needs both even if its data
+   * flows in one.
+   */
   @Override
   public Set<Link> probePath(Link link) {
     return new LinkedHashSet<>(List.of(link, link.reverse()));
@@ -221,7 +227,7 @@ final class HostLinks implements ClusterLinks {
     return Objects.requireNonNull(hosts.get(node), node);
   }
 
-  /** Each host removes its rules when it cleans up the run. */
+  /** Does nothing. Each host removes its rules when it cleans up the run. */
   @Override
   public void close() {}
 }

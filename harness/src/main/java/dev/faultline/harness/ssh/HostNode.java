@@ -168,7 +168,9 @@ final class HostNode implements ClusterNode {
     return mayEnd || System.nanoTime() - mightEndNanos < NOTICED_WITHIN_NANOS;
   }
 
-  /** The node is down while its host reboots. */
+  /**
+   * Returns whether the host is disconnected and may be rebooting, in which case the node is down.
+   */
   private boolean isDown() {
     return !host.isConnected() && mayRestart();
   }
@@ -254,7 +256,10 @@ final class HostNode implements ClusterNode {
     return Map.of("host", host.address());
   }
 
-  /** An exit during a custom fault stays expected, even if it is noticed only afterwards. */
+  /**
+   * Sets whether an exit is expected. An exit during a custom fault stays expected, even if it is
+   * noticed only afterwards.
+   */
   @Override
   public void mayEnd(boolean may) throws IOException {
     if (!may && mayEnd && condition() == NodeCondition.DOWN) {

@@ -93,8 +93,9 @@ final class UploadArchive {
   }
 
   /**
-   * A link to something in {@code root} becomes relative, so that it points to the uploaded copy.
-   * Any other link becomes absolute, so that it points to the host's own file of that name.
+   * Returns the target to store for {@code link}. A target inside {@code root} becomes relative, so
+   * that it points to the uploaded copy. Any other becomes absolute, so that it points to the
+   * host's own file of that name.
    */
   private String targetOf(Path link, Path root) throws IOException {
     Path parent = Optional.ofNullable(link.getParent()).orElse(root);

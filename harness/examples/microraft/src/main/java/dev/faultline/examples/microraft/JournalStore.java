@@ -12,17 +12,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps what a node must not forget, as a journal of {@linkplain Change changes}. A node that
- * begins a new life makes them all again.
+ * Stores a node's persistent Raft state as a journal of {@linkplain Change changes}, which is
+ * replayed when the node restarts.
  */
 record JournalStore(SimulatedMachine machine) implements RaftStore {
 
-  /** Something that the node has had stored. */
+  /** A journal entry: one update to the persistent state. */
   private interface Change {
     void in(StoredState state);
   }
 
-  /** Returns what earlier lives have stored; empty if there was none that got so far. */
+  /**
+   * Replays the journal and returns the recovered state, or empty if the node's initial state was
+   * never persisted.
+   */
   Optional<RestoredRaftState> restored() {
     StoredState state = new StoredState();
     machine.journal().entries().forEach(entry -> ((Change) entry).in(state));

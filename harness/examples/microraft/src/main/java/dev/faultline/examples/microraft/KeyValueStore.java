@@ -14,15 +14,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Registers and lists. An entry of the log is a client's operation as the client says it. */
+/**
+ * The replicated state machine, which holds registers and lists. Log entries are the clients'
+ * operations, unchanged.
+ */
 final class KeyValueStore implements StateMachine {
 
   private static final int CHUNKS = 3;
 
-  /** An operation that changes nothing, and is not in the log. */
+  /** A read-only operation, which does not go through the log. */
   record Query(Operation operation) {}
 
-  /** The first entry of a term. */
+  /** The entry that a new leader appends at the start of its term. */
   private record NewTerm(String leader, long timeNanos) {}
 
   private final SimulatedMachine machine;
@@ -94,7 +97,10 @@ final class KeyValueStore implements StateMachine {
     return values.getOrDefault(key, Json.NULL);
   }
 
-  /** Makes several chunks, the same on every node, so that they can be fetched from several. */
+  /**
+   * Splits the snapshot into several chunks. They are identical on every node, so that a follower
+   * can fetch them from different nodes.
+   */
   @Override
   public void takeSnapshot(long index, Consumer<Object> chunks) {
     for (int i = 0; i < CHUNKS; i++) {

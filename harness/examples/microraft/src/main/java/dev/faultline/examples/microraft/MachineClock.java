@@ -7,8 +7,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * The machine's clock as a {@link Clock}. It begins long after 1970, as clocks do: MicroRaft takes
- * the time 0 for long ago.
+ * Adapts the simulated machine's clock to {@link Clock}. It starts in the year 2000 instead of at
+ * the epoch, because MicroRaft treats time 0 as the distant past.
  */
 final class MachineClock extends Clock {
 

@@ -4,10 +4,13 @@ import dev.faultline.harness.system.SimulatedMachine;
 import io.microraft.executor.RaftNodeExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a node's tasks in the simulation's only thread. */
+/** Runs a node's tasks on the simulation's single thread. */
 record MachineExecutor(SimulatedMachine machine) implements RaftNodeExecutor {
 
-  /** Called from outside of the node's own tasks, so that nothing can be under way. */
+  /**
+   * Runs {@code task} immediately. MicroRaft calls this only from outside the node's own tasks, so
+   * no other task can be in progress.
+   */
   @Override
   public void execute(Runnable task) {
     task.run();

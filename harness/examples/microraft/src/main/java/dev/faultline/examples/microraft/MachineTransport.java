@@ -8,7 +8,10 @@ import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.microraft.transport.Transport;
 
-/** Sends a node's messages, and holds it to what it promises in them. */
+/**
+ * Sends a node's messages over the simulated network, and checks two Raft invariants on them: one
+ * leader per term, and one vote per node and term.
+ */
 record MachineTransport(SimulatedMachine machine) implements Transport {
 
   private static final int HEADER_BYTES = 100;

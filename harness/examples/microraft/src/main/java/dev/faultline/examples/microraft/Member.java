@@ -2,7 +2,10 @@ package dev.faultline.examples.microraft;
 
 import io.microraft.RaftEndpoint;
 
-/** A member of the group. Its hash code follows from its name, and so do the orders of tables. */
+/**
+ * A member of the Raft group. Its hash code depends only on its name, which keeps the iteration
+ * order of hash tables deterministic.
+ */
 record Member(String name) implements RaftEndpoint {
 
   @Override

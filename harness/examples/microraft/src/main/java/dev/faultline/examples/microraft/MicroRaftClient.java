@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A client of one node. It follows the node's word on who leads, once: a node that does not lead
- * has done nothing, so that the operation is still performed once at most.
+ * A client of one node. If that node is not the leader, the client follows its redirect once. A
+ * non-leader has not applied the operation, so it is still executed at most once.
  */
 record MicroRaftClient(String node, Map<String, SimulatedConnection> connections, Duration timeout)
     implements Client {
@@ -36,7 +36,10 @@ record MicroRaftClient(String node, Map<String, SimulatedConnection> connections
         .exceptionally(failure -> outcome(operation, StageFailure.cause(failure)));
   }
 
-  /** Both questions together must not take longer than one may. */
+  /**
+   * Sends the operation to one node with half the timeout, so that a request and its redirect
+   * together stay within the whole.
+   */
   private CompletionStage<Outcome> ask(String asked, Operation operation) {
     return Objects.requireNonNull(connections.get(asked), asked)
         .call(running -> ((MicroRaftNode) running).perform(operation), timeout.dividedBy(2));

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Opens clients of the key-value store. */
+/** Factory for clients of the key-value store. */
 record MicroRaftClients(Map<String, SimulatedConnection> connections, Duration timeout)
     implements ClientFactory {
 

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
-/** A life of a MicroRaft node, all of whose ports lead to its machine. */
+/**
+ * One incarnation of a MicroRaft node, with its clock, randomness, executor, transport and store
+ * backed by a simulated machine.
+ */
 final class MicroRaftNode implements SimulatedNode {
 
   private final String name;
@@ -50,8 +53,8 @@ final class MicroRaftNode implements SimulatedNode {
   }
 
   /**
-   * MicroRaft counts in whole seconds how often a leader speaks up, and how long others wait for
-   * it. They must wait for longer, or a leader with nothing to say is given up.
+   * Returns the Raft configuration. MicroRaft's heartbeat period and timeout are in whole seconds.
+   * The timeout must exceed the period, or followers would give up on an idle leader.
    */
   private static RaftConfig config(SystemOptions options) {
     long electionMillis = options.electionTimeout().toMillis();
@@ -63,7 +66,10 @@ final class MicroRaftNode implements SimulatedNode {
         .build();
   }
 
-  /** Performs an operation of a client; fails with the exception that MicroRaft documents. */
+  /**
+   * Executes a client's operation. On failure, the stage completes with the exception that
+   * MicroRaft documents.
+   */
   CompletionStage<Outcome> perform(Operation operation) {
     CompletionStage<Ordered<Outcome>> performed =
         operation.isReadOnly()
@@ -90,6 +96,6 @@ final class MicroRaftNode implements SimulatedNode {
         leader == null ? null : ((Member) leader).name(),
         raft.getTerm().getTerm(),
         committed,
-        committed); // What is committed is applied in the same step.
+        committed); // Entries are applied as soon as they are committed.
   }
 }

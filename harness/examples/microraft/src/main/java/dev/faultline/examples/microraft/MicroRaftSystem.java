@@ -9,7 +9,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import java.time.Duration;
 import java.util.Map;
 
-/** A key-value store replicated by MicroRaft, which is only simulated. */
+/** A key-value store replicated by MicroRaft. It runs only in simulation. */
 public final class MicroRaftSystem implements SimulatedSystem {
 
   @Override

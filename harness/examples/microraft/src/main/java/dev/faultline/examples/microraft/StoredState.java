@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a node has stored, while its journal is read. */
+/** A node's persistent state, as rebuilt by replaying its journal. */
 final class StoredState {
 
   @Nullable RaftEndpointPersistentState endpoint;
@@ -24,7 +24,10 @@ final class StoredState {
   RaftTermPersistentState term = new DefaultRaftTermPersistentStateOrBuilder().setTerm(0).build();
   final NavigableMap<Long, LogEntry> log = new TreeMap<>();
 
-  /** Those of several snapshots, by their indexes: one may arrive while another is taken. */
+  /**
+   * Snapshot chunks by snapshot index and chunk index. There can be several snapshots, since one
+   * may be received while another is being taken.
+   */
   private final NavigableMap<Long, NavigableMap<Integer, SnapshotChunk>> chunks = new TreeMap<>();
 
   void add(SnapshotChunk chunk) {
@@ -52,7 +55,10 @@ final class StoredState {
     return null;
   }
 
-  /** Returns what a node can be built from; empty if it had not even stored who it is. */
+  /**
+   * Returns the state from which to restore the node, or empty if its endpoint or initial members
+   * were never persisted.
+   */
   Optional<RestoredRaftState> restored() {
     return endpoint == null || members == null
         ? Optional.empty()
