@@ -1,16 +1,17 @@
-# Sourced by ./mvnw, ./faultline and others: sets JAVA_HOME to a Java that will do, whatever `java` is first on the path.
+# Sourced by ./mvnw, ./faultline and other scripts to find a suitable Java, regardless of which `java` is on the PATH.
 #
-#   jdk_find NAME LEAST [java]   JAVA_HOME if it is a JDK of version LEAST or later, else the newest one that lies where package managers
-#                                and installers put them. With `java` a JRE will do.
-#   jdk_flags                    prints what every JVM of ours is told, as far as the one in JAVA_HOME knows it.
+#   jdk_find NAME MIN [java]   Exports JAVA_HOME. Keeps its value if that is a JDK of version MIN or later. Otherwise
+#                              picks the newest JDK in the usual installation directories, or else the one on the PATH.
+#                              With `java`, a JRE is accepted too. NAME is the prefix of the error message.
+#   jdk_flags                  Prints the flags common to all Faultline JVMs, if the JVM in JAVA_HOME supports them.
 
-# Maven keeps what it downloads in the home directory, which cron and systemd may not name.
+# Maven stores its downloads in the home directory, but cron and systemd may leave HOME unset.
 if [ -z "${HOME:-}" ]; then
   HOME=$(eval "echo ~$(id -un)")
   export HOME
 fi
 
-# jdk_version DIRECTORY: prints 25000003 for 25.0.3, or nothing if there is no Java.
+# jdk_version DIRECTORY: prints the Java version as a number (25000003 for 25.0.3), or nothing if there is no Java.
 jdk_version() {
   [ -x "$1/bin/${jdk_program:-java}" ] && [ -r "$1/release" ] || return 0
   sed -n 's/^JAVA_VERSION="\([0-9]*\)[^0-9"]*\([0-9]*\)[^0-9"]*\([0-9]*\).*/\1 \2 \3/p' "$1/release" | {
@@ -19,13 +20,13 @@ jdk_version() {
   }
 }
 
-# Takes the directory $1 if it has the newest Java so far that will do.
+# jdk_consider DIRECTORY: selects the directory if it holds the newest suitable Java seen so far.
 jdk_consider() {
   [ -n "$1" ] || return 0
   jdk_here=$(jdk_version "$1")
   case $jdk_here in
     '') return 0 ;;
-    2500000[0-2]) jdk_unfit=" (not 25.0.0 to 25.0.2, which corrupt memory: JDK-8377811)" ;; # The collector may move pinned objects.
+    2500000[0-2]) jdk_unfit=" (not 25.0.0 to 25.0.2, which corrupt memory: JDK-8377811)" ;; # The GC may move pinned objects.
     *)
       if [ "$jdk_here" -lt "$jdk_least" ]; then
         jdk_unfit=${jdk_unfit:-" ($1 is Java $((jdk_here / 1000000)))"}

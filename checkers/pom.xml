@@ -13,14 +13,15 @@
 
   <artifactId>faultline-checkers</artifactId>
   <name>Faultline checkers</name>
-  <description>The history model and every checker; needs nothing but the JDK.</description>
+  <description>The history model and all consistency checkers. Depends only on the JDK.</description>
 
   <properties>
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
 
   <profiles>
-    <!-- The inner loops under JMH, in src/jmh: ./mvnw -Pbenchmark -pl checkers -am verify -Djmh.args=Register -->
+    <!-- JMH benchmarks of the inner loops, in src/jmh. To run them:
+         ./mvnw -Pbenchmark -pl checkers -am verify -Djmh.args=Register -->
     <profile>
       <id>benchmark</id>
       <properties>
@@ -61,7 +62,8 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <!-- JMH's generator and what it generates are not free of warnings. -->
+                  <!-- JMH's annotation processor and its generated code cause warnings, so drop the strict compiler
+                       flags. -->
                   <compilerArgs combine.self="override"/>
                   <annotationProcessorPaths>
                     <path>
@@ -95,16 +97,17 @@
         </plugins>
       </build>
     </profile>
-    <!-- Mutation testing takes long and is not part of a build; CONTRIBUTING.md has the commands. -->
+    <!-- Mutation testing is slow, so it is not part of the normal build. See CONTRIBUTING.md for the commands. -->
     <profile>
       <id>mutation</id>
       <properties>
-        <!-- Properties rather than configuration, so that the command line can name other classes and tests. -->
+        <!-- These are properties so that the command line can override the classes and tests. -->
         <targetClasses>dev.faultline.checkers.linearizability.*,dev.faultline.checkers.transactions.*</targetClasses>
         <targetTests>dev.faultline.checkers.*</targetTests>
-        <!-- Large random tests: a mutant that survives is tried with every test, and what these see, smaller ones see sooner. -->
+        <!-- Exclude the large randomized tests. Each surviving mutant would run them all, and smaller tests kill the
+             same mutants sooner. -->
         <excludedTestClasses>dev.faultline.checkers.linearizability.OracleTest,dev.faultline.checkers.linearizability.KnownVerdictsTest,dev.faultline.checkers.transactions.ReadersTest,dev.faultline.checkers.transactions.IsolationOracleTest,dev.faultline.checkers.transactions.MetamorphicTest,dev.faultline.checkers.transactions.Golden*Test</excludedTestClasses>
-        <!-- Milliseconds. A busy machine must not pass off what is merely slow as killed. -->
+        <!-- In milliseconds. Generous, so that a slow test on a busy machine does not count as a killed mutant. -->
         <timeoutConst>10000</timeoutConst>
       </properties>
       <build>

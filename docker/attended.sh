@@ -1,8 +1,8 @@
-# Sourced by the scripts beside it: commands that end when the script is told to end.
+# Sourced by the scripts in this directory to run commands that stop when the script receives SIGINT or SIGTERM.
 #
-# A shell minds its traps only between commands, or while it waits for one in the background; and a command in the background is
-# deaf to Ctrl-C. So commands that take long are run with `attended`, and the script's trap on EXIT calls `end_attended`. Not for
-# use in $(…), whose shell has no traps.
+# The shell runs traps only between commands or during `wait`, and background commands ignore Ctrl-C. So run long
+# commands with `attended`, which starts them in the background and waits, and call `end_attended` from the script's
+# EXIT trap to kill the current one. Do not use `attended` inside $(…): a subshell does not inherit the traps.
 # shellcheck shell=bash
 
 attended_pid=
@@ -19,7 +19,8 @@ attended() {
   return "$code"
 }
 
-# with_deadline SECONDS COMMAND...: attended, and 124 if it was not over by then. (macOS has no `timeout`.)
+# with_deadline SECONDS COMMAND...: like `attended`, but kills the command and returns 124 after SECONDS. This replaces
+# timeout(1), which macOS lacks.
 with_deadline() {
   local ends=$((SECONDS + $1)) code=0
   shift

@@ -1,4 +1,5 @@
-# Three nodes by hand, as etcd's documentation starts them. Build the images first: docker/build-images
+# Three-node clusters of etcd and of the bundled Raft server for manual use, configured as in etcd's documentation.
+# Build the images first with docker/build-images.
 #
 #   docker compose -f docker/compose.yaml --profile etcd up -d
 #   etcdctl --endpoints=localhost:2379,localhost:22379,localhost:32379 put greeting hello
@@ -9,14 +10,14 @@
 #   curl localhost:2481/health
 #
 #   docker kill faultline-raft-2            # then: docker start faultline-raft-2
-#   docker compose -f docker/compose.yaml --profile raft --profile etcd down -v    # -v: and its data
+#   docker compose -f docker/compose.yaml --profile raft --profile etcd down -v    # -v also deletes the data
 #
 # To inject faults into the same services and check the result (docs/how-to/compose.md):
 #
 #   COMPOSE_PROFILES=raft ./faultline run --system docker/compose.yaml
 #
-# No etcdctl at hand: docker exec faultline-etcd-1 etcdctl put greeting hello
-# Both clusters can run at once. Nothing is reachable from other machines.
+# If etcdctl is not installed: docker exec faultline-etcd-1 etcdctl put greeting hello
+# Both clusters can run at the same time. Ports are published on 127.0.0.1 only.
 name: faultline
 
 x-faultline:
@@ -26,7 +27,8 @@ x-raft: &raft
   image: faultline/raft-server:latest
   pull_policy: never
   profiles: [raft]
-  # No health check: there may be no shell in the image. GET /health on the metrics port tells whether there is a leader.
+  # No health check, because the image may have no shell. GET /health on the metrics port reports whether there is a
+  # leader.
 
 x-etcd: &etcd
   image: faultline/etcd:latest

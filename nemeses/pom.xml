@@ -13,7 +13,7 @@
 
   <artifactId>faultline-nemeses</artifactId>
   <name>Faultline nemeses</name>
-  <description>Faults, fault plans and the port a cluster offers to be broken.</description>
+  <description>Faults, fault plans, and the interfaces that a cluster implements for fault injection.</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>faultline-results</artifactId>
   <name>Faultline results</name>
-  <description>What is kept and shown: run directories, summaries, reports.</description>
+  <description>Storage and presentation of results: run directories, summaries and reports.</description>
 
   <dependencies>
     <dependency>

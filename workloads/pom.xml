@@ -13,7 +13,7 @@
 
   <artifactId>faultline-workloads</artifactId>
   <name>Faultline workloads</name>
-  <description>What clients do: generators, the client port, workloads, the etcd v3 client.</description>
+  <description>Workloads, operation generators, the client interface and the etcd v3 client.</description>
 
   <properties>
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>

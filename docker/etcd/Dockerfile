@@ -1,5 +1,5 @@
-# One node of etcd: `docker run IMAGE --data-dir /data …`, and etcdctl beside it.
-# No ETCD_… variable is set: etcd refuses to start if a flag shadows one.
+# An etcd node, with etcdctl included. Usage: `docker run IMAGE --data-dir /data …`.
+# No ETCD_* variables are set, because etcd refuses to start if an option is given both as a flag and as a variable.
 ARG BASE=quay.io/coreos/etcd:v3.5.16
 FROM ${BASE}
 LABEL dev.faultline.image=etcd

@@ -1,5 +1,5 @@
-# The harness itself: `docker run faultline/faultline run …`. docs/how-to/install.md has the rest.
-# The base is any JRE 25 with a shell, so that the jobs of CI systems run in it. docker/build-images lays out target/release.
+# The Faultline CLI. Usage: `docker run faultline/faultline run …`. See docs/how-to/install.md.
+# The base can be any JRE 25 image with a shell, which CI jobs need. docker/build-images prepares target/release.
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 LABEL dev.faultline.image=faultline
@@ -8,7 +8,8 @@ ENV PATH=/opt/faultline:${PATH} \
     LANG=C.UTF-8 \
     XDG_CACHE_HOME=/opt/cache \
     FAULTLINE_STATE=/tmp/faultline
-# The first start makes the caches for fast starts, with a short run; nobody can write to them later.
+# The first start creates the JVM's AOT caches with a short training run. Do it now: the cache directory is not writable
+# for the user that the container runs as.
 RUN faultline list models >/dev/null && ls /opt/cache/faultline/*/node-*.aot && rm -rf /tmp/* && mkdir -m 1777 /work
 WORKDIR /work
 USER 1000:1000

@@ -1,5 +1,5 @@
-# Holds a node's network namespace, and edits packet filters. docker/README.md describes both uses.
-# A base without apk must bring nft, ss, socat and busybox itself, as the one of docker/local-base does.
+# Owns a node's network namespace, and changes packet filter rules. docker/README.md describes both uses.
+# A base image without apk must already contain nft, ss, socat and busybox, as the one from docker/local-base does.
 ARG BASE=alpine:3.22
 FROM ${BASE}
 LABEL dev.faultline.image=net

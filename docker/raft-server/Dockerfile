@@ -1,12 +1,14 @@
-# One node of the bundled server. Its jars come from `./mvnw package -pl docker/raft-server -am`; docker/build-images does both.
-# The base is any JRE 25 that has `java` on its path; a shell is not needed, neither here nor when it runs.
+# A node of the bundled server. Build the jars first with `./mvnw package -pl docker/raft-server -am`, or use
+# docker/build-images, which builds both the jars and the image.
+# The base can be any JRE 25 image with `java` on the PATH. No shell is needed at build time or at run time.
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 LABEL dev.faultline.image=raft
 COPY target/image/lib/ /opt/faultline/lib/
 
-# Trains the cache for fast starts (JEP 514) with the start of a node that ends at once, because standard input does. It has to
-# happen here: a cache is good only for the very JVM, jars and flags that it was made with. /dev/shm is no part of the image.
+# Create the AOT cache (JEP 514) by starting a node, which exits at once because its standard input is at end of file.
+# This must happen in the image, because a cache is valid only for the JVM, jars and flags that created it. The node's
+# data goes to /dev/shm, which is not saved in the image.
 RUN ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.2", \
      "-XX:Tier0InvokeNotifyFreqLog=4", "-Xms32m", "-XX:NewSize=24m", "-Xmx160m", \
      "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
@@ -15,7 +17,7 @@ RUN ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:CompileThreshol
 
 WORKDIR /data
 EXPOSE 2379 2380 2381
-# The JVM flags of the harness's nodes outside of containers (BundledServer). More of them: the variable JDK_JAVA_OPTIONS.
+# The same JVM flags as for nodes outside containers (see BundledServer). Set JDK_JAVA_OPTIONS to add more.
 ENTRYPOINT ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.2", \
      "-XX:Tier0InvokeNotifyFreqLog=4", "-Xms32m", "-XX:NewSize=24m", "-Xmx160m", \
      "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \

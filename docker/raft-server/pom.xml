@@ -13,7 +13,7 @@
 
   <artifactId>faultline-raft-server</artifactId>
   <name>Faultline Raft server</name>
-  <description>The bundled Raft server behind the etcd v3 API.</description>
+  <description>The bundled Raft and Multi-Paxos server, which implements the etcd v3 API.</description>
 
   <dependencies>
     <dependency>
@@ -58,13 +58,14 @@
 
   <build>
     <plugins>
-      <!-- target/image/lib is what the image's Dockerfile copies: this module's jar and what it needs to run, nothing else. -->
+      <!-- The Dockerfile copies target/image/lib, which must hold only this module's jar and its runtime
+           dependencies. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <!-- A jar of an earlier version of a dependency would stay on the class path. -->
+            <!-- Empty the directory first, or old versions of dependencies would stay on the class path. -->
             <id>empty-image-lib</id>
             <phase>prepare-package</phase>
             <goals>
@@ -81,7 +82,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The server tells its own version beside that of the API it speaks. -->
+      <!-- Put the version in the manifest. The server reports it along with the etcd API version. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -97,7 +98,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- Whoever brings the server to another machine reads here which jars it needs. -->
+          <!-- List the server's runtime jars in a resource, for the code that copies the server to another machine. -->
           <execution>
             <id>list-dependencies</id>
             <phase>process-classes</phase>

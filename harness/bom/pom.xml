@@ -14,9 +14,9 @@
   <artifactId>faultline-bom</artifactId>
   <packaging>pom</packaging>
   <name>Faultline BOM</name>
-  <description>Faultline's modules and the libraries below them, in versions that fit together.</description>
+  <description>Bill of materials with compatible versions of Faultline's modules and their dependencies.</description>
 
-  <!-- jetcd alone leads Maven to a mixture of Netty 4.1 and 4.2. -->
+  <!-- Without these versions, jetcd makes Maven resolve a mix of Netty 4.1 and 4.2. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -98,7 +98,8 @@
 
   <build>
     <plugins>
-      <!-- What is published has no parent: who imports it gets the lines above, not the libraries of our tests. -->
+      <!-- Publish this POM without its parent, so that importing it adds only the versions above, not those of
+           Faultline's test dependencies. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>

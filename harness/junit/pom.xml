@@ -13,14 +13,14 @@
 
   <artifactId>faultline-junit</artifactId>
   <name>Faultline for JUnit</name>
-  <description>Chaos tests in Java: a JUnit Jupiter extension, and a plain API for any framework.</description>
+  <description>Fault-injection tests in Java: a JUnit Jupiter extension, and an API for any test framework.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-harness</artifactId>
     </dependency>
-    <!-- Tests bring the JUnit that they are written for, 5.10 or later. -->
+    <!-- The user's project supplies its own JUnit version, 5.10 or later. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -40,7 +40,7 @@
 
   <build>
     <plugins>
-      <!-- ExampleProjectIT runs with these too. -->
+      <!-- Copy JUnit 5.10, the oldest supported version. ExampleProjectIT also runs against it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -125,7 +125,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Where the images' recipes are, as the launcher has it. -->
+          <!-- The checkout root, which the launcher normally sets. Needed to find the Docker image sources. -->
           <systemPropertyVariables>
             <faultline.home>${project.basedir}/../..</faultline.home>
           </systemPropertyVariables>

@@ -13,7 +13,7 @@
 
   <artifactId>faultline-lab</artifactId>
   <name>Faultline lab</name>
-  <description>The maintainers' benchmarks and evidence; not shipped.</description>
+  <description>Benchmarks and experiments that measure Faultline itself. For maintainers; not released.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -35,7 +35,7 @@
 
   <build>
     <plugins>
-      <!-- The help of a command that is a method names its options' values like the parameters. -->
+      <!-- Keep parameter names: picocli uses them as value labels in the help of commands that are methods. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -43,7 +43,7 @@
           <parameters>true</parameters>
         </configuration>
       </plugin>
-      <!-- Beside what releases have, where the launcher of a checkout finds it. -->
+      <!-- Write the jar where the launcher finds it in a checkout, separate from the released jars in dist/lib. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -55,7 +55,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Where the checkout is, as the launcher has it. -->
+          <!-- The checkout root, which the launcher normally sets. -->
           <systemPropertyVariables>
             <faultline.home>${project.basedir}/../..</faultline.home>
           </systemPropertyVariables>

@@ -11,12 +11,12 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <!-- In each module Error Prone would be loaded anew, which doubles its time, and all modules that stand on it would wait.
-       This one stands on none, so that it runs beside them. -->
+  <!-- Error Prone runs once, in this module. Running it per module would reload it each time, which doubles its run
+       time, and would delay dependent modules. This module depends on no other, so it builds in parallel with them. -->
   <artifactId>faultline-lint</artifactId>
   <packaging>pom</packaging>
   <name>Faultline lint</name>
-  <description>Holds the code of all modules to Error Prone and NullAway, in one pass. Nothing of it is released.</description>
+  <description>Checks all modules with Error Prone and NullAway in one pass. Not released.</description>
 
   <properties>
     <linted>main</linted>
@@ -24,7 +24,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
-  <!-- What the modules and their tests are compiled against. -->
+  <!-- The compile-time dependencies of all modules and their tests. -->
   <dependencies>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -125,7 +125,7 @@
                 <include>**/src/main/java/**/*.java</include>
                 <include>**/src/${linted}/java/**/*.java</include>
               </includes>
-              <!-- What builds leave, and projects of their own. -->
+              <!-- Skip build output and standalone projects. -->
               <excludes>
                 <exclude>**/target/**</exclude>
                 <exclude>harness/examples/grpc/**</exclude>
@@ -136,7 +136,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Restricted methods and unnamed variables are newer than the Java that users run. -->
+                <!-- Disable the checks for restricted methods and unnamed variables, which are newer than Java 21, the
+                     oldest supported version. -->
                 <arg>-Xlint:-restricted</arg>
                 <arg>-Xplugin:ErrorProne -Xep:AvoidCommonTypeNames:OFF -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
               </compilerArgs>

@@ -13,10 +13,10 @@
 
   <artifactId>faultline-port</artifactId>
   <name>Faultline port</name>
-  <description>What a system under test and a cluster are: descriptions, drivers, probes, nodes and links.</description>
+  <description>Interfaces for systems under test and clusters: system descriptions, drivers, probes, nodes and links.</description>
 
   <properties>
-    <!-- These tests mostly wait for sockets. -->
+    <!-- These tests spend most of their time waiting on sockets, so run several JVMs in parallel. -->
     <forkCount>4</forkCount>
   </properties>
 
@@ -81,7 +81,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Who has only the jars can test etcd too. -->
+      <!-- Package the etcd system file, so that etcd can be tested without a checkout. -->
       <resource>
         <directory>../scenarios/systems</directory>
         <includes>

@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A driver for a gRPC service, in a project of its own: `mvn package` makes the jar that a run is given as a plugin. -->
+<!-- A standalone project with a driver for a gRPC service. `mvn package` builds the jar that you pass to Faultline as a
+     plugin. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -29,7 +30,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Faultline brings gRPC, Netty and the stubs of etcd's service; put the module with your own stubs beside it. -->
+    <!-- Faultline provides gRPC, Netty and the etcd stubs. Add the dependency that contains your own stubs here. -->
     <dependency>
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-harness</artifactId>

@@ -1,4 +1,4 @@
-# How a node of the service is started, and who speaks to it.
+# Describes how to start a node of the service, and names the driver that clients use.
 name: kv-service
 program: etcd
 arguments:

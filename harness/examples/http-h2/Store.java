@@ -13,12 +13,12 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Keeps values in a database, and serves them over HTTP. The first node has the database; the others
- * send clients there.
+ * A key-value store with an HTTP API, backed by an H2 database. The first node owns the database,
+ * and the other nodes redirect clients to it.
  *
  * <ul>
- *   <li>{@code GET /values/KEY} answers with the value, or 404
- *   <li>{@code PUT /values/KEY} sets it to the body; with {@code ?OLD} only if it is that, else 409
+ *   <li>{@code GET /values/KEY} returns the value, or 404
+ *   <li>{@code PUT /values/KEY} stores the body; {@code ?OLD} makes it a compare-and-set (409 on mismatch)
  * </ul>
  */
 public final class Store {
@@ -38,7 +38,7 @@ public final class Store {
     }
   }
 
-  /** Takes its port, that of the first node, a directory, and whether it waits for the disk. */
+  /** Arguments: this node's port, all nodes' ports (comma-separated), the data directory, and "yes" to sync writes. */
   public static void main(String[] args) throws IOException, SQLException {
     int port = Integer.parseInt(args[0]);
     int first = Integer.parseInt(args[1].split(",")[0]);
@@ -100,7 +100,7 @@ public final class Store {
     }
   }
 
-  /** Returns whether a row was changed; what was committed may be lost with the power for a while. */
+  /** Runs an update and returns whether a row changed. Without sync, a power failure can lose recent commits. */
   private boolean change(Connection connection, String statement, String... values)
       throws SQLException {
     try (PreparedStatement update = connection.prepareStatement(statement)) {

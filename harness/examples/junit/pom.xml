@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A project of somebody else's: it knows Faultline by its published artifacts only. -->
+<!-- A standalone example project that depends only on Faultline's published artifacts. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -63,10 +63,10 @@
         <configuration>
           <argLine>${jvm.flags}</argLine>
           <environmentVariables>
-            <!-- For cluster = "docker": Faultline removes its containers itself. -->
+            <!-- For cluster = "docker". Faultline removes its own containers, so Ryuk is not needed. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
           </environmentVariables>
-          <!-- Names each run by its seed in the XML report too. -->
+          <!-- Use display names in the XML report, so that it shows each run's seed. -->
           <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
             <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
           </statelessTestsetReporter>
@@ -76,7 +76,8 @@
   </build>
 
   <profiles>
-    <!-- Netty and protobuf use what these JVMs warn of, and earlier ones do not know the flag. -->
+    <!-- Suppress warnings about native access and sun.misc.Unsafe in Netty and protobuf. JVMs before 23 do not accept
+         the Unsafe flag. -->
     <profile>
       <id>later-java</id>
       <activation>

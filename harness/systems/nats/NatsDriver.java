@@ -6,17 +6,17 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.*;
 
-/** Speaks to JetStream: each key is a subject of one stream, and what it holds is its last message. */
+/** A driver for NATS JetStream. Each key is a subject in one stream, and its value is the subject's last message. */
 public record NatsDriver(Map<String, String> options) implements StoreDriver {
 
   private static final String STREAM = "store";
   private static final Duration QUESTION = Duration.ofSeconds(1);
 
-  /** Numbers of errors, from the server's errors.json. */
+  /** JetStream API error codes, from the server's errors.json. */
   private static final int NO_MESSAGE = 10037;
   private static final List<Integer> WRONG_LAST_SEQUENCE = List.of(10071, 10164);
 
-  /** Only {@link Stream#write} throws this, before it sends anything. */
+  /** Only {@link Stream#write} throws this exception, and it does so before sending anything. */
   @Override
   public boolean changedNothing(Exception error) {
     return error instanceof UnsupportedOperationException;
@@ -43,11 +43,11 @@ public record NatsDriver(Map<String, String> options) implements StoreDriver {
             .connectionTimeout(timeout)
             .ignoreDiscoveredServers()
             .noReconnect()
-            .errorListener(new ErrorListener() {}) // Exceptions tell it too.
+            .errorListener(new ErrorListener() {}) // Do not log errors; they also surface as exceptions.
             .build());
   }
 
-  /** Returns the stream, and makes it if there is none, as programs do when they begin. */
+  /** Returns the stream's info, first creating the stream if it does not exist, as applications do at startup. */
   private StreamInfo stream(Connection server) throws IOException, JetStreamApiException {
     return server.jetStreamManagement().addStream(
         StreamConfiguration.builder().name(STREAM).subjects("key.>")
@@ -69,10 +69,11 @@ public record NatsDriver(Map<String, String> options) implements StoreDriver {
   }
 
   /**
-   * The stream's messages.
+   * A versioned key-value store on top of the stream. Versions are message sequence numbers.
    *
-   * @param bySubject whether a message is refused when its subject has had another one meanwhile, or else the stream
-   * @param ids whether each message has an ID, by which a server knows what it has stored already
+   * @param bySubject whether a conditional write checks the last sequence number of the key's subject, rather than that
+   *     of the whole stream
+   * @param ids whether each message carries a unique ID, which lets the server discard duplicates
    */
   private record Stream(
       JetStream publisher, JetStreamManagement reader, Connection server, boolean bySubject, boolean ids)
@@ -92,7 +93,7 @@ public record NatsDriver(Map<String, String> options) implements StoreDriver {
       long all = bySubject ? 0 : reader.getStreamInfo(STREAM).getStreamState().getLastSequence();
       try {
         MessageInfo last = reader.getLastMessage(STREAM, subject(key));
-        byte[] text = last.getData(); // Null for a message of no bytes, such as an empty queue.
+        byte[] text = last.getData(); // Null for an empty message, such as the value of an empty queue.
         return new Version(text == null ? "" : new String(text), bySubject ? last.getSeq() : all);
       } catch (JetStreamApiException e) {
         if (e.getApiErrorCode() == NO_MESSAGE) {

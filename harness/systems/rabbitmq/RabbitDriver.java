@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.*;
 
-/** Speaks to RabbitMQ with its own client: publisher confirms, and manual acknowledgements. */
+/** A driver for RabbitMQ that uses the official Java client, with publisher confirms and manual acknowledgements. */
 public class RabbitDriver implements QueueDriver {
 
   @Override
@@ -41,7 +41,7 @@ public class RabbitDriver implements QueueDriver {
     }
   }
 
-  /** The exchange that each queue is bound to by its name. */
+  /** Publishes through the default exchange, which routes each message to the queue named by its routing key. */
   private static class Exchange implements Queues, ReturnListener {
     private final Connection server;
     private final Channel channel;
@@ -54,14 +54,19 @@ public class RabbitDriver implements QueueDriver {
       this.millis = millis;
     }
 
-    /** Without a limit of its own, RabbitMQ 4 drops a message that has come back 20 times. */
+    /**
+     * Declares a quorum queue with a high delivery limit. By default, RabbitMQ 4 drops a message after 20 redeliveries.
+     */
     @Override
     public void declare(String queue) throws IOException {
       channel.queueDeclare(queue, true, false, false,
           Map.of("x-queue-type", "quorum", "x-delivery-limit", 1_000_000));
     }
 
-    /** A message that no queue takes is returned first, and then confirmed like any other. */
+    /**
+     * Publishes a message and returns whether a queue accepted it. The broker confirms unroutable messages too, but
+     * returns them to the publisher first.
+     */
     @Override
     public boolean put(String queue, long number) throws Exception {
       returned = false;

@@ -15,8 +15,8 @@ import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ScanResult;
 
 /**
- * Speaks to the Redis server that a node's Sentinel names, as clients of Sentinel do; or to the node itself if that is no
- * Sentinel, as it may be in a cluster that runs already.
+ * A driver for Redis. It asks the node's Sentinel for the current master and connects to that, as Sentinel clients do.
+ * If the node is not a Sentinel, which is possible in an existing cluster, it connects to the node itself.
  */
 public class RedisDriver implements LockDriver {
 
@@ -62,7 +62,10 @@ public class RedisDriver implements LockDriver {
     }
   }
 
-  /** The server that leads has its files where this node's Sentinel has its own. */
+  /**
+   * A node is the leader if the master's configuration file is in the same directory as that of the node's Sentinel. A
+   * node that is not a Sentinel reports its own role.
+   */
   @Override
   public boolean leads(InetSocketAddress node) {
     try (Jedis sentinel = at(node, QUESTION_MILLIS);
@@ -91,7 +94,7 @@ public class RedisDriver implements LockDriver {
     }
   }
 
-  /** An error that the server answers with says that it refused the command. */
+  /** An error reply from the server means that it rejected the command. */
   @Override
   public boolean changedNothing(Exception error) {
     return error instanceof JedisDataException;
@@ -129,7 +132,7 @@ public class RedisDriver implements LockDriver {
     }
   }
 
-  /** They tell holders apart, and not which one had the lock later. */
+  /** Tokens identify lock holders, but do not increase in order of acquisition, so they are not fencing tokens. */
   @Override
   public boolean tokensGrow() {
     return false;
@@ -141,7 +144,10 @@ public class RedisDriver implements LockDriver {
         ConcurrentHashMap.newKeySet());
   }
 
-  /** A lock that is a key with a time to live; only its holder knows the number there. */
+  /**
+   * A lease whose locks are keys with a TTL. Each key holds the lease's unique ID, {@code own}, so that only the holder
+   * can renew or release the lock.
+   */
   private record Kept(InetSocketAddress node, long millis, int timeout, long own, Set<String> held)
       implements Lease {
     private static final String IF_MINE = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end ";

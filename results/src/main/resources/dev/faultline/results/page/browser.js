@@ -1,9 +1,12 @@
-/* The history, with a filter. Only the lines in view exist, so that a million operations scroll like ten. */
+/* The filterable list of operations. Only the visible lines are in the DOM, so it scrolls smoothly even with a million
+   operations. */
 
 class HistoryBrowser {
 
   static LINE = 26;
-  /** Browsers cannot make elements much higher than this; longer lists scroll by more than a line at a time. */
+  /**
+   * The maximum list height in pixels, since browsers limit element heights. Longer lists scroll proportionally faster.
+   */
   static HIGHEST = 8e6;
 
   constructor() {
@@ -25,13 +28,13 @@ class HistoryBrowser {
     choice.follow((row, from) => { if (from !== this) this.reveal(row); this.draw(); });
   }
 
-  /** What only one in a hundred is slower than, as a round number; 0 if there is too little to tell. */
+  /** Returns the p99 latency in microseconds, rounded down to one significant digit, or 0 if it is below 2 ms. */
   slow() {
     const some = sampleOfDurations(), tail = some[Math.floor(some.length * .99)] ?? 0, unit = 10 ** Math.floor(Math.log10(Math.max(1, tail)));
     return tail < 2000 ? 0 : Math.floor(tail / unit) * unit;
   }
 
-  /** Filters and, if it was asked for elsewhere, comes into view. */
+  /** Applies a filter. If show is true, also scrolls this section into view and focuses the filter field. */
   filter(text, show = true) {
     this.input.value = text;
     this.seek(text);
@@ -61,7 +64,7 @@ class HistoryBrowser {
     this.draw();
   }
 
-  /** Returns what a term asks of an operation. */
+  /** Parses one filter term into a predicate on rows. */
   test(term) {
     const micros = (number, unit) => number * { s: 1e6, ms: 1e3, us: 1, "µs": 1 }[unit || "s"];
     let match;
@@ -93,7 +96,7 @@ class HistoryBrowser {
   length() { return this.rows ? this.rows.length : ops.count; }
   rowOf(line) { return this.rows ? this.rows[line] : line; }
 
-  /** How many lines a pixel of scrolling stands for, beyond what fits. */
+  /** Returns the index of the first visible line for the current scroll position. It may be fractional. */
   first() {
     const room = this.window.scrollHeight - this.window.clientHeight, last = this.length() - Math.floor(this.window.clientHeight / HistoryBrowser.LINE);
     return room <= 0 || last <= 0 ? 0 : Math.min(last, this.window.scrollTop / room * last);

@@ -1,4 +1,4 @@
-/* The page of a comparison: systems side by side, on one axis of faults. */
+/* The comparison page, which shows several systems side by side under the same faults. */
 
 const LINES = [["var(--ink)", null], ["var(--lead)", "7 3"], ["var(--good)", "2 3"], ["var(--unsure)", "10 3 2 3"]];
 let story;
@@ -14,7 +14,10 @@ function head() {
     $("h1", { class: first.length > 130 && "long" }, first), others.map(sentence => $("p", { class: "why" }, cell(sentence))));
 }
 
-/** Sets what stands in brackets at the end small, and makes words of verdicts and directories of runs what they mean. */
+/**
+ * Formats a cell: a trailing parenthesis becomes small print, verdicts are styled, and run directories become links to
+ * their reports.
+ */
 function cell(text) {
   return text.split(/( \([^()]*\)$|\b(?:IN)?VALID\b|\bUNKNOWN\b|NOT STARTED|[^ ]*[/\\]runs[/\\][^ ]+)/).map(part =>
     part.startsWith(" (") ? $("small", {}, part.slice(2, -1))
@@ -29,7 +32,7 @@ function sideBySide() {
     $("details", {}, $("summary", {}, "More statistics, common settings and all runs"), rows(story.sections.filter(each => !each.brief))));
 }
 
-/** Draws something again whenever one of some choices is made. */
+/** Returns drop-down menus for the choices, and a chart that is redrawn whenever a selection changes. */
 function chosen(choices, draw) {
   const picked = choices.map(choice => choice.options[0]), host = $("div", { class: "drawing" }), again = () => draw(host, ...picked);
   const tools = choices.map((choice, i) => choice.options.length > 1 && $("label", {}, `${choice.label} `, $("select", { onchange: event => { picked[i] = choice.options[event.target.selectedIndex]; again(); } }, choice.options.map(option => $("option", {}, String(option || choice.all))))));
@@ -85,7 +88,10 @@ function show(svg, host, width, height) {
   host.replaceChildren(svg);
 }
 
-/** A scale on which each step is ten times as long. */
+/**
+ * Returns a logarithmic scale for the times: tick marks at powers of ten, and a function that maps a time to a position
+ * from 0 (top) to 1 (bottom).
+ */
 function logarithmic(times) {
   const least = 10 ** Math.floor(Math.log10(Math.max(1, Math.min(...times, 1e6)))), most = Math.max(least * 10, ...times) * 1.1, marks = [];
   for (let time = least; time <= most; time *= 10) marks.push([time, time < 1e3 ? `${time} µs` : time < 1e6 ? `${time / 1e3} ms` : `${time / 1e6} s`]);

@@ -1,9 +1,10 @@
 "use strict";
-/* Elements, words and data: what every page is made of. Times are microseconds of the run's clock. */
+/* Helpers shared by all pages: DOM construction, formatting and data decoding. Times are in microseconds on the run's
+   clock. */
 
 const DRAWN = new Set("svg g rect line path text circle defs pattern title polygon".split(" "));
 
-/** Makes an element. Texts become text nodes, so that nothing a system answered is ever markup. */
+/** Creates an HTML or SVG element. Strings become text nodes, so a system's responses are never parsed as markup. */
 function $(tag, props = {}, ...kids) {
   const node = DRAWN.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(props)) {
@@ -14,7 +15,7 @@ function $(tag, props = {}, ...kids) {
   return node;
 }
 
-/** Returns the bytes that the page keeps under an id, and lets go of their text. */
+/** Decodes the gzipped Base64 data in the element with this id, and removes the element to free its memory. */
 async function unpack(id) {
   const holder = document.getElementById(id), text = holder.textContent;
   holder.remove();
@@ -29,14 +30,14 @@ async function unpack(id) {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
 }
 
-/* ---------- words ---------- */
+/* ---------- formatting ---------- */
 
 const count = number => Math.round(number).toLocaleString("en-US");
 const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
 const seconds = (time, digits = 3) => `${(time / 1e6).toFixed(digits)} s`;
 const percent = part => part > 0 && part < .01 ? "under 1%" : part < 1 && part > .99 ? "over 99%" : `${Math.round(part * 100)}%`;
 const listed = words => words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
-/** Begins a sentence with a capital letter, unless it begins with a name such as k3. */
+/** Capitalizes a sentence, unless it begins with an identifier such as k3. */
 const capital = text => text.replace(/^\p{Ll}(?=\p{Ll}*[ ,])/u, letter => letter.toUpperCase());
 
 function lasting(micros) {
@@ -46,7 +47,10 @@ function lasting(micros) {
   return micros < 6e7 ? `${(micros / 1e6).toFixed(1)} s` : `${(micros / 6e7).toFixed(1)} min`;
 }
 
-/** The clock on the wall, in UTC, as nodes log it; empty where a run did not record it. */
+/**
+ * The wall-clock time at the run's time zero, in microseconds since the epoch, or null if it was not recorded. clock()
+ * uses it to format a time in UTC, as in node logs, and returns an empty string without it.
+ */
 let zeroMicros = null;
 const clock = (time, digits = 3) =>
   zeroMicros === null ? "" : new Date((zeroMicros + time) / 1e3).toISOString().slice(11, digits ? 20 + digits : 19);
@@ -64,7 +68,7 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => redr
 addEventListener("beforeprint", () => { document.documentElement.dataset.theme = "light"; redrawn.forEach(draw => draw()); });
 addEventListener("afterprint", () => { delete document.documentElement.dataset.theme; redrawn.forEach(draw => draw()); });
 
-/** Draws now, and whenever the width of {@code host} or the colours change. */
+/** Calls draw once host is laid out, and again whenever its width or the colour scheme changes. */
 function drawnIn(host, draw) {
   redrawn.push(draw);
   let width = 0;
@@ -76,17 +80,20 @@ function drawnIn(host, draw) {
   }).observe(host);
 }
 
-/* ---------- parts of pages ---------- */
+/* ---------- page components ---------- */
 
-/** What a sign in a picture stands for. */
+/** Creates a legend entry: a symbol and its label. */
 const sign = (kind, words) => $("span", {}, $("i", { class: kind }), words);
 
-/** Notes on the page how long it took to be drawn: pictures follow a frame after their places are known. */
+/**
+ * Records the page's render time in the data-drawn attribute. Waits a few frames, because charts are drawn one frame
+ * after layout.
+ */
 function noteWhenDrawn(frames = 3) {
   requestAnimationFrame(() => { if (frames > 1) noteWhenDrawn(frames - 1); else document.documentElement.dataset.drawn = Math.round(performance.now()); });
 }
 
-/** A button that copies, also where a browser gives pages from disk no clipboard. */
+/** Creates a copy button. Falls back to execCommand where the browser denies the Clipboard API to local files. */
 function copyButton(text, label = "Copy") {
   const button = $("button", { type: "button", class: "copy", onclick: async () => {
     try {
@@ -113,7 +120,7 @@ const section = (id, title, note, ...kids) =>
   $("section", { id, "aria-labelledby": `${id}-title` },
     $("div", { class: "head" }, $("h2", { id: `${id}-title` }, title), note && $("p", {}, note)), kids);
 
-/** A table; columns whose head begins with {@code #} hold numbers. A row of one cell is as wide as all. */
+/** Creates a table. A heading that starts with # marks a numeric column. A row with a single cell spans all columns. */
 function table(heads, rows, properties = () => ({})) {
   const number = heads.map(head => head.startsWith("#"));
   return $("div", { class: "wide" }, $("table", {},
@@ -127,7 +134,7 @@ const MARKS = {
   UNKNOWN: ["circle", "M6.8 7a2.3 2.3 0 1 1 3.3 2.1c-.7.4-1.1.8-1.1 1.6M9 13.2v.1"]
 };
 
-/** A verdict as a word and a shape, so that no colour is needed to tell it. */
+/** Shows a verdict as a word and an icon, so that it is recognizable without colour. */
 function verdictMark(word) {
   const [shape, path] = MARKS[word] ?? MARKS.UNKNOWN;
   return $("span", { class: `verdict ${MARKS[word] ? word : "UNKNOWN"}` },

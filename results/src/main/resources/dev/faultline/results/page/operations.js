@@ -1,9 +1,9 @@
-/* The operations of the run, from the columns that OperationColumns writes. A row is an operation. */
+/* The run's operations, decoded from the columnar format that OperationColumns writes. Each row is one operation. */
 
 const OK = 0, REFUSED = 1, FAIL = 2, INFO = 3;
 const OUTCOMES = ["ok", "refused", "failed", "unknown"];
 
-/** The place of the first of some rising numbers that is {@code least} or more; their count if there is none. */
+/** Binary search: returns the index of the first sorted number that is >= least, or the length if there is none. */
 function firstFrom(numbers, least) {
   let low = 0, high = numbers.length;
   while (low < high) {
@@ -13,7 +13,7 @@ function firstFrom(numbers, least) {
   return low;
 }
 
-/** The place of a number among rising ones, or -1. */
+/** Returns the index of a number in a sorted array, or -1. */
 function placeOf(numbers, wanted) {
   const at = firstFrom(numbers, wanted);
   return numbers[at] === wanted ? at : -1;
@@ -34,7 +34,7 @@ class Operations {
           value |= (byte & 127) << shift;
         }
         if (byte < 128) column[row] = value >>> 1 ^ -(value & 1);
-        else { // Longer than what fits into an int.
+        else { // The varint may not fit in 32 bits.
           for (let scale = 2 ** 28; byte > 127; scale *= 128) {
             byte = bytes[at++];
             value += (byte & 127) * scale;
@@ -64,7 +64,7 @@ class Operations {
     const { start, took, lane, count } = this;
     let longest = 0, last = 0, lanes = 0;
     for (let row = 0; row < count; row++) {
-      const time = --took[row], end = start[row] + (time > 0 ? time : 0); // 0 stands for no end.
+      const time = --took[row], end = start[row] + (time > 0 ? time : 0); // A stored 0 becomes -1: never completed.
       if (time > longest) longest = time;
       if (end > last) last = end;
       if (lane[row] >= lanes) lanes = lane[row] + 1;
@@ -72,7 +72,7 @@ class Operations {
     Object.assign(this, { longest, last, lanes });
   }
 
-  /** Where values begin in the text, known as far as somebody has asked. */
+  /** Returns the start offset of each row's value in the text. The offsets are computed lazily, up to the given row. */
   valuesUntil(row) {
     for (; this.known <= row; this.known++) this.begins[this.known + 1] = this.text.indexOf("\n", this.begins[this.known]) + 1;
     return this.begins;
@@ -85,7 +85,7 @@ class Operations {
 
   isAnswered(row) { return this.outcome[row] <= REFUSED; }
 
-  /** When it was over for its client; of one that never ended, the end of the run. */
+  /** Returns the completion time of an operation, or the end of the run if it never completed. */
   end(row) { return this.took[row] < 0 ? this.last : this.start[row] + this.took[row]; }
 
   functionOf(row) { return this.names.functions[this.f[row]]; }
@@ -93,25 +93,25 @@ class Operations {
   nodeOf(row) { return this.names.nodes[this.node[row]]; }
   errorOf(row) { return this.names.errors[this.error[row]]; }
 
-  /** What was done and learnt: {@code read 713}. */
+  /** Returns the operation's function and value, such as "read 713", truncated to the given length. */
   words(row, longest = 400) {
     const text = `${this.functionOf(row)} ${this.value(row)}`.trim();
     return text.length > longest ? `${text.slice(0, longest - 1)}…` : text;
   }
 
-  /** The first row that began at {@code time} or later. */
+  /** Returns the first row that started at or after the given time. */
   from(time) { return firstFrom(this.start, time); }
 
-  /** The rows among which are all that were under way between two times. */
+  /** Returns a row range [low, high) that includes every operation in progress between two times, and maybe others. */
   between(from, to) { return [this.from(from - this.longest), this.from(to)]; }
 
   rowAt(place) { return placeOf(this.place, place); }
 }
 
-/** Whether a fault may have done anything: of some it never became known. */
+/** Whether a fault took effect, or may have: the effect of a "pending" fault was never determined. */
 const acted = fault => fault.effect === "effective" || fault.effect === "pending";
 
-/** The one operation that is chosen in all parts of the page; its place is in the address. */
+/** The selected operation, shared by all sections of the page. Its index is kept in the URL fragment. */
 const choice = {
   row: -1,
   followers: [],
@@ -122,12 +122,12 @@ const choice = {
     try {
       history.replaceState(null, "", row < 0 ? location.pathname : `#op=${ops.place[row]}`);
     } catch {
-      // Some browsers keep the address of a file as it is.
+      // Some browsers do not allow changing a file: URL.
     }
   }
 };
 
-/** How long some thousands of operations took, evenly chosen and sorted. */
+/** Returns the sorted latencies of an evenly spaced sample of up to about 10,000 operations. */
 function sampleOfDurations() {
   const some = [], step = Math.max(1, Math.floor(ops.count / 5000));
   for (let row = 0; row < ops.count; row += step) if (ops.took[row] >= 0) some.push(ops.took[row]);

@@ -1,4 +1,5 @@
-/* A violation: the operations that prove it as a space-time picture, and beside it all that happened meanwhile, in order. */
+/* The evidence for a violation: a space-time diagram of the operations that prove it, next to a chronological list of
+   the events in that period. */
 
 const pen = document.createElement("canvas").getContext("2d");
 function textWidth(text, font = "12.5px") {
@@ -23,7 +24,7 @@ class Proof {
     choice.follow(row => this.mark(row));
   }
 
-  /** The first stands open; the others wait behind their claims. */
+  /** Wraps the content in a section for the first violation, or in a collapsed details element for the others. */
   framed(...parts) {
     return this.number ? $("details", { class: "also" }, $("summary", {}, capital(this.violation.claim)), $("p", { class: "note" }, this.note()), parts)
       : section("violation", "Evidence", this.note(), parts);
@@ -40,7 +41,7 @@ class Proof {
     this.to = Math.max(...this.rows.map(row => ops.outcome[row] === INFO ? ops.start[row] : ops.end(row)), this.from + 1000);
     this.bad = this.violation.last;
     this.faults = story.faults.filter(fault => acted(fault) && fault.from < this.to && (fault.to ?? Infinity) > this.from);
-    const struck = Math.min(this.from, ...this.faults.map(fault => fault.from)); // Whom a fault has cost the lead may not know it yet.
+    const struck = Math.min(this.from, ...this.faults.map(fault => fault.from)); // A leader deposed by a fault may not know it yet.
     this.leads = story.leaders.filter(lead => lead.from < this.to && (lead.to ?? Infinity) > struck);
     this.others = this.rowsBeside();
     this.host = $("div", { class: "drawing" });
@@ -60,7 +61,7 @@ class Proof {
     return $("p", { class: "note" }, $("label", {}, box, " Draw to scale"), " (by default, short gaps are widened to make the order visible)");
   }
 
-  /** Other operations on the same keys meanwhile. */
+  /** Returns up to 300 other operations on the same keys during the period of the evidence. */
   rowsBeside() {
     const keys = new Set(this.rows.map(row => ops.key[row]).filter(key => key > 0)), proof = new Set(this.rows), rows = [];
     const [low, high] = ops.between(this.from, this.to);
@@ -78,7 +79,10 @@ class Proof {
     return [...new Set([...nodes, ...this.rows.map(row => this.laneOf(row))])];
   }
 
-  /** Maps times to places. Between any two events there is room for their order to be seen. */
+  /**
+   * Builds the mapping from times to x coordinates. Unless drawing to scale, it keeps a minimum gap between consecutive
+   * events so that their order is visible.
+   */
   axis(left, right) {
     const moments = [this.from, this.to, ...this.rows.flatMap(row => [ops.start[row], ops.end(row)]), ...this.faults.flatMap(fault => [fault.from, fault.to ?? Infinity]), ...this.leads.map(lead => lead.from)];
     const marks = [...new Set(moments.filter(time => time >= this.from && time <= this.to))].sort((a, b) => a - b);
@@ -94,7 +98,7 @@ class Proof {
     return { x, marks };
   }
 
-  /** Deals bars with their labels to rows, so that none covers another. */
+  /** Assigns a lane's operation bars and their labels to lines, so that none overlap. */
   pack(lane, x, left, right) {
     const taken = [], longest = Math.max(12, Math.floor((right - left) / 8));
     return this.rows.filter(row => this.laneOf(row) === lane).map(row => {
@@ -157,7 +161,7 @@ class Proof {
       $("text", { x: inside ? from + 8 : Math.max(left, from - 6), y: y + 14, class: "fault", "text-anchor": inside || from - 6 < left + words ? "start" : "end" }, fault.words));
   }
 
-  /** The line that decides: from there on no read may miss the newer write. */
+  /** Draws a vertical line where the newer write was acknowledged. Reads that start after it must see that write. */
   argument(svg, x, top, bottom, right) {
     const newest = this.violation.newest, at = x(ops.end(newest)), words = `${ops.words(newest, 24)} acknowledged: later reads must see it`, fits = at + textWidth(words) + 8 < right;
     svg.append($("line", { x1: at, x2: at, y1: top - 16, y2: bottom, stroke: "var(--ink)", "stroke-width": 1.4, "stroke-dasharray": "2 4" }),
@@ -204,7 +208,7 @@ class Proof {
     }
     const next = story.leaders.find(lead => lead.from > this.to);
     for (const lead of [...this.leads, next].filter(Boolean)) add(lead.from, lead.node, `observed as leader in term ${lead.term}`, "lead");
-    // Where a run did not record the end of a term, it is drawn until the next leader; nothing happened then.
+    // If the end of a term was not recorded, it extends to the start of the next term. That is not a real event.
     const ended = lead => lead.to !== null && lead.to <= this.to + margin && !story.leaders.some(next => next.from === lead.to);
     for (const lead of this.leads.filter(ended)) add(lead.to, lead.node, `no longer leader of term ${lead.term}`, "lead");
     lines.sort((a, b) => a.at - b.at);
@@ -225,7 +229,7 @@ class Proof {
   }
 }
 
-/** All that is known of an operation, in a line. */
+/** Returns a one-line description of an operation. */
 function tellOperation(row) {
   const node = ops.nodeOf(row), error = ops.errorOf(row);
   return [`${ops.words(row)}${ops.keyOf(row) ? ` of ${ops.keyOf(row)}` : ""}`,

@@ -1,4 +1,4 @@
-/* Puts the report of one run together. */
+/* The entry point of a run's report: decodes the embedded data and assembles the sections. */
 
 let story, ops, timeline, browser, logView;
 

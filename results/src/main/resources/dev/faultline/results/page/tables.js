@@ -1,6 +1,9 @@
-/* What can be counted: recovery, errors, checks. */
+/* The report's tables: recovery times, errors and checker verdicts. */
 
-/** How long after {@code time} each function first succeeded of the operations that began after it. */
+/**
+ * Returns, for each function (such as read or write), the delay from the given time until the first success of an
+ * operation that started after that time.
+ */
 function firstSuccesses(time) {
   const first = ops.names.functions.map(() => Infinity);
   for (let row = ops.from(time), latest = Infinity; row < ops.count && ops.start[row] < latest; row++) {
@@ -12,7 +15,7 @@ function firstSuccesses(time) {
   return Object.fromEntries(ops.names.functions.map((f, number) => [f, first[number]]).filter(([, after]) => after < Infinity));
 }
 
-/** How soon clients were served again after faults of each kind. */
+/** Returns, for each kind of fault, how many were planned and took effect, and the recovery times after each. */
 function recoveries() {
   const kinds = new Map();
   for (const fault of story.faults) {

@@ -1,5 +1,6 @@
-/* The whole run on one axis: faults, nodes, clients, rate and latency, with one zoom and one cursor.
-   What grows with the run is painted on a canvas once for each view; cursor and choice lie on a second one above. */
+/* The timeline: faults, nodes, clients, throughput and latency on one time axis, with a shared zoom and cursor. The
+   data, which grows with the run, is painted on a canvas only when the view changes. The cursor and the selection are
+   painted on a second canvas on top. */
 
 class Timeline {
 
@@ -33,7 +34,7 @@ class Timeline {
       story.leaders.length > 0 && sign("s-reign", "leader"), sign("s-ok", "ok or refused"), sign("s-failed", "failed"), sign("s-unknown", "unknown"), sign("s-median", "p50 latency"), sign("s-tail", "p99 latency"));
   }
 
-  /** Deals faults to rows: kinds apart, and none above another. */
+  /** Assigns faults to rows, so that each row holds one kind of fault and no two faults in a row overlap. */
   packFaults() {
     const rows = [];
     for (const kind of new Set(story.faults.map(fault => fault.kind))) {
@@ -105,7 +106,7 @@ class Timeline {
     this.pen.fillText(text, x, y);
   }
 
-  /** Fills a stretch of time, as far as it is in view; returns where it lies, or null. */
+  /** Fills the visible part of a time range. Returns its [left, right] x coordinates, or null if it is out of view. */
   fill(from, to, y, height, colour) {
     const left = Math.max(this.x(from), this.g.left), right = Math.min(Math.max(this.x(to), this.x(from) + 1), this.g.right);
     if (right <= left) return null;
@@ -113,7 +114,7 @@ class Timeline {
     return [left, right];
   }
 
-  /** Writes the first of some texts that fits between two places. */
+  /** Draws the first of the texts that fits between the x coordinates left and right. */
   label(texts, left, right, y, colour, font = "600 11px") {
     this.pen.font = `${font} ${this.c.text}`;
     const fitting = texts.find(text => this.pen.measureText(text).width < right - left - 7);
@@ -159,7 +160,7 @@ class Timeline {
     });
   }
 
-  /** Walks once over the operations in view and sorts them into what the parts draw. */
+  /** Aggregates the visible operations, in one pass, into the data for the client, throughput and latency panels. */
   measure() {
     const { g } = this, [low, high] = ops.between(this.a, this.b), wide = g.right - g.left, pixels = Math.round(wide * this.ratio);
     const bins = Math.max(10, Math.floor(wide / (g.small ? 6 : 8))), step = (this.b - this.a) / bins;
@@ -174,7 +175,7 @@ class Timeline {
       if (end < this.a) continue;
       const good = ops.outcome[row] <= REFUSED, from = Math.max(0, Math.floor((start - this.a) * scale)), to = Math.min(pixels - 1, Math.floor((end - this.a) * scale)), grade = good ? 1 : ops.outcome[row] === FAIL ? 2 : 3;
       const line = ops.lane[row] * pixels;
-      for (let x = from; x <= to; x++) { // Of several in one place, those that are more give the colour.
+      for (let x = from; x <= to; x++) { // If operations share a pixel, a majority vote picks its colour.
         const at = line + x;
         if (m.lanes[at] === grade) m.weights[at]++;
         else if (m.weights[at] > 0) m.weights[at]--;
@@ -191,10 +192,10 @@ class Timeline {
     }
   }
 
-  /** Latencies are counted in buckets that are 9 % wide. */
+  /** Returns the histogram bucket of a latency. Buckets are logarithmic, each 9% wider than the previous one. */
   bucket(micros) { return Math.min(255, Math.floor(Math.log2(Math.max(1, micros)) * 8)); }
 
-  /** How far down a latency stands, from 0 at the top; each step of the scale is ten times as long. */
+  /** Returns the vertical position of a latency on the logarithmic scale, from 0 (top) to 1 (bottom). */
   level(micros) {
     if (!this.longest) {
       const some = sampleOfDurations();
@@ -216,7 +217,7 @@ class Timeline {
         from = x;
       }
     }
-    if (m.high - m.low < 3000) { // Neighbours are told apart by where they begin.
+    if (m.high - m.low < 3000) { // Separate adjacent operations with a gap at the start of each.
       pen.fillStyle = c.page;
       for (let row = m.low; row < m.high; row++) {
         const x = this.x(ops.start[row]);
@@ -255,7 +256,7 @@ class Timeline {
     this.curve(.5, c.ink, 1.8);
   }
 
-  /** Many points in one place are darker than one. */
+  /** Paints the latency scatter plot. A pixel is more opaque the more operations it covers. */
   paintPoints() {
     const { g, m, c } = this, image = new ImageData(m.pixels, m.latencyHigh), rgb = colour => [1, 3, 5].map(at => parseInt(colour.slice(at, at + 2), 16));
     const good = rgb(c.ok), failed = rgb(c.failed), unknown = rgb(c.unknown);
@@ -271,7 +272,7 @@ class Timeline {
     this.pen.drawImage(sheet, g.left, g.latency, g.right - g.left, g.latencyHigh);
   }
 
-  /** The latency below which a part of a bin's answers stay, in microseconds; null if there are too few. */
+  /** Returns a latency quantile (part is 0 to 1) of a time bin, in microseconds, or null if it has too few samples. */
   quantile(bin, part) {
     const total = this.m.good[bin];
     if (total < (part > .9 ? 20 : 3)) return null;
@@ -304,7 +305,7 @@ class Timeline {
       this.write(seconds(time, digits), x, g.bottom + 18, { align });
       this.write(clock(time, digits && 3), x, g.bottom + 33, { align, colour: c.faint, font: "11px" });
     }
-    if (span < this.end - this.begin) { // Which part of the run is in view.
+    if (span < this.end - this.begin) { // A scrollbar-like indicator of the visible part of the run.
       const all = g.right - g.left, y = g.height - 5;
       pen.fillStyle = c.line; pen.fillRect(g.left, y, all, 4);
       pen.fillStyle = c.soft; pen.fillRect(g.left + (this.a - this.begin) / (this.end - this.begin) * all, y, Math.max(6, span / (this.end - this.begin) * all), 4);
@@ -330,7 +331,7 @@ class Timeline {
     } else if (this.hover !== undefined && this.hover >= g.left) { pen.fillStyle = c.soft; pen.fillRect(this.hover, 0, 1, g.bottom); }
   }
 
-  /** Shows a stretch of time, as far as the run has it. */
+  /** Zooms to a time range, clamped to the bounds of the run. */
   show(from, to) {
     const span = Math.min(this.end - this.begin, Math.max(2000, to - from));
     this.a = Math.max(this.begin, Math.min((from + to - span) / 2, this.end - span));
@@ -341,7 +342,7 @@ class Timeline {
   zoom(factor, around = (this.a + this.b) / 2) { this.show(around - (around - this.a) * factor, around + (this.b - around) * factor); }
   move(by) { this.show(this.a + by, this.b + by); }
 
-  /** Brings an operation that was chosen elsewhere into view. */
+  /** Describes the selected operation, and brings it into view if it was selected in another part of the page. */
   reveal(row, from) {
     if (row >= 0 && from !== this) {
       const start = ops.start[row], end = ops.end(row), span = this.b - this.a;
@@ -352,7 +353,7 @@ class Timeline {
     if (this.g) this.drawAbove();
   }
 
-  /** The operation that is drawn at a place, or -1. */
+  /** Returns the row of the operation drawn at or near (x, y), or -1. */
   rowAt(x, y) {
     const { g, m } = this, time = this.time(x), slack = (this.b - this.a) / (g.right - g.left) * 4;
     if (y >= g.clients - 2 && y < g.clients + g.clientsHigh) {
@@ -430,7 +431,7 @@ class Timeline {
     });
   }
 
-  /** Two fingers hold on to the times that they touched first. */
+  /** Handles pinch-to-zoom: each finger stays on the point in time that it first touched. */
   pinch([p, q]) {
     const { a, b, pinch: [first, second] } = this.drag, time = x => a + (x - this.g.left) / (this.g.right - this.g.left) * (b - a);
     if (Math.abs(p - q) < 10) return;

@@ -1,4 +1,4 @@
-/* The head of the report: the verdict, how to repeat it, and whether the run was a test at all. */
+/* The report's summary: the verdict, the commands to reproduce the run, and whether the run was a meaningful test. */
 
 function verdictHead() {
   const { run } = story, first = story.violations[0];
@@ -12,7 +12,7 @@ function verdictHead() {
     $("div", { class: "commands" }, run.again.map((line, i) => command(i ? "or" : "Reproduce", line)), command("Recheck", run.recheck)));
 }
 
-/** Under which fault, who led, how many operations prove it. */
+/** Describes when a violation occurred, which faults were active, and how many operations prove it. */
 function whereAndWhen(violation) {
   const rows = violation.proof;
   if (!rows.length || !ops.last) return `Reported by the ${violation.checker} checker.`;
@@ -25,7 +25,7 @@ function whereAndWhen(violation) {
     `. The evidence is ${count(rows.length + violation.proofLeftOut)} of ${plural(ops.count, "operation")}.`];
 }
 
-/** How many operations were under way while a fault was in effect, and how many of them were answered. */
+/** Counts the operations that overlapped an effective fault (met), and those of them that got a response (answered). */
 function duringFaults() {
   const spans = [];
   for (const fault of story.faults.filter(fault => fault.effect === "effective")) {
@@ -44,7 +44,7 @@ function duringFaults() {
 }
 
 function realTest() {
-  if (story.foreign) return null; // Nobody knows what was planned.
+  if (story.foreign) return null; // An imported history has no fault plan.
   const { run, rate } = story, struck = new Set(story.faults.filter(fault => fault.effect === "effective").map(fault => fault.kind));
   const missing = run.faults.filter(kind => !struck.has(kind)), effective = story.faults.filter(fault => fault.effect === "effective").length;
   const { met, answered } = duringFaults(), late = run.harness.loopLatenessMaxNanos / 1e3;

@@ -30,10 +30,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Speaks to a gRPC service through its generated stub; here it is etcd's. */
+/** A driver that calls a gRPC service through its generated stub. This example uses etcd's KV service. */
 public final class GrpcDriver implements SystemDriver {
 
-  /** After these codes the service has certainly done nothing. No other code tells that. */
+  /** Status codes that guarantee that the request had no effect. After any other error, it may have taken effect. */
   private static final Set<Status.Code> NOTHING_DONE =
       EnumSet.of(
           Status.Code.INVALID_ARGUMENT,
@@ -119,7 +119,7 @@ public final class GrpcDriver implements SystemDriver {
               OperationError error =
                   new OperationError(
                       "" + status.getCode(), "" + status.getDescription(), nothingDone);
-              // A read that failed has changed nothing; a write may have happened.
+              // A failed read has no effect (Fail). A failed write may have been applied (Info).
               outcome.complete(
                   nothingDone || operation.isReadOnly()
                       ? new Outcome.Fail(error)
