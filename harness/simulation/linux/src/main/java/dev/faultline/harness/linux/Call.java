@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A system call that a thread of a program has made. The thread is stopped until the call is
- * answered. All methods are for the {@link CallFamily} that answers it, while it does, but for
+ * answered. All methods are for the {@link SyscallHandler} that answers it, while it does, but for
  * {@link #again}.
  */
 interface Call {

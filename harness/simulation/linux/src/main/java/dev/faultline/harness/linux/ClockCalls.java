@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Answers what programs ask of clocks, and lets them sleep. */
-final class ClockCalls implements CallFamily {
+final class ClockCalls implements SyscallHandler {
 
   private static final int ABSOLUTE = 1;
   private static final int LAST_CLOCK = 11;
@@ -27,7 +27,7 @@ final class ClockCalls implements CallFamily {
     this.now = now;
   }
 
-  void addTo(CallTable table) {
+  void addTo(SyscallTable table) {
     table.put(
         this,
         CLOCK_GETTIME,
@@ -56,7 +56,7 @@ final class ClockCalls implements CallFamily {
         if (number > LAST_CLOCK) {
           yield -Errno.EINVAL;
         }
-        Times.writeSpec(call, second, clock.at(number, time));
+        TimeStructs.writeSpec(call, second, clock.at(number, time));
         yield YIELD; // Most looks need no call: it may wait in a loop.
       }
       case CLOCK_GETRES -> {
@@ -64,13 +64,13 @@ final class ClockCalls implements CallFamily {
           yield -Errno.EINVAL;
         }
         if (second != 0) {
-          Times.writeSpec(call, second, 1);
+          TimeStructs.writeSpec(call, second, 1);
         }
         yield 0;
       }
       case GETTIMEOFDAY -> {
         if (first != 0) {
-          Times.writeValue(call, first, clock.wall(time));
+          TimeStructs.writeValue(call, first, clock.wall(time));
         }
         yield 0;
       }
@@ -112,7 +112,7 @@ final class ClockCalls implements CallFamily {
       return 0;
     }
     if (!call.hasWaited()) {
-      long nanos = Times.readSpec(call, address);
+      long nanos = TimeStructs.readSpec(call, address);
       if (nanos < 0) {
         return -Errno.EINVAL;
       }
@@ -137,7 +137,7 @@ final class ClockCalls implements CallFamily {
     long rest = due - call.process().clock().monotonic(now.getAsLong());
     if (!call.isLate() && rest > 0) {
       try {
-        Times.writeSpec(call, address, rest);
+        TimeStructs.writeSpec(call, address, rest);
       } catch (BadAddressException _) {
         // The thread has gone, or never had a place for it.
       }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The kernel mechanism that holds a node to its {@link FileSystemView}. {@link MachineCheck} picks
- * the first one that works on this host.
+ * The kernel mechanism that holds a node to its {@link FileSystemView}. {@link HostCheck} picks the
+ * first one that works on this host.
  */
 enum Confinement {
 

@@ -47,7 +47,7 @@ final class Credentials {
   /** Root maps every id to itself. An ordinary user may map only their own id. */
   private static String idMap(String file, int own) throws IOException {
     if (UID != 0) {
-      return FileStates.USER + " " + Integer.toUnsignedString(own) + " 1\n";
+      return FileMetadata.USER + " " + Integer.toUnsignedString(own) + " 1\n";
     }
     return Files.readAllLines(Path.of("/proc/self", file)).stream()
         .map(line -> line.strip().split(" +", -1))
@@ -82,8 +82,8 @@ final class Credentials {
       calls.require("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
     }
     int kept = (int) held & (1 << CAP_DAC_OVERRIDE);
-    ByteBuffer header = Words.room(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
-    ByteBuffer sets = Words.room(6 * Integer.BYTES).putInt(kept).putInt(kept).putInt(kept);
+    ByteBuffer header = Structs.room(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
+    ByteBuffer sets = Structs.room(6 * Integer.BYTES).putInt(kept).putInt(kept).putInt(kept);
     calls.require(kept, CAPSET, calls.struct(header), calls.struct(sets));
     if (kept != 0) {
       calls.require(

@@ -15,7 +15,7 @@ import java.util.Set;
  * Answers calls that sync files: they take the time of a made-up disk. Of calls that change files
  * it tells that disk first, and then lets the kernel carry them out.
  */
-final class DiskCalls implements CallFamily {
+final class DiskCalls implements SyscallHandler {
 
   /** The calls that sync. */
   private static final Set<SystemCall> SYNCS =
@@ -57,7 +57,7 @@ final class DiskCalls implements CallFamily {
     this.scheduler = scheduler;
   }
 
-  void addTo(CallTable table) {
+  void addTo(SyscallTable table) {
     table.put(this, SYNCS.toArray(SystemCall[]::new));
     table.putLast(this, CHANGES.toArray(SystemCall[]::new));
   }
@@ -145,14 +145,14 @@ final class DiskCalls implements CallFamily {
         switch (call.kind()) {
           case PWRITE64, PWRITEV, PWRITEV2 -> call.argument(3);
           case COPY_FILE_RANGE ->
-              call.argument(3) == 0 ? -1 : Words.readLong(call, call.argument(3));
+              call.argument(3) == 0 ? -1 : Structs.readLong(call, call.argument(3));
           default -> -1;
         };
     Path file = file(call, number);
     if (!isMine(call, file)) {
       return KERNEL;
     }
-    OpenState state = OpenState.of(call.process(), number);
+    FdInfo state = FdInfo.of(call.process(), number);
     long refused = note(disk(call), file, state, offset, length(call));
     boolean isSynced =
         state.has(SYNCHRONOUS)
@@ -173,11 +173,11 @@ final class DiskCalls implements CallFamily {
   static long writing(Call call, long number, long offset, long length) throws IOException {
     Path file = file(call, number);
     return disk(call).isWatched() && isMine(call, file)
-        ? note(disk(call), file, OpenState.of(call.process(), number), offset, length)
+        ? note(disk(call), file, FdInfo.of(call.process(), number), offset, length)
         : 0;
   }
 
-  private static long note(LinuxDisk disk, Path file, OpenState state, long offset, long length)
+  private static long note(LinuxDisk disk, Path file, FdInfo state, long offset, long length)
       throws IOException {
     if (disk.refusesToWrite()) {
       return -ENOSPC;
@@ -196,7 +196,7 @@ final class DiskCalls implements CallFamily {
       default -> {
         long sum = 0; // struct iovec: an address and a length.
         for (long i = 0; i < call.argument(2); i++) {
-          sum += Words.readLong(call, call.argument(1) + 16 * i + 8);
+          sum += Structs.readLong(call, call.argument(1) + 16 * i + 8);
         }
         yield sum;
       }
@@ -204,7 +204,8 @@ final class DiskCalls implements CallFamily {
   }
 
   private long resize(Call call) throws BadAddressException, IOException {
-    Path file = call.kind() == TRUNCATE ? NameCalls.place(call, 0) : file(call, call.argument(0));
+    Path file =
+        call.kind() == TRUNCATE ? DirectoryEntryCalls.place(call, 0) : file(call, call.argument(0));
     if (Files.exists(file) && isMine(call, file)) {
       resizing(disk(call).file(file), call.argument(1));
     }
@@ -274,7 +275,7 @@ final class DiskCalls implements CallFamily {
 
   /** Returns the way to an open file that the kernel shows to us. */
   static Path file(Call call, long number) {
-    return OpenState.folder(call.process(), "fd").resolve(Integer.toString((int) number));
+    return FdInfo.folder(call.process(), "fd").resolve(Integer.toString((int) number));
   }
 
   private static boolean isMine(Call call, Path file) throws IOException {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Those with priorities ({@code FUTEX_LOCK_PI}) are refused, as by a kernel without them.
  */
-final class Futexes implements CallFamily {
+final class Futexes implements SyscallHandler {
 
   // linux/futex.h.
   private static final int WAIT_AT = 0;
@@ -122,7 +122,7 @@ final class Futexes implements CallFamily {
     }
     long limit = call.argument(3);
     if (limit != 0) {
-      long nanos = Times.readSpec(call, limit);
+      long nanos = TimeStructs.readSpec(call, limit);
       if (nanos < 0) {
         return -Errno.EINVAL;
       }

@@ -56,7 +56,7 @@ final class InjectedCalls {
     long address = tracee.get(Tracee.RSP) - SCRATCH_BYTES + used;
     used += data.capacity();
     try {
-      tracee.write(address, Words.bytes(data));
+      tracee.write(address, Structs.bytes(data));
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot write to the stack of process " + pid(), e);
     }

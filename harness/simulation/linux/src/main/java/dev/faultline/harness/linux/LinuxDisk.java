@@ -42,8 +42,8 @@ final class LinuxDisk {
   private final Runnable powerFails;
   private final boolean isWatched;
   private final Map<Object, UnsyncedFile> files = new LinkedHashMap<>();
-  private final UnsyncedNames names;
-  private final FileStates states;
+  private final UnsyncedDirectoryEntries names;
+  private final FileMetadata states;
   private final SharedMemory memory = new SharedMemory();
 
   /** What hears that the disk has changed: syncs that wait. */
@@ -74,8 +74,9 @@ final class LinuxDisk {
     this.world = world;
     this.isWatched = isWatched;
     this.powerFails = powerFails;
-    this.states = new FileStates(this.folder);
-    this.names = new UnsyncedNames(this.folder.resolveSibling(folder.getFileName() + ".attic"));
+    this.states = new FileMetadata(this.folder);
+    this.names =
+        new UnsyncedDirectoryEntries(this.folder.resolveSibling(folder.getFileName() + ".attic"));
   }
 
   /** Tells whether it has to be told of what is written. */
@@ -88,7 +89,7 @@ final class LinuxDisk {
   }
 
   /** Returns what is told of files beside their contents. */
-  FileStates states() {
+  FileMetadata states() {
     return states;
   }
 
@@ -97,7 +98,7 @@ final class LinuxDisk {
     return memory;
   }
 
-  UnsyncedNames names() {
+  UnsyncedDirectoryEntries names() {
     return names;
   }
 

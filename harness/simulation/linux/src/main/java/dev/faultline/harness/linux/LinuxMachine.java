@@ -57,7 +57,7 @@ final class LinuxMachine implements NodeMachine {
     this.view = view;
     this.worlds = worlds;
     this.clock = new LinuxClock(setup.clock());
-    FileStates.permitAsUsual(setup.folder());
+    FileMetadata.permitAsUsual(setup.folder());
     this.disk =
         new LinuxDisk(
             setup.folder(),

@@ -16,51 +16,51 @@ final class LinuxProcess {
   private final LinuxNode home;
   private final int number;
   private final @Nullable LinuxProcess parent;
-  private final FileTable files;
+  private final FdTable files;
 
   /** The number of its memory in its node; it may share that with the process that started it. */
   private int memory;
 
   private final List<LinuxThread> threads = new ArrayList<>();
-  private final List<SignalFile> signalFiles = new ArrayList<>();
-  private final TreeMap<Integer, Timers.Timer> timers = new TreeMap<>();
-  private final List<SentSignal> sent = new ArrayList<>();
+  private final List<SignalFd> signalFiles = new ArrayList<>();
+  private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
+  private final List<SignalInfo> sent = new ArrayList<>();
   private int group;
   private int session;
   private @Nullable Tracee first;
   private Map<Long, Integer> counters;
   private @Nullable EventChoice asked;
   private int askedNumber;
-  private final QuickFiles quickFiles;
+  private final GoIoFastPath quickFiles;
   private boolean isGo;
   private int kernelNumber;
-  private final Limits limits;
-  private final ProcessStop stop = new ProcessStop();
-  private final Map<Integer, List<FolderCalls.Entry>> listings = new LinkedHashMap<>();
+  private final ResourceLimits limits;
+  private final GroupStop stop = new GroupStop();
+  private final Map<Integer, List<GetdentsCalls.Entry>> listings = new LinkedHashMap<>();
   private int stopsBelow;
   private boolean isGone;
   private int status;
   private boolean isCollected;
 
   private LinuxProcess(
-      LinuxNode home, int number, @Nullable LinuxProcess parent, FileTable files, int memory) {
+      LinuxNode home, int number, @Nullable LinuxProcess parent, FdTable files, int memory) {
     this.home = home;
     this.number = number;
     this.parent = parent;
     this.files = files;
-    this.quickFiles = new QuickFiles(files);
+    this.quickFiles = new GoIoFastPath(files);
     this.memory = memory;
     this.counters = parent == null ? Map.of() : parent.counters;
     this.isGo = parent != null && parent.isGo;
     this.group = parent == null ? number : parent.group;
     this.session = parent == null ? number : parent.session;
     this.stopsBelow = parent == null ? 0 : parent.stopsBelow;
-    this.limits = parent == null ? new Limits() : new Limits(parent.limits);
+    this.limits = parent == null ? new ResourceLimits() : new ResourceLimits(parent.limits);
   }
 
   /** Makes the first process of a node. */
   static LinuxProcess first(LinuxNode home) {
-    return new LinuxProcess(home, home.newNumber(), null, new FileTable(), home.newMemory());
+    return new LinuxProcess(home, home.newNumber(), null, new FdTable(), home.newMemory());
   }
 
   /** Makes a process that this one has started. */
@@ -93,17 +93,17 @@ final class LinuxProcess {
   }
 
   /** Returns the made-up files that it has open. */
-  FileTable files() {
+  FdTable files() {
     return files;
   }
 
   /** Returns how much it may use. */
-  Limits limits() {
+  ResourceLimits limits() {
     return limits;
   }
 
   /** Returns what it has been told of folders that it reads, by their numbers. */
-  Map<Integer, List<FolderCalls.Entry>> listings() {
+  Map<Integer, List<GetdentsCalls.Entry>> listings() {
     return listings;
   }
 
@@ -142,7 +142,7 @@ final class LinuxProcess {
   }
 
   /** Returns the files that tell it of signals. */
-  List<SignalFile> signalFiles() {
+  List<SignalFd> signalFiles() {
     return signalFiles;
   }
 
@@ -163,7 +163,7 @@ final class LinuxProcess {
   }
 
   /** Notes a signal that is on its way; the kernel keeps only one of most. */
-  void noteSent(SentSignal signal) {
+  void noteSent(SignalInfo signal) {
     if (!signal.isKeptWithOthers()) {
       takeSent(signal.signal());
     }
@@ -171,8 +171,8 @@ final class LinuxProcess {
   }
 
   /** Returns what is known of a signal that arrives; null if the kernel knows all. */
-  @Nullable SentSignal takeSent(int signal) {
-    for (SentSignal each : sent) {
+  @Nullable SignalInfo takeSent(int signal) {
+    for (SignalInfo each : sent) {
       if (each.signal() == signal) {
         sent.remove(each);
         return each;
@@ -182,7 +182,7 @@ final class LinuxProcess {
   }
 
   /** Returns its timers by their numbers. */
-  NavigableMap<Integer, Timers.Timer> timers() {
+  NavigableMap<Integer, SignalTimers.Timer> timers() {
     return timers;
   }
 
@@ -198,7 +198,7 @@ final class LinuxProcess {
   }
 
   /** Returns the files that it has used last. */
-  QuickFiles quickFiles() {
+  GoIoFastPath quickFiles() {
     return quickFiles;
   }
 
@@ -226,7 +226,7 @@ final class LinuxProcess {
   // Stops and pauses.
 
   /** Returns whether a signal has stopped it. */
-  ProcessStop stop() {
+  GroupStop stop() {
     return stop;
   }
 

@@ -30,7 +30,7 @@ public final class LinuxPrograms implements NodePrograms {
 
   @Override
   public void checkMachine() throws EnvironmentException {
-    MachineCheck.require();
+    HostCheck.require();
   }
 
   @Override
@@ -88,7 +88,7 @@ public final class LinuxPrograms implements NodePrograms {
         }
       }
       return new FileSystemView(
-          MachineCheck.require(), own, List.of(setup.folder(), setup.output()), inputs);
+          HostCheck.require(), own, List.of(setup.folder(), setup.output()), inputs);
     }
 
     private NodeMachine machine(NodeMachine.Setup setup, int place, int lives)
@@ -113,8 +113,8 @@ public final class LinuxPrograms implements NodePrograms {
     private LinuxWorld world(Path folder) throws IOException {
       LinuxWorld present = world;
       if (present == null) {
-        MadeUpFiles files = new MadeUpFiles(network);
-        CallTable calls = new CallTable(files);
+        EmulatedFds files = new EmulatedFds(network);
+        SyscallTable calls = new SyscallTable(files);
         files.addTo(calls);
         present =
             new LinuxWorld(

@@ -438,7 +438,7 @@ final class LinuxThread implements Call {
 
   @Override
   public void signal(int number) {
-    world.lives().signals().send(this, SentSignal.toThread(number, /* sender= */ 0));
+    world.lives().signals().send(this, SignalInfo.toThread(number, /* sender= */ 0));
   }
 
   @Override

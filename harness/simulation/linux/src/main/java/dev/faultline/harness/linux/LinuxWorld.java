@@ -29,10 +29,10 @@ final class LinuxWorld implements AutoCloseable {
   private final NodeWatch watch;
   private final boolean isWatched;
   private final SharedPage page;
-  private final EndlessLoops loops = new EndlessLoops();
+  private final BusyLoopWatchdog loops = new BusyLoopWatchdog();
   private final TracerThread tracer = new TracerThread(loops::usedNanos);
-  private final CallTable calls;
-  private final Lives lives;
+  private final SyscallTable calls;
+  private final ProcessLifecycle lives;
   private final Futexes futexes;
   private final List<LinuxThread> ready = new ArrayList<>();
   private boolean isTurnDue;
@@ -50,7 +50,7 @@ final class LinuxWorld implements AutoCloseable {
       VirtualScheduler scheduler,
       RandomGenerator random,
       NodeWatch watch,
-      CallTable calls,
+      SyscallTable calls,
       Path folder)
       throws IOException {
     this.scheduler = scheduler;
@@ -59,22 +59,22 @@ final class LinuxWorld implements AutoCloseable {
     this.isWatched = !watch.equals(NodeWatch.NONE);
     this.calls = calls;
     this.page = SharedPage.create(folder);
-    this.lives = new Lives(this, page);
+    this.lives = new ProcessLifecycle(this, page);
     tracer.run(lives::stayOnOneProcessor);
     this.futexes = new Futexes(scheduler::nowNanos);
     calls.put(futexes, SystemCall.FUTEX);
     new ClockCalls(scheduler::nowNanos).addTo(calls);
-    new Timers(scheduler, lives.signals()).addTo(calls);
-    new MachineCalls(scheduler::nowNanos).addTo(calls);
-    new MachineFiles(scheduler::nowNanos).addTo(calls);
-    new StateCalls(scheduler::nowNanos).addTo(calls);
+    new SignalTimers(scheduler, lives.signals()).addTo(calls);
+    new SystemInfoCalls(scheduler::nowNanos).addTo(calls);
+    new SystemInfoFiles(scheduler::nowNanos).addTo(calls);
+    new StatCalls(scheduler::nowNanos).addTo(calls);
     new UserCalls().addTo(calls);
-    new MemoryCalls().addTo(calls);
-    calls.put(new FolderCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
+    new SharedMemoryCalls().addTo(calls);
+    calls.put(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
     new ProcessCalls(lives).addTo(calls);
-    calls.put(new ChildCalls(), SystemCall.WAIT4, SystemCall.WAITID);
+    calls.put(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
     new DiskCalls(scheduler.forAnyThread()).addTo(calls);
-    new NameCalls().addTo(calls);
+    new DirectoryEntryCalls().addTo(calls);
   }
 
   VirtualScheduler scheduler() {
@@ -85,11 +85,11 @@ final class LinuxWorld implements AutoCloseable {
     return futexes;
   }
 
-  EndlessLoops loops() {
+  BusyLoopWatchdog loops() {
     return loops;
   }
 
-  Lives lives() {
+  ProcessLifecycle lives() {
     return lives;
   }
 
@@ -183,12 +183,12 @@ final class LinuxWorld implements AutoCloseable {
         scheduler.pass(CALL_NANOS);
         long answer = calls.answer(thread);
         if (isWatched) {
-          tell(thread, CallText.of(thread, answer));
+          tell(thread, SyscallFormatter.of(thread, answer));
         }
         if (!thread.isFree()) {
           return; // It has killed itself.
         }
-        if (answer == CallFamily.WAIT) {
+        if (answer == SyscallHandler.WAIT) {
           if (thread.hasToWait() && !thread.rests()) {
             thread.process().threads().forEach(LinuxThread::shortenNap);
           }
@@ -203,7 +203,7 @@ final class LinuxWorld implements AutoCloseable {
           thread.process().quickFiles().use((int) thread.argument(0));
         }
         if (thread.process().files().endOfLow() > thread.process().stopsBelow()) {
-          Preparation.stopAtLowFiles(thread);
+          ExecSetup.stopAtLowFiles(thread);
         }
         goesOn = !give(thread, answer) && random.nextInt(CALLS_OF_A_TURN) != 0;
       }
@@ -234,7 +234,7 @@ final class LinuxWorld implements AutoCloseable {
               page.data(node),
               (number, data) -> {
                 if (isWatched) {
-                  tell(thread, CallText.ofWrite(number, data));
+                  tell(thread, SyscallFormatter.ofWrite(number, data));
                 }
               });
     }
@@ -244,7 +244,7 @@ final class LinuxWorld implements AutoCloseable {
   /** Has a thread stop at all calls on files until it goes on next: others may have theirs now. */
   void forgetFiles(LinuxThread thread) {
     if (thread.process().isGo()) {
-      QuickFiles.clear(page.data(thread.process().home().place()));
+      GoIoFastPath.clear(page.data(thread.process().home().place()));
     }
   }
 
@@ -270,14 +270,14 @@ final class LinuxWorld implements AutoCloseable {
 
   /** Answers the call of a thread; true if others go first after that. */
   private boolean give(LinuxThread thread, long answer) {
-    if (answer == CallFamily.KERNEL) {
+    if (answer == SyscallHandler.KERNEL) {
       if (thread.leaveToKernel()) {
         lives.repeatCall(thread);
       }
       return false;
     }
-    thread.answer(answer == CallFamily.YIELD ? 0 : answer);
-    return answer == CallFamily.YIELD;
+    thread.answer(answer == SyscallHandler.YIELD ? 0 : answer);
+    return answer == SyscallHandler.YIELD;
   }
 
   @Override

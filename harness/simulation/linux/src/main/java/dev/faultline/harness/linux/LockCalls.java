@@ -8,7 +8,7 @@ import java.time.Duration;
  * Has programs wait for locks of files. The kernel keeps the locks and is asked from time to time:
  * it would stop everything if a thread waited there.
  */
-final class LockCalls implements CallFamily {
+final class LockCalls implements SyscallHandler {
 
   /** Commands of fcntl(2) that wait; the number below each is the same without waiting. */
   static final int LOCK_AND_WAIT = 7;
@@ -60,8 +60,8 @@ final class LockCalls implements CallFamily {
   private static long askForOwner(Call call, int command) throws BadAddressException {
     long result = call.ask(SystemCall.FCNTL, call.argument(0), command, call.argument(2));
     long at = call.argument(2) + OWNER_AT;
-    if (result == 0 && Words.readInt(call, at) > 0) {
-      Words.writeInt(call, at, call.process().home().numberOf(Words.readInt(call, at)));
+    if (result == 0 && Structs.readInt(call, at) > 0) {
+      Structs.writeInt(call, at, call.process().home().numberOf(Structs.readInt(call, at)));
     }
     return result;
   }

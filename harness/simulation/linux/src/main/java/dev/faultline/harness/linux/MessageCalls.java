@@ -7,14 +7,14 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /** Answers the calls that only sockets have for what goes through them. */
-final class MessageCalls implements CallFamily {
+final class MessageCalls implements SyscallHandler {
 
   private static final int ENTRY_BYTES = MessageHeader.BYTES + Long.BYTES;
 
-  private final TransferCalls transfers;
-  private final LocalMessages locals;
+  private final ReadWriteCalls transfers;
+  private final UnixMessages locals;
 
-  MessageCalls(TransferCalls transfers, LocalMessages locals) {
+  MessageCalls(ReadWriteCalls transfers, UnixMessages locals) {
     this.transfers = transfers;
     this.locals = locals;
   }
@@ -25,7 +25,7 @@ final class MessageCalls implements CallFamily {
     if (file == null) {
       return -Errno.EBADF;
     }
-    if (!FileCalls.isSocket(file.what())) {
+    if (!FdCalls.isSocket(file.what())) {
       return -Errno.ENOTSOCK;
     }
     long first = call.argument(1);
@@ -60,7 +60,7 @@ final class MessageCalls implements CallFamily {
 
   private long send(Call call, OpenDescriptor file, MessageHeader header, int flags)
       throws BadAddressException {
-    if (file.what() instanceof LocalSocket socket) {
+    if (file.what() instanceof UnixSocket socket) {
       return locals.send(call, file, socket, header, flags);
     }
     if (!(file.what() instanceof DatagramPort datagrams)) {
@@ -89,17 +89,17 @@ final class MessageCalls implements CallFamily {
       int flags,
       MessageHeader.Received received)
       throws BadAddressException {
-    if ((flags & TransferCalls.ERRORS) != 0) {
+    if ((flags & ReadWriteCalls.ERRORS) != 0) {
       return -Errno.EAGAIN;
     }
-    if (file.what() instanceof LocalSocket socket) {
+    if (file.what() instanceof UnixSocket socket) {
       return locals.receive(call, file, socket, header, flags, received);
     }
-    if (file.what() instanceof InterfaceSocket socket) {
-      byte[] next = socket.next((flags & TransferCalls.PEEK) != 0);
+    if (file.what() instanceof NetlinkSocket socket) {
+      byte[] next = socket.next((flags & ReadWriteCalls.PEEK) != 0);
       return next == null
           ? await(call, file, flags)
-          : take(call, header, flags, next, InterfaceSocket.kernel(), received);
+          : take(call, header, flags, next, NetlinkSocket.kernel(), received);
     }
     if (!(file.what() instanceof DatagramPort datagrams)) {
       return transfers.read(call, file, header.data(), flags);
@@ -108,7 +108,7 @@ final class MessageCalls implements CallFamily {
     if (error != 0) {
       return -error;
     }
-    DatagramPort.Datagram next = datagrams.next((flags & TransferCalls.PEEK) != 0);
+    DatagramPort.Datagram next = datagrams.next((flags & ReadWriteCalls.PEEK) != 0);
     if (next == null) {
       return await(call, file, flags);
     }
@@ -117,9 +117,9 @@ final class MessageCalls implements CallFamily {
   }
 
   private static long await(Call call, OpenDescriptor file, int flags) {
-    return call.isLate() || TransferCalls.isAtOnce(file, flags)
+    return call.isLate() || ReadWriteCalls.isAtOnce(file, flags)
         ? -Errno.EAGAIN
-        : file.await(call, Descriptor.IN, TransferCalls.timeoutNanos(file, /* sends= */ false));
+        : file.await(call, Descriptor.IN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
   }
 
   /** Hands over a message, or as much of it as there is room for. */
@@ -134,8 +134,8 @@ final class MessageCalls implements CallFamily {
     int count = (int) Math.min(data.length, header.data().size());
     header.data().scatter(call, 0, data, count);
     received.sender = sender;
-    received.flags = count < data.length ? TransferCalls.TRUNCATED : 0;
-    return (flags & TransferCalls.TRUNCATED) != 0 ? data.length : count;
+    received.flags = count < data.length ? ReadWriteCalls.TRUNCATED : 0;
+    return (flags & ReadWriteCalls.TRUNCATED) != 0 ? data.length : count;
   }
 
   /** Receives into what a {@code struct msghdr} describes. */
@@ -156,10 +156,10 @@ final class MessageCalls implements CallFamily {
   /** Sends or receives a list of messages, as far as that goes without waiting for the next one. */
   private long many(Call call, OpenDescriptor file, boolean sends) throws BadAddressException {
     int flags = (int) call.argument(3);
-    int count = (int) Math.min(call.argument(2), Buffers.MOST);
+    int count = (int) Math.min(call.argument(2), IoVector.MOST);
     for (int i = 0; i < count; i++) {
       long at = call.argument(1) + (long) ENTRY_BYTES * i;
-      int more = i == 0 ? flags : flags | TransferCalls.DO_NOT_WAIT;
+      int more = i == 0 ? flags : flags | ReadWriteCalls.DO_NOT_WAIT;
       MessageHeader header = MessageHeader.read(call, at);
       long answer =
           header == null
@@ -168,7 +168,7 @@ final class MessageCalls implements CallFamily {
       if (answer < 0) {
         return i == 0 ? answer : i;
       }
-      Words.writeInt(call, at + MessageHeader.BYTES, (int) answer);
+      Structs.writeInt(call, at + MessageHeader.BYTES, (int) answer);
     }
     return count;
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param data where the message is, or goes
  * @param control where that is which is no part of the message, such as files
  */
-record MessageHeader(long name, int nameLength, Buffers data, long control, long controlLength) {
+record MessageHeader(long name, int nameLength, IoVector data, long control, long controlLength) {
 
   /** In a list of them each is followed by a length. */
   static final int BYTES = 56;
@@ -28,19 +28,19 @@ record MessageHeader(long name, int nameLength, Buffers data, long control, long
 
   /** Describes a message that has nothing but an address with it. */
   static MessageHeader of(long address, long length, long name, int nameLength) {
-    return new MessageHeader(name, nameLength, Buffers.of(address, length), 0, 0);
+    return new MessageHeader(name, nameLength, IoVector.of(address, length), 0, 0);
   }
 
   /** Reads one; null if it cannot be right. */
   static @Nullable MessageHeader read(Call call, long address) throws BadAddressException {
-    ByteBuffer header = Words.read(call, address, BYTES);
+    ByteBuffer header = Structs.read(call, address, BYTES);
     long count = header.getLong(24);
-    return count < 0 || count > Buffers.MOST
+    return count < 0 || count > IoVector.MOST
         ? null
         : new MessageHeader(
             header.getLong(0),
             header.getInt(NAME_LENGTH_AT),
-            Buffers.list(call, header.getLong(16), (int) count),
+            IoVector.list(call, header.getLong(16), (int) count),
             header.getLong(32),
             header.getLong(CONTROL_LENGTH_AT));
   }
@@ -50,8 +50,10 @@ record MessageHeader(long name, int nameLength, Buffers data, long control, long
     if (name != 0) {
       SocketAddresses.write(call, received.sender, name, address + NAME_LENGTH_AT);
     }
-    Words.write(
-        call, address + CONTROL_LENGTH_AT, Words.room(Long.BYTES).putLong(received.controlLength));
-    Words.writeInt(call, address + FLAGS_AT, received.flags);
+    Structs.write(
+        call,
+        address + CONTROL_LENGTH_AT,
+        Structs.room(Long.BYTES).putLong(received.controlLength));
+    Structs.writeInt(call, address + FLAGS_AT, received.flags);
   }
 }

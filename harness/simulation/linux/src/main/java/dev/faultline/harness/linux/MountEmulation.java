@@ -57,7 +57,7 @@ final class MountEmulation {
    * Rewrites the path of the execve(2) that a thread is stopped at. The register cannot be restored
    * afterwards, so this first checks that the file is executable.
    *
-   * @return {@link CallFamily#KERNEL} if the thread can go ahead, otherwise a negated errno
+   * @return {@link SyscallHandler#KERNEL} if the thread can go ahead, otherwise a negated errno
    */
   static long redirectExec(LinuxThread thread) throws BadAddressException {
     long[] arguments = DiskCalls.arguments(thread);
@@ -72,7 +72,7 @@ final class MountEmulation {
       thread.tracee.set(index == 0 ? Tracee.RDI : Tracee.RSI, arguments[index]);
       thread.tracee.writeRegisters();
     }
-    return CallFamily.KERNEL;
+    return SyscallHandler.KERNEL;
   }
 
   /** Rewrites {@code arguments}. Returns the writable directory of each path, null if read-only. */
@@ -119,7 +119,7 @@ final class MountEmulation {
     if (argument.text(thread, arguments).isEmpty()) {
       Path link =
           dirfd == AT_FDCWD
-              ? OpenState.folder(thread.process(), "cwd")
+              ? FdInfo.folder(thread.process(), "cwd")
               : DiskCalls.file(thread, dirfd);
       return checkLink(thread, link);
     }

@@ -121,7 +121,8 @@ final class MountNamespace {
         dirfd,
         calls.string(path),
         AT_RECURSIVE | AT_EMPTY_PATH,
-        calls.struct(Words.room(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
+        calls.struct(
+            Structs.room(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
         MOUNT_ATTR_SIZE_VER0);
   }
 }

@@ -29,7 +29,7 @@ final class OpenDescriptor extends OpenFile {
         .add(
             new OpenDescriptor(made, (flags & NON_BLOCKING) != 0),
             (flags & CLOSED_AT_EXEC) != 0,
-            FileTable.FIRST);
+            FdTable.FIRST);
   }
 
   /** What a call that waits has asked for, and how much of it is done. */
@@ -114,7 +114,7 @@ final class OpenDescriptor extends OpenFile {
         call.waitFor(timeoutNanos);
       }
     }
-    return CallFamily.WAIT;
+    return SyscallHandler.WAIT;
   }
 
   /** As {@link #await}, for something to read here, or for room in {@code other}. */

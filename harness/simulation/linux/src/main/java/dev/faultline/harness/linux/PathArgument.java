@@ -144,7 +144,7 @@ record PathArgument(int dirfdIndex, int pathIndex) {
   private static long openFlags(Call thread, SystemCall call, long[] arguments)
       throws BadAddressException {
     return call == OPENAT2
-        ? Words.readLong(thread, arguments[2]) // The first member of struct open_how.
+        ? Structs.readLong(thread, arguments[2]) // The first member of struct open_how.
         : arguments[call == OPEN ? 1 : 2];
   }
 
@@ -197,7 +197,7 @@ record PathArgument(int dirfdIndex, int pathIndex) {
       Path path = Path.of(text);
       if (!path.isAbsolute()) {
         Path link =
-            dirfd == AT_FDCWD ? OpenState.folder(process, "cwd") : DiskCalls.file(thread, dirfd);
+            dirfd == AT_FDCWD ? FdInfo.folder(process, "cwd") : DiskCalls.file(thread, dirfd);
         path = Files.readSymbolicLink(link).resolve(path);
       }
       return path.isAbsolute()

@@ -8,7 +8,7 @@ import dev.faultline.harness.unmodified.descriptors.PipeEnd;
 import java.nio.ByteBuffer;
 
 /** Makes what wakes threads and processes of a program: pipes, counters, and files of signals. */
-final class PipeCalls implements CallFamily {
+final class PipeCalls implements SyscallHandler {
 
   /** A flag of pipe2(2), which keeps the borders between what is written; it changes nothing. */
   private static final int PACKETS = 0x4000;
@@ -33,10 +33,10 @@ final class PipeCalls implements CallFamily {
       return -Errno.EINVAL;
     }
     PipeEnd source = PipeEnd.make(call.process().home());
-    ByteBuffer numbers = Words.room(2 * Integer.BYTES);
+    ByteBuffer numbers = Structs.room(2 * Integer.BYTES);
     numbers.putInt(OpenDescriptor.open(call, source, flags));
     numbers.putInt(OpenDescriptor.open(call, source.other(), flags));
-    Words.write(call, call.argument(0), numbers);
+    Structs.write(call, call.argument(0), numbers);
     return 0;
   }
 
@@ -51,18 +51,18 @@ final class PipeCalls implements CallFamily {
   }
 
   private static long takeSignals(Call call) throws BadAddressException {
-    long wanted = Words.readLong(call, call.argument(1));
+    long wanted = Structs.readLong(call, call.argument(1));
     long flags = call.kind() == SIGNALFD ? 0 : call.argument(3);
     if (call.argument(2) != Long.BYTES || (flags & ~OpenDescriptor.FLAGS) != 0) {
       return -Errno.EINVAL;
     }
     int number = (int) call.argument(0);
     if (number == -1) {
-      return OpenDescriptor.open(call, new SignalFile((LinuxThread) call, wanted), flags);
+      return OpenDescriptor.open(call, new SignalFd((LinuxThread) call, wanted), flags);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file == null || !(file.what() instanceof SignalFile signals)) {
-      return file == null && number >= FileTable.FIRST ? -Errno.EBADF : -Errno.EINVAL;
+    if (file == null || !(file.what() instanceof SignalFd signals)) {
+      return file == null && number >= FdTable.FIRST ? -Errno.EBADF : -Errno.EINVAL;
     }
     signals.setWanted(wanted);
     return number;

@@ -9,23 +9,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Answers calls by which processes make, find and signal one another. */
-final class ProcessCalls implements CallFamily {
+final class ProcessCalls implements SyscallHandler {
 
   /** What is the parent of those that have none. */
   private static final int INIT = 1;
 
   private static final int INFO_BYTES = 128;
 
-  private final Lives lives;
+  private final ProcessLifecycle lives;
 
-  ProcessCalls(Lives lives) {
+  ProcessCalls(ProcessLifecycle lives) {
     this.lives = lives;
   }
 
-  void addTo(CallTable table) {
+  void addTo(SyscallTable table) {
     // An untraced child would be neither scheduled nor killed with its node.
     table.put(
-        call -> Birth.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : KERNEL, CLONE, CLONE3);
+        call -> CloneArgs.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : KERNEL,
+        CLONE,
+        CLONE3);
     table.put(call -> KERNEL, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
     table.put(
         this,
@@ -84,26 +86,26 @@ final class ProcessCalls implements CallFamily {
         thread.setClearedAtEnd(call.argument(0));
         yield thread.number();
       }
-      case KILL -> kill(process, first, SentSignal.toProcess(second, process.number()));
+      case KILL -> kill(process, first, SignalInfo.toProcess(second, process.number()));
       case TKILL ->
           kill(
-              process, process.home().thread(first), SentSignal.toThread(second, process.number()));
+              process, process.home().thread(first), SignalInfo.toThread(second, process.number()));
       case TGKILL ->
           kill(
               process,
               process.home().thread(second),
-              SentSignal.toThread((int) call.argument(2), process.number()));
+              SignalInfo.toThread((int) call.argument(2), process.number()));
       case RT_SIGQUEUEINFO ->
           kill(
               process,
               first,
-              SentSignal.withValue(
+              SignalInfo.withValue(
                   second, process.number(), call.read(call.argument(2), INFO_BYTES)));
       case RT_TGSIGQUEUEINFO ->
           kill(
               process,
               process.home().thread(second),
-              SentSignal.withValue(
+              SignalInfo.withValue(
                   (int) call.argument(2),
                   process.number(),
                   call.read(call.argument(3), INFO_BYTES)));
@@ -123,7 +125,7 @@ final class ProcessCalls implements CallFamily {
 
   // Signals.
 
-  private long kill(LinuxProcess sender, int number, SentSignal sent) {
+  private long kill(LinuxProcess sender, int number, SignalInfo sent) {
     int signal = sent.signal();
     if (signal < 0 || signal > Signals.LAST) {
       return -Errno.EINVAL;
@@ -148,7 +150,7 @@ final class ProcessCalls implements CallFamily {
     return isFound ? sent(sender) : -Errno.ESRCH;
   }
 
-  private long kill(LinuxProcess sender, @Nullable LinuxThread thread, SentSignal sent) {
+  private long kill(LinuxProcess sender, @Nullable LinuxThread thread, SignalInfo sent) {
     int signal = sent.signal();
     if (signal < 0 || signal > Signals.LAST) {
       return -Errno.EINVAL;
@@ -174,7 +176,7 @@ final class ProcessCalls implements CallFamily {
     ByteBuffer info = Signals.take(thread, number(thread, thread.argument(0)));
     if (info != null) {
       if (thread.argument(1) != 0) {
-        Words.write(thread, thread.argument(1), info);
+        Structs.write(thread, thread.argument(1), info);
       }
       return info.getInt(0);
     }
@@ -183,7 +185,7 @@ final class ProcessCalls implements CallFamily {
     }
     long limit = thread.argument(2);
     if (!thread.hasWaited() && limit != 0) {
-      long nanos = Times.readSpec(thread, limit);
+      long nanos = TimeStructs.readSpec(thread, limit);
       if (nanos <= 0) {
         return nanos == 0 ? -Errno.EAGAIN : -Errno.EINVAL;
       }

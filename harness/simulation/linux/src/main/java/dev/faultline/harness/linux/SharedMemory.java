@@ -83,9 +83,9 @@ final class SharedMemory implements AutoCloseable {
       segments.remove(number);
       detach(segment);
     } else if (result == 0 && command == STATE) {
-      ByteBuffer state = Words.read(call, at, STATE_BYTES);
+      ByteBuffer state = Structs.read(call, at, STATE_BYTES);
       for (int user = 1; user <= 4; user++) {
-        state.putInt(user * Integer.BYTES, FileStates.USER);
+        state.putInt(user * Integer.BYTES, FileMetadata.USER);
       }
       state.putInt(0, segment.key).putLong(SIZE, segment.size);
       state.putInt(MODE, state.getInt(MODE) & ~SHM_DEST);
@@ -93,7 +93,7 @@ final class SharedMemory implements AutoCloseable {
       for (int time = TIMES; time < ATTACHED; time += Long.BYTES) {
         state.putLong(time, 0); // And who has used it.
       }
-      Words.write(call, at, state);
+      Structs.write(call, at, state);
     }
     return result;
   }

@@ -71,7 +71,7 @@ final class Signals {
   // Sending.
 
   /** Sends a signal to a process. */
-  void send(LinuxProcess process, SentSignal sent) {
+  void send(LinuxProcess process, SignalInfo sent) {
     if (stops.take(process, sent.signal())) {
       return;
     }
@@ -81,7 +81,7 @@ final class Signals {
   }
 
   /** Sends a signal to one thread. */
-  void send(LinuxThread thread, SentSignal sent) {
+  void send(LinuxThread thread, SignalInfo sent) {
     LinuxProcess process = thread.process();
     if (stops.take(process, sent.signal())) {
       return;
@@ -99,9 +99,9 @@ final class Signals {
   void ring(LinuxProcess process, @Nullable LinuxThread thread, int signal) {
     world.trace(() -> {
       if (thread == null) {
-        send(process, SentSignal.toProcess(signal, 0));
+        send(process, SignalInfo.toProcess(signal, 0));
       } else if (thread.isFree()) {
-        send(thread, SentSignal.toThread(signal, 0));
+        send(thread, SignalInfo.toThread(signal, 0));
       }
     });
   }
@@ -169,7 +169,7 @@ final class Signals {
     long timeout = room + INFO_BYTES;
     thread.ask(SystemCall.RT_SIGTIMEDWAIT, timeout + 2 * Long.BYTES, room, timeout, Long.BYTES);
     ByteBuffer info = ByteBuffer.wrap(thread.read(room, INFO_BYTES));
-    SentSignal.correct(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    SignalInfo.correct(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
     return info;
   }
 
@@ -253,7 +253,7 @@ final class Signals {
       return 0; // The end of a loop that has ended by itself, or what was held back until now.
     }
     MemorySegment info = thread.tracee.signal();
-    SentSignal.correct(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    SignalInfo.correct(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
     thread.tracee.tellSignal();
     return signal;
   }

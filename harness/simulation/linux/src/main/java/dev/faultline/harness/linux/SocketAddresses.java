@@ -36,7 +36,7 @@ final class SocketAddresses {
   }
 
   static int family(byte[] data) {
-    return Words.of(data).getShort(0);
+    return Structs.of(data).getShort(0);
   }
 
   /** Tells whether {@code data} is long enough for the address of a socket. */
@@ -75,21 +75,21 @@ final class SocketAddresses {
   /** Returns the structure for a host and port; a socket of IPv6 has all addresses in that form. */
   static byte[] of(InetSocketAddress host, boolean isIpv6) {
     byte[] bytes = host.getAddress().getAddress();
-    ByteBuffer data = Words.room(isIpv6 ? IPV6_BYTES : IPV4_BYTES);
+    ByteBuffer data = Structs.room(isIpv6 ? IPV6_BYTES : IPV4_BYTES);
     data.putShort((short) (isIpv6 ? IPV6 : IPV4));
     data.order(ByteOrder.BIG_ENDIAN).putShort((short) host.getPort());
     data.position(isIpv6 ? IPV6_AT : IPV4_AT);
     if (isIpv6 && host.getAddress() instanceof Inet4Address) {
       data.put(host.getAddress().isAnyLocalAddress() ? new byte[MAPPED.length] : MAPPED);
     }
-    return Words.bytes(data.put(bytes));
+    return Structs.bytes(data.put(bytes));
   }
 
   /** Returns the structure for the path or the name of a local socket. */
   static byte[] ofPath(byte[] path) {
     boolean isFile = path.length > 0 && path[0] != 0;
-    ByteBuffer data = Words.room(FAMILY_BYTES + path.length + (isFile ? 1 : 0));
-    return Words.bytes(data.putShort((short) LOCAL).put(path));
+    ByteBuffer data = Structs.room(FAMILY_BYTES + path.length + (isFile ? 1 : 0));
+    return Structs.bytes(data.putShort((short) LOCAL).put(path));
   }
 
   /**
@@ -97,9 +97,9 @@ final class SocketAddresses {
    */
   static void write(Call call, byte[] data, long to, long lengthAt) throws BadAddressException {
     if (to != 0 && lengthAt != 0) {
-      int room = Words.readInt(call, lengthAt);
+      int room = Structs.readInt(call, lengthAt);
       call.write(to, Arrays.copyOf(data, Math.clamp(room, 0, data.length)));
-      Words.writeInt(call, lengthAt, data.length);
+      Structs.writeInt(call, lengthAt, data.length);
     }
   }
 }

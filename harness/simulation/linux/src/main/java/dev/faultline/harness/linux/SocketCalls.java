@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /** Answers calls by which sockets are made, connected and ended. */
-final class SocketCalls implements CallFamily {
+final class SocketCalls implements SyscallHandler {
 
   // sys/socket.h.
   private static final int STREAM = 1;
@@ -36,7 +36,7 @@ final class SocketCalls implements CallFamily {
       return make(call);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file != null && file.what() instanceof InterfaceSocket socket) {
+    if (file != null && file.what() instanceof NetlinkSocket socket) {
       return answer(call, socket);
     }
     if (file == null || !(file.what() instanceof NetworkSocket socket)) {
@@ -68,9 +68,9 @@ final class SocketCalls implements CallFamily {
     int family = (int) call.argument(0);
     int kind = (int) call.argument(1) & KIND;
     int protocol = (int) call.argument(2);
-    if (family == InterfaceSocket.FAMILY && call.kind() == SOCKET) {
+    if (family == NetlinkSocket.FAMILY && call.kind() == SOCKET) {
       return protocol == 0
-          ? OpenDescriptor.open(call, new InterfaceSocket(call.process()), call.argument(1))
+          ? OpenDescriptor.open(call, new NetlinkSocket(call.process()), call.argument(1))
           : -Errno.EPROTONOSUPPORT;
     }
     if (family != SocketAddresses.IPV4 && family != SocketAddresses.IPV6) {
@@ -90,7 +90,7 @@ final class SocketCalls implements CallFamily {
     return -Errno.EPROTONOSUPPORT;
   }
 
-  private static long answer(Call call, InterfaceSocket socket) throws BadAddressException {
+  private static long answer(Call call, NetlinkSocket socket) throws BadAddressException {
     if (call.kind() == GETSOCKNAME) {
       SocketAddresses.write(call, socket.address(), call.argument(1), call.argument(2));
     }
@@ -158,7 +158,7 @@ final class SocketCalls implements CallFamily {
     }
     return file.isNonBlocking()
         ? -Errno.EINPROGRESS
-        : file.await(call, Descriptor.OUT, TransferCalls.timeoutNanos(file, /* sends= */ true));
+        : file.await(call, Descriptor.OUT, ReadWriteCalls.timeoutNanos(file, /* sends= */ true));
   }
 
   private static long accept(Call call, OpenDescriptor file, StreamSocket listener)
@@ -170,7 +170,7 @@ final class SocketCalls implements CallFamily {
     if (next == null) {
       return file.isNonBlocking() || call.isLate()
           ? -Errno.EAGAIN
-          : file.await(call, Descriptor.IN, TransferCalls.timeoutNanos(file, /* sends= */ false));
+          : file.await(call, Descriptor.IN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
     }
     InetSocketAddress remote = next.remote();
     if (remote != null) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /** Answers what programs ask of sockets and tell them, most of which changes nothing. */
-final class SocketOptions implements CallFamily {
+final class SocketOptions implements SyscallHandler {
 
   // Names of options; see sys/socket.h, netinet/in.h and netinet/tcp.h.
   private static final int KIND = 3;
@@ -49,10 +49,10 @@ final class SocketOptions implements CallFamily {
     }
     int level = (int) call.argument(1);
     int name = (int) call.argument(2);
-    if (file.what() instanceof LocalSocket socket) {
+    if (file.what() instanceof UnixSocket socket) {
       return call.kind() == SystemCall.SETSOCKOPT ? 0 : tell(call, get(socket, level, name));
     }
-    if (file.what() instanceof InterfaceSocket) {
+    if (file.what() instanceof NetlinkSocket) {
       return call.kind() == SystemCall.SETSOCKOPT ? 0 : tell(call, number(0));
     }
     if (!(file.what() instanceof NetworkSocket socket)) {
@@ -68,13 +68,13 @@ final class SocketOptions implements CallFamily {
   }
 
   private static long tell(Call call, byte[] value) throws BadAddressException {
-    int room = Words.readInt(call, call.argument(4));
+    int room = Structs.readInt(call, call.argument(4));
     if (room < 0) {
       return -Errno.EINVAL;
     }
     int length = Math.min(room, value.length);
     call.write(call.argument(3), Arrays.copyOf(value, length));
-    Words.writeInt(call, call.argument(4), length);
+    Structs.writeInt(call, call.argument(4), length);
     return 0;
   }
 
@@ -92,10 +92,10 @@ final class SocketOptions implements CallFamily {
   }
 
   private static byte[] number(int value) {
-    return Words.room(Integer.BYTES).putInt(value).array();
+    return Structs.room(Integer.BYTES).putInt(value).array();
   }
 
-  private static byte[] get(LocalSocket socket, int level, int name) {
+  private static byte[] get(UnixSocket socket, int level, int name) {
     if (level != NetworkSocket.SOCKET) {
       return number(0);
     }
@@ -111,13 +111,12 @@ final class SocketOptions implements CallFamily {
       case IS_LISTENING -> number(socket.isListening() ? 1 : 0);
       case FAMILY -> number(SocketAddresses.LOCAL);
       case PEER ->
-          Words.room(3 * Integer.BYTES)
+          Structs.room(3 * Integer.BYTES)
               .putInt(socket.other().process())
               .putInt(socket.other().user())
               .putInt(socket.other().group())
               .array();
-      case NetworkSocket.SEND_BUFFER, NetworkSocket.RECEIVE_BUFFER ->
-          number(LocalSocket.MOST_BYTES);
+      case NetworkSocket.SEND_BUFFER, NetworkSocket.RECEIVE_BUFFER -> number(UnixSocket.MOST_BYTES);
       default -> number(0);
     };
   }
@@ -132,10 +131,11 @@ final class SocketOptions implements CallFamily {
         case IS_LISTENING -> number(socket.isListening() ? 1 : 0);
         case PROTOCOL -> number(isStream ? 6 : 17);
         case FAMILY -> number(socket.isIpv6() ? SocketAddresses.IPV6 : SocketAddresses.IPV4);
-        case RECEIVE_TIMEOUT, SEND_TIMEOUT -> Times.value(TimeUnit.MICROSECONDS.toNanos(value));
+        case RECEIVE_TIMEOUT, SEND_TIMEOUT ->
+            TimeStructs.value(TimeUnit.MICROSECONDS.toNanos(value));
         case NetworkSocket.SEND_BUFFER, NetworkSocket.RECEIVE_BUFFER -> number(2 * value);
         case NetworkSocket.LINGER ->
-            Words.room(2 * Integer.BYTES)
+            Structs.room(2 * Integer.BYTES)
                 .putInt(value < 0 ? 0 : 1)
                 .putInt(Math.max(value, 0))
                 .array();
@@ -144,7 +144,7 @@ final class SocketOptions implements CallFamily {
     }
     if (level == NetworkSocket.TCP && name == TCP_INFO) {
       boolean isConnected = socket instanceof StreamSocket stream && stream.isConnected();
-      return Words.room(INFO_BYTES).put((byte) (isConnected ? CONNECTED : CLOSED)).array();
+      return Structs.room(INFO_BYTES).put((byte) (isConnected ? CONNECTED : CLOSED)).array();
     }
     if (level == NetworkSocket.TCP && name == TCP_CONGESTION) {
       return Arrays.copyOf("cubic".getBytes(StandardCharsets.US_ASCII), NAME_BYTES);
@@ -175,7 +175,7 @@ final class SocketOptions implements CallFamily {
           ? -Errno.EINVAL
           : set(socket, level, name, number(data[0]));
     }
-    ByteBuffer value = Words.of(data);
+    ByteBuffer value = Structs.of(data);
     if (level == NetworkSocket.SOCKET) {
       switch (name) {
         case NetworkSocket.LINGER -> {

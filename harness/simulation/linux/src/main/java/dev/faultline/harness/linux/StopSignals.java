@@ -86,6 +86,6 @@ final class StopSignals {
       }
     }
     Signals.awaken(parent);
-    signals.send(parent, SentSignal.ofChild(child, signal));
+    signals.send(parent, SignalInfo.ofChild(child, signal));
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * Answers who a program is: always the same ordinary user, whoever has started Faultline. It cannot
  * become another one, or give files away.
  */
-final class UserCalls implements CallFamily {
+final class UserCalls implements SyscallHandler {
 
   /** The first version of capabilities has one part, later ones have two. */
   private static final int FIRST_CAPABILITIES = 0x19980330;
@@ -20,7 +20,7 @@ final class UserCalls implements CallFamily {
       List.of(FIRST_CAPABILITIES, 0x20071026, LAST_CAPABILITIES);
   private static final int CAPABILITY_BYTES = 12;
 
-  void addTo(CallTable table) {
+  void addTo(SyscallTable table) {
     table.put(
         this, GETUID, GETEUID, GETGID, GETEGID, GETRESUID, GETRESGID, GETGROUPS, SETUID, SETGID,
         SETREUID, SETREGID, SETRESUID, SETRESGID, SETFSUID, SETFSGID, SETGROUPS, CHOWN, LCHOWN,
@@ -32,13 +32,13 @@ final class UserCalls implements CallFamily {
     return switch (call.kind()) {
       case GETRESUID, GETRESGID -> {
         for (int i = 0; i < 3; i++) {
-          Words.writeInt(call, call.argument(i), FileStates.USER);
+          Structs.writeInt(call, call.argument(i), FileMetadata.USER);
         }
         yield 0;
       }
       case GETGROUPS -> {
         if (call.argument(0) != 0) {
-          Words.writeInt(call, call.argument(1), FileStates.USER);
+          Structs.writeInt(call, call.argument(1), FileMetadata.USER);
         }
         yield 1;
       }
@@ -49,13 +49,13 @@ final class UserCalls implements CallFamily {
       case CHOWN, LCHOWN, FCHOWN -> give(call, 1);
       case FCHOWNAT -> give(call, 2);
       case CAPGET, CAPSET -> capabilities(call);
-      default -> FileStates.USER;
+      default -> FileMetadata.USER;
     };
   }
 
   /** Tells whether {@code number} is the program's own, or stands for no change. */
   private static boolean isOwn(long number) {
-    return (int) number == FileStates.USER || (int) number == -1;
+    return (int) number == FileMetadata.USER || (int) number == -1;
   }
 
   private static long become(Call call, int count) {
@@ -79,19 +79,19 @@ final class UserCalls implements CallFamily {
 
   /** It has none. */
   private static long capabilities(Call call) throws BadAddressException {
-    int version = Words.readInt(call, call.argument(0));
+    int version = Structs.readInt(call, call.argument(0));
     long data = call.argument(1);
     if (!VERSIONS.contains(version)) {
-      Words.writeInt(call, call.argument(0), LAST_CAPABILITIES);
+      Structs.writeInt(call, call.argument(0), LAST_CAPABILITIES);
       return data == 0 ? 0 : -Errno.EINVAL;
     }
     ByteBuffer none =
-        Words.room(version == FIRST_CAPABILITIES ? CAPABILITY_BYTES : 2 * CAPABILITY_BYTES);
+        Structs.room(version == FIRST_CAPABILITIES ? CAPABILITY_BYTES : 2 * CAPABILITY_BYTES);
     if (call.kind() == CAPSET) {
-      return Words.read(call, data, none.capacity()).equals(none) ? 0 : -Errno.EPERM;
+      return Structs.read(call, data, none.capacity()).equals(none) ? 0 : -Errno.EPERM;
     }
     if (data != 0) {
-      Words.write(call, data, none);
+      Structs.write(call, data, none);
     }
     return 0;
   }

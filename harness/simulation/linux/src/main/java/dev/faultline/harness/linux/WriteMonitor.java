@@ -61,7 +61,7 @@ final class WriteMonitor {
     } catch (BadAddressException _) {
       result = -Errno.EFAULT;
     }
-    if (result == CallFamily.KERNEL) {
+    if (result == SyscallHandler.KERNEL) {
       thread.end();
     } else {
       thread.answer(result);
@@ -76,7 +76,7 @@ final class WriteMonitor {
     }
     boolean writes = PathArgument.writes(thread);
     if (!isEmulated && !writes) {
-      return CallFamily.KERNEL;
+      return SyscallHandler.KERNEL;
     }
     long[] arguments = DiskCalls.arguments(thread);
     boolean isRefused =

@@ -12,12 +12,12 @@
  * <h2>Answers</h2>
  *
  * Each {@link dev.faultline.harness.linux.Call} goes to one {@link
- * dev.faultline.harness.linux.CallFamily}, which returns a result, or says that the call waits.
+ * dev.faultline.harness.linux.SyscallHandler}, which returns a result, or says that the call waits.
  * <b>A call that waits is asked again</b> when something has happened that may matter to it: there
  * is no other state of waiting.
  *
  * <p>Memory and files on the disk are the kernel's business. Sockets, pipes and all else that can
- * wait are made up. Their numbers begin at {@link dev.faultline.harness.linux.FileTable#FIRST}, and
+ * wait are made up. Their numbers begin at {@link dev.faultline.harness.linux.FdTable#FIRST}, and
  * the kernel is told to stay below, so that calls on files of the disk need not stop.
  *
  * <p>Processes and threads get numbers of our own, which are the same in each run of a seed.
@@ -36,10 +36,10 @@
  *
  * <ul>
  *   <li>what the kernel can answer alone does not stop: {@link
- *       dev.faultline.harness.linux.CallFilter};
+ *       dev.faultline.harness.linux.SeccompFilter};
  *   <li>programs tell the time by a page that they share with us, and those in Go read, write and
  *       wake by it: {@link dev.faultline.harness.linux.SharedPage}, {@link
- *       dev.faultline.harness.linux.QuickFiles};
+ *       dev.faultline.harness.linux.GoIoFastPath};
  *   <li>the tracer and its programs stay on one processor.
  * </ul>
  *

@@ -36,7 +36,7 @@ record OneProgram(String output, int status, Duration time) {
       throws IOException {
     Confinement confinement;
     try {
-      confinement = MachineCheck.require();
+      confinement = HostCheck.require();
     } catch (EnvironmentException e) {
       throw new IOException(e);
     }
@@ -58,14 +58,14 @@ record OneProgram(String output, int status, Duration time) {
     int[] status = {-1};
     Path ours = folder.resolveSibling(folder.getFileName() + ".ours"); // The program is not there.
     Path log = Files.createDirectories(ours).resolve("log");
-    MadeUpFiles files =
-        new MadeUpFiles(
+    EmulatedFds files =
+        new EmulatedFds(
             new LoopbackNetwork(
                 scheduler,
                 new SimulatedNetwork(
                     scheduler, chance.fork("network").random(), WorldSettings.CALM),
                 scheduler::nowNanos));
-    CallTable calls = new CallTable(files);
+    SyscallTable calls = new SyscallTable(files);
     files.addTo(calls);
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});

@@ -1,0 +1,173 @@
+package dev.faultline.harness.linux;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The places in a program's file where other code takes the place of its own, in its memory.
+ *
+ * <p>Some read the processor's counter, by which programs draw chance. Not every machine can trap
+ * that, so an instruction is put there which stops the program. And programs in Go make many calls
+ * whose answers are known before: they call {@link SharedPage} instead, which saves stops. It would
+ * overwrite what programs in C have below their stack.
+ *
+ * @param entry where the program begins, if it lies where its file has it
+ * @param isGo whether it is written in Go
+ * @param places where the instructions are
+ */
+record CodePatches(long entry, boolean isGo, List<Place> places) {
+
+  /**
+   * Instructions at an address of the program's file.
+   *
+   * @param function what is called in their place; {@link #COUNTER} if the program stops there
+   */
+  record Place(long address, int length, int function) {
+
+    boolean isCounter() {
+      return function == COUNTER;
+    }
+
+    /** Returns what takes their place when they are at {@code at}; nothing if it cannot. */
+    byte[] instead(long at) {
+      if (isCounter()) {
+        return STOP.clone();
+      }
+      long distance = SharedPage.CODE + function - (at + CALL_BYTES);
+      return (int) distance != distance
+          ? new byte[0]
+          : ByteBuffer.allocate(length)
+              .order(ByteOrder.LITTLE_ENDIAN)
+              .put((byte) 0xe8)
+              .putInt((int) distance)
+              .put(NOTHING[length - CALL_BYTES])
+              .array();
+    }
+  }
+
+  private static final int COUNTER = -1;
+
+  /** The instruction that no processor knows: ud2. */
+  private static final byte[] STOP = {0x0f, 0x0b};
+
+  private static final int CALL_BYTES = 5;
+
+  /** Instructions of each length that do nothing. */
+  private static final byte[][] NOTHING = {
+    {}, {(byte) 0x90}, {0x66, (byte) 0x90}, {0x0f, 0x1f, 0x00}
+  };
+
+  /** Each with its neighbours, since data may look like it: what stands there, and where it is. */
+  private static final class Form {
+
+    final byte[] code;
+    final int at;
+    final int length;
+    final int function;
+
+    Form(String code, int at, int length, int function) {
+      this.code = HexFormat.of().parseHex(code);
+      this.at = at;
+      this.length = length;
+      this.function = function;
+    }
+  }
+
+  private static final List<Form> COUNTERS =
+      List.of(
+          new Form("0f01f948c1e220", 0, 3, COUNTER), // rdtscp; shl rdx, 32
+          new Form("0f3148c1e220", 0, 2, COUNTER), // rdtsc; shl rdx, 32
+          new Form("0faee80f31", 3, 2, COUNTER), // lfence; rdtsc
+          new Form("0faef00f31", 3, 2, COUNTER)); // mfence; rdtsc
+
+  private static final List<Form> CALLS =
+      List.of(
+          new Form("0f05483d01f0ffff", 0, 8, SharedPage.GO_CALL), // syscall; cmp rax, -4095
+          new Form("b8190100000f05", 0, 7, SharedPage.GO_EPOLL), // mov eax, 281; syscall
+          new Form("b8ca0000000f05", 0, 7, SharedPage.GO_FUTEX)); // mov eax, 202; syscall
+
+  private static final List<Form> ALL = Stream.concat(COUNTERS.stream(), CALLS.stream()).toList();
+
+  /** What all forms begin with, and more than any has. */
+  private static final byte FIRST = 0x0f;
+
+  private static final byte OTHER_FIRST = (byte) 0xb8;
+  private static final int MOST_BYTES = 16;
+
+  /** The beginning of the note by which Go marks its programs. */
+  private static final byte[] GO = HexFormat.of().parseHex("04000000476f0000");
+
+  private static final int HEAD_BYTES = 1 << 14;
+
+  // Places in ELF's structures.
+  private static final int MAGIC = 0x464c457f;
+  private static final int ENTRY = 24;
+  private static final int SEGMENTS = 32;
+  private static final int SEGMENT_BYTES = 54;
+  private static final int SEGMENT_COUNT = 56;
+  private static final int LOADED = 1;
+  private static final int EXECUTABLE = 1;
+
+  /** Looks through a program's file. */
+  static CodePatches of(Path file) {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      MappedByteBuffer elf = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
+      elf.order(ByteOrder.LITTLE_ENDIAN);
+      if (elf.getInt(0) != MAGIC) {
+        return new CodePatches(0, false, List.of());
+      }
+      List<Place> places = new ArrayList<>();
+      byte[] head = new byte[Math.min(HEAD_BYTES, elf.capacity())];
+      elf.get(0, head);
+      boolean isGo = indexOf(head, 0, GO) >= 0;
+      for (int i = 0; i < elf.getShort(SEGMENT_COUNT); i++) {
+        int segment = (int) elf.getLong(SEGMENTS) + i * elf.getShort(SEGMENT_BYTES);
+        if (elf.getInt(segment) == LOADED && (elf.getInt(segment + 4) & EXECUTABLE) != 0) {
+          int from = (int) elf.getLong(segment + 8);
+          byte[] code = new byte[(int) elf.getLong(segment + 32)];
+          elf.get(from, code);
+          find(code, isGo ? ALL : COUNTERS, elf.getLong(segment + 16), places);
+        }
+      }
+      return new CodePatches(elf.getLong(ENTRY), isGo, List.copyOf(places));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Programs have tens of megabytes of code, which are looked through once. */
+  private static void find(byte[] code, List<Form> forms, long address, List<Place> places) {
+    Form[] wanted = forms.toArray(Form[]::new);
+    for (int i = 0; i < code.length - MOST_BYTES; i++) {
+      byte first = code[i];
+      if (first == FIRST || first == OTHER_FIRST) {
+        for (Form form : wanted) {
+          if (Arrays.equals(code, i, i + form.code.length, form.code, 0, form.code.length)) {
+            places.add(new Place(address + i + form.at, form.length, form.function));
+          }
+        }
+      }
+    }
+  }
+
+  private static int indexOf(byte[] code, int from, byte[] wanted) {
+    for (int i = from; i <= code.length - wanted.length; i++) {
+      if (code[i] == wanted[0]
+          && Arrays.equals(code, i, i + wanted.length, wanted, 0, wanted.length)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+}

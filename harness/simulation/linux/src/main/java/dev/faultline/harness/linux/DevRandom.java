@@ -1,0 +1,41 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import java.nio.ByteBuffer;
+
+/** What {@code /dev/urandom} stands for: it never ends, and is the same in each run of a seed. */
+final class DevRandom extends Descriptor {
+
+  private final LinuxNode node;
+
+  DevRandom(LinuxNode node) {
+    super(node);
+    this.node = node;
+  }
+
+  @Override
+  protected int events() {
+    return IN | OUT;
+  }
+
+  @Override
+  public int read(ByteBuffer to) {
+    byte[] drawn = new byte[to.remaining()];
+    node.chance().nextBytes(drawn);
+    to.put(drawn);
+    return drawn.length;
+  }
+
+  /** Takes what a program adds to the system's chance, and forgets it. */
+  @Override
+  public int write(ByteBuffer from) {
+    int length = from.remaining();
+    from.position(from.limit());
+    return length;
+  }
+
+  @Override
+  protected void closing() {
+    // There is nothing to free.
+  }
+}

@@ -1,0 +1,318 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a program's time and chance ours, right after the kernel has loaded it and before its first
+ * instruction.
+ */
+final class ExecSetup {
+
+  // linux/auxvec.h: what the kernel tells a program, after its arguments and environment.
+  private static final long AT_NULL = 0;
+  private static final long AT_ENTRY = 9;
+  private static final long AT_USER = 11;
+  private static final long AT_EFFECTIVE_GROUP = 14;
+  private static final long AT_RANDOM = 25;
+  private static final long AT_SYSINFO_EHDR = 33;
+  private static final int CHANCE_BYTES = 16;
+
+  private static final int READ_WRITE = 3;
+  private static final int READ_EXECUTE = 5;
+  private static final int SHARED_FIXED = 0x11;
+  private static final int PRIVATE_FIXED_ANONYMOUS = 0x32;
+  private static final int OPEN_READ_WRITE = 2;
+  private static final int WORKING_FOLDER = -100;
+  private static final int SET_FILTER = 1;
+  private static final int FOR_ALL_THREADS = 1;
+
+  /** Input, output and errors, which programs most often put other files in the place of. */
+  private static final int STANDARD_FILES = 3;
+
+  private static final int PAGE_BYTES = 4096;
+  private static final int MOST_PAGES = 8;
+
+  /** Below a program's stack when it begins; it has room for all that calls here need. */
+  private static final int BELOW_STACK = 16 * PAGE_BYTES;
+
+  private final SharedPage page;
+  private @Nullable Vdso vdso;
+
+  /** By the files of programs that have been started. */
+  private final Map<Path, CodePatches> codes = new LinkedHashMap<>();
+
+  ExecSetup(SharedPage page) {
+    this.page = page;
+  }
+
+  /**
+   * Prepares the program that {@code thread} has just begun to run.
+   *
+   * @param folder where it works, if it is the first one of a node; others have that of their
+   *     parent
+   */
+  void prepare(LinuxThread thread, @Nullable Path folder) {
+    try {
+      Tracee tracee = thread.tracee;
+      tracee.go(Tracee.Until.END_OF_CALL, 0); // The end of execve.
+      tracee.readRegisters();
+      long[] told = tellChance(tracee, thread.process().home().chance());
+      long library = told[0];
+      Vdso functions = vdso(tracee, library);
+      Calls calls = new Calls(tracee, library + functions.callPlace());
+      if (folder != null) {
+        calls.make(SystemCall.CHDIR, calls.text(folder.toString()));
+        closeOthers(tracee, calls);
+      }
+      shareMemory(tracee, calls, thread.process().home().place());
+      replaceFunctions(tracee, library, functions);
+      changeCode(thread, told[1]);
+      if (folder != null) {
+        long room = calls.room();
+        tracee.write(room, SeccompFilter.at(room, thread.process().home().view().confinement()));
+        calls.make(SystemCall.SECCOMP, SET_FILTER, 0, room);
+        if (thread.process().home().disk().isWatched()) {
+          tracee.write(room, SeccompFilter.changes(room));
+          calls.make(SystemCall.SECCOMP, SET_FILTER, 0, room);
+        }
+      }
+      calls.end();
+    } catch (BadAddressException e) {
+      throw new IllegalStateException("cannot access the initial stack of a new program", e);
+    }
+  }
+
+  /** Closes what a program has got of this JVM's files, beside input, output and errors. */
+  private static void closeOthers(Tracee tracee, Calls calls) {
+    try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.id(), "fd"))) {
+      open.mapToInt(file -> Integer.parseInt(file.getFileName().toString()))
+          .filter(number -> number >= STANDARD_FILES)
+          .forEach(number -> calls.make(SystemCall.CLOSE, number));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Has a process stop at calls on numbers that stood for files of the disk, and no longer do. */
+  static void stopAtLowFiles(LinuxThread thread) {
+    boolean isStandard = thread.process().files().endOfLow() <= STANDARD_FILES;
+    int end = isStandard ? STANDARD_FILES : FdTable.FIRST;
+    byte[] filter = SeccompFilter.below(end, thread.room(0));
+    try {
+      thread.write(thread.room(filter.length), filter);
+    } catch (BadAddressException e) {
+      throw new IllegalStateException(e);
+    }
+    long refused =
+        thread.ask(SystemCall.SECCOMP, SET_FILTER, FOR_ALL_THREADS, thread.room(filter.length));
+    if (refused != 0) {
+      throw new IllegalStateException("cannot add a seccomp filter: errno " + -refused);
+    }
+    thread.process().stopBelow(end);
+  }
+
+  /**
+   * Replaces the kernel's chance, and returns where the functions of the kernel are, and the
+   * program's first instruction.
+   */
+  private static long[] tellChance(Tracee tracee, RandomGenerator chance)
+      throws BadAddressException {
+    long at = tracee.get(Tracee.RSP);
+    at += Long.BYTES * (number(tracee, at) + 2); // Arguments, and the zero after them.
+    while (number(tracee, at) != 0) {
+      at += Long.BYTES; // Environment.
+    }
+    at += Long.BYTES;
+    long library = 0;
+    long entry = 0;
+    for (long kind = number(tracee, at); kind != AT_NULL; kind = number(tracee, at)) {
+      long value = number(tracee, at + Long.BYTES);
+      if (kind == AT_RANDOM) {
+        byte[] drawn = new byte[CHANCE_BYTES];
+        chance.nextBytes(drawn);
+        tracee.write(value, drawn);
+      } else if (kind >= AT_USER && kind <= AT_EFFECTIVE_GROUP) {
+        tracee.write(at + Long.BYTES, Structs.room(Long.BYTES).putLong(FileMetadata.USER).array());
+      } else if (kind == AT_SYSINFO_EHDR) {
+        library = value;
+      } else if (kind == AT_ENTRY) {
+        entry = value;
+      }
+      at += 2 * Long.BYTES;
+    }
+    return new long[] {library, entry};
+  }
+
+  private static long number(Tracee tracee, long address) throws BadAddressException {
+    return ByteBuffer.wrap(tracee.read(address, Long.BYTES))
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .getLong();
+  }
+
+  private Vdso vdso(Tracee tracee, long address) {
+    Vdso known = vdso;
+    if (known == null) {
+      byte[] image = new byte[MOST_PAGES * PAGE_BYTES];
+      int length = 0;
+      for (byte[] part = new byte[PAGE_BYTES];
+          length < image.length && tracee.readSome(address + length, part) == part.length;
+          length += part.length) {
+        System.arraycopy(part, 0, image, length, part.length);
+      }
+      known = Vdso.of(Arrays.copyOf(image, length));
+      vdso = known;
+    }
+    return known;
+  }
+
+  /** Puts our code and the node's data into the program's memory. */
+  private void shareMemory(Tracee tracee, Calls calls, int node) throws BadAddressException {
+    calls.make(
+        SystemCall.MMAP,
+        SharedPage.CODE,
+        SharedPage.CODE_BYTES,
+        READ_EXECUTE,
+        PRIVATE_FIXED_ANONYMOUS,
+        -1,
+        0);
+    tracee.patch(SharedPage.CODE, SharedPage.functions());
+    long file =
+        calls.make(
+            SystemCall.OPENAT, WORKING_FOLDER, calls.text(page.file().toString()), OPEN_READ_WRITE);
+    calls.make(
+        SystemCall.MMAP,
+        SharedPage.DATA,
+        SharedPage.DATA_BYTES,
+        READ_WRITE,
+        SHARED_FIXED,
+        file,
+        SharedPage.place(node));
+    calls.make(SystemCall.CLOSE, file);
+  }
+
+  /** Changes a program's code: see {@link CodePatches}. */
+  private void changeCode(LinuxThread thread, long entry) {
+    Tracee tracee = thread.tracee;
+    Path file = Path.of("/proc", "" + tracee.id(), "exe");
+    Map<Long, Integer> lengths = new LinkedHashMap<>();
+    try {
+      CodePatches code =
+          codes.computeIfAbsent(
+              thread.process().home().view().onHost(Files.readSymbolicLink(file)),
+              _ -> CodePatches.of(file));
+      for (CodePatches.Place each : code.places()) {
+        long address = each.address() + entry - code.entry();
+        tracee.patch(address, each.instead(address));
+        if (each.isCounter()) {
+          lengths.put(address, each.length());
+        }
+      }
+      thread.process().setProgram(lengths, code.isGo());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Has the kernel's functions jump to ours, make a call that we answer, or refuse. */
+  private static void replaceFunctions(Tracee tracee, long library, Vdso functions) {
+    functions
+        .functions()
+        .forEach((name, place) -> {
+          byte[] code =
+              switch (name) {
+                case "__vdso_clock_gettime" -> jump(SharedPage.CLOCK_GETTIME);
+                case "__vdso_gettimeofday" -> jump(SharedPage.GETTIMEOFDAY);
+                case "__vdso_time" -> jump(SharedPage.TIME);
+                case "__vdso_clock_getres" -> call(SystemCall.CLOCK_GETRES);
+                case "__vdso_getcpu" -> call(SystemCall.GETCPU);
+                case "__vdso_getrandom" -> refuse();
+                default -> new byte[0];
+              };
+          tracee.patch(library + place, code);
+        });
+  }
+
+  private static ByteBuffer code(int length) {
+    return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** movabs rax, function; jmp rax. */
+  private static byte[] jump(int function) {
+    return code(12)
+        .putShort((short) 0xb848)
+        .putLong(SharedPage.CODE + function)
+        .putShort((short) 0xe0ff)
+        .array();
+  }
+
+  /** mov eax, number; syscall; ret. */
+  private static byte[] call(SystemCall call) {
+    return code(8)
+        .put((byte) 0xb8)
+        .putInt(call.number())
+        .putShort((short) 0x050f)
+        .put((byte) 0xc3)
+        .array();
+  }
+
+  /** mov rax, -ENOSYS; ret. */
+  private static byte[] refuse() {
+    return code(8)
+        .put((byte) 0x48)
+        .putShort((short) 0xc0c7)
+        .putInt(-Errno.ENOSYS)
+        .put((byte) 0xc3)
+        .array();
+  }
+
+  /** Calls that we make in the program's place, before it runs. */
+  private static final class Calls {
+
+    private final Tracee tracee;
+    private final long begin;
+
+    Calls(Tracee tracee, long place) {
+      this.tracee = tracee;
+      this.begin = tracee.get(Tracee.RIP);
+      tracee.set(Tracee.RIP, place + Tracee.SYSCALL_BYTES);
+    }
+
+    long make(SystemCall call, long... arguments) {
+      long result = tracee.ask(/* isBeforeCall= */ false, call, arguments);
+      if (result < 0) {
+        throw new IllegalStateException(
+            call + " failed while setting up a program: errno " + -result);
+      }
+      return result;
+    }
+
+    long room() {
+      return tracee.get(Tracee.RSP) - BELOW_STACK;
+    }
+
+    long text(String text) throws BadAddressException {
+      tracee.write(room(), (text + '\0').getBytes(StandardCharsets.UTF_8));
+      return room();
+    }
+
+    void end() {
+      tracee.set(Tracee.RIP, begin);
+      tracee.set(Tracee.RAX, 0);
+      tracee.set(Tracee.ORIG_RAX, -1);
+      tracee.writeRegisters();
+    }
+  }
+}

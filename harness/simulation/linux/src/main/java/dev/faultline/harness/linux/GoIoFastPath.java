@@ -1,0 +1,173 @@
+package dev.faultline.harness.linux;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.unmodified.descriptors.PipeEnd;
+import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The files that a Go program has used last. It reads and writes them without a stop: the code that
+ * it has in {@link SharedPage} knows what there is to read, and keeps what is written until the
+ * program stops next. Nobody else runs until then, so nobody can tell the difference.
+ */
+final class GoIoFastPath {
+
+  private static final int MOST = 16;
+
+  // Where the page has them; see page.s.
+  private static final int QUEUED = 96;
+  private static final int FILES = 3072;
+  private static final int QUEUE = 1 << 15;
+  private static final int QUEUE_BYTES = 1 << 15;
+  private static final int INPUT = 1 << 16;
+  private static final int INPUT_BYTES = 1 << 12;
+
+  // What the page says of a file: its number, how much there is to read, and these.
+  private static final int LENGTH = 1;
+  private static final int STATE = 2;
+  private static final int TAKES_WRITES = 3;
+  private static final int ENTRY = 4;
+  private static final int HAS_DATA = 0;
+  private static final int IS_EMPTY = 1;
+  private static final int WAS_READ = 2;
+  private static final int IS_UNKNOWN = 3;
+
+  private static final int NONE = -1;
+  private static final int[] NO_FILES = new int[MOST * ENTRY];
+  private static final int OVER = Descriptor.READ_HANG_UP | Descriptor.HANG_UP | Descriptor.ERROR;
+
+  static {
+    Arrays.fill(NO_FILES, NONE);
+  }
+
+  /** Hears of what was written. */
+  interface Writes {
+    void written(int number, byte[] data);
+  }
+
+  /** A file by one of its numbers. */
+  private record Used(int number, OpenDescriptor file) {}
+
+  private final FdTable files;
+
+  /** The one that was used last at the end. */
+  private final List<Used> used = new ArrayList<>(MOST + 1);
+
+  /** The state of {@link #files} when it was looked last whether numbers mean what they did. */
+  private int seen;
+
+  /**
+   * What the page says of all files. It is copied as a whole: each access to memory that is not the
+   * JVM's costs about as much.
+   */
+  private final int[] table = new int[MOST * ENTRY];
+
+  GoIoFastPath(FdTable files) {
+    this.files = files;
+  }
+
+  /** Notes that the program uses a file, and will most likely do so again. */
+  void use(int number) {
+    int last = used.size() - 1;
+    if (last >= 0 && used.get(last).number == number && seen == files.changes()) {
+      return;
+    }
+    for (int i = 0; i <= last; i++) {
+      if (used.get(i).number == number) {
+        used.remove(i);
+        break;
+      }
+    }
+    if (files.get(number) instanceof OpenDescriptor file && file.isNonBlocking()) {
+      used.add(new Used(number, file));
+      if (used.size() > MOST) {
+        used.removeFirst();
+      }
+    }
+  }
+
+  /** Tells {@code page} what is known when the program goes on. */
+  void tell(MemorySegment page) {
+    if (seen != files.changes()) {
+      seen = files.changes();
+      used.removeIf(each -> files.get(each.number) != each.file);
+    }
+    System.arraycopy(NO_FILES, 0, table, 0, table.length);
+    for (int place = 0; place < used.size(); ) {
+      Used each = used.get(place);
+      if (each.file.isNonBlocking()) {
+        Descriptor file = each.file.what();
+        int entry = place * ENTRY;
+        table[entry] = each.number;
+        table[entry + STATE] = state(page, place, file);
+        boolean takesWrites = file instanceof StreamSocket socket && socket.takes(QUEUE_BYTES);
+        table[entry + TAKES_WRITES] = takesWrites ? 1 : 0;
+        place++;
+      } else {
+        used.remove(place);
+      }
+    }
+    MemorySegment.copy(table, 0, page, JAVA_INT, FILES, table.length);
+  }
+
+  private int state(MemorySegment page, int place, Descriptor file) {
+    int ready = file.ready();
+    if ((ready & (Descriptor.IN | OVER)) == 0) {
+      return IS_EMPTY;
+    }
+    int length = file.available();
+    boolean isKnown = file instanceof StreamSocket || file instanceof PipeEnd;
+    if (!isKnown || (ready & OVER) != 0 || length == 0 || length > INPUT_BYTES) {
+      return IS_UNKNOWN;
+    }
+    file.peek(page.asSlice(INPUT + (long) place * INPUT_BYTES, length).asByteBuffer());
+    table[place * ENTRY + LENGTH] = length;
+    return HAS_DATA;
+  }
+
+  /** Forgets what {@code page} was told, as for another program. */
+  static void clear(MemorySegment page) {
+    MemorySegment.copy(NO_FILES, 0, page, JAVA_INT, FILES, NO_FILES.length);
+  }
+
+  /** Does what the program has done without a stop. */
+  void settle(MemorySegment page, Writes writes) {
+    MemorySegment.copy(page, JAVA_INT, FILES, table, 0, table.length);
+    for (int entry = 0; entry < table.length; entry += ENTRY) {
+      if (table[entry] != NONE && table[entry + STATE] == WAS_READ) {
+        page.set(JAVA_INT, FILES + (long) (entry + STATE) * Integer.BYTES, IS_EMPTY);
+        file(table[entry]).read(ByteBuffer.allocate(table[entry + LENGTH]));
+      }
+    }
+    int end = page.get(JAVA_INT, QUEUED);
+    if (end == 0) {
+      return;
+    }
+    page.set(JAVA_INT, QUEUED, 0);
+    for (int at = 0; at < end; ) {
+      int number = page.get(JAVA_INT, QUEUE + at);
+      int length = page.get(JAVA_INT, QUEUE + at + Integer.BYTES);
+      byte[] data = page.asSlice(QUEUE + at + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
+      file(number).write(ByteBuffer.wrap(data));
+      writes.written(number, data);
+      at += (2 * Integer.BYTES + length + Long.BYTES - 1) & -Long.BYTES;
+    }
+  }
+
+  private Descriptor file(int number) {
+    for (Used each : used) {
+      if (each.number == number) {
+        return each.file.what();
+      }
+    }
+    throw new IllegalStateException(
+        "file descriptor " + number + " is not among the cached ones: " + used);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that this host can trace and confine Linux programs, by running one. */
+final class HostCheck {
+
+  private static final String PROCESSOR = "amd64";
+
+  /** The result of the first successful check. A hunt asks before each run. */
+  private static @Nullable Confinement confinement;
+
+  private HostCheck() {}
+
+  /**
+   * Returns the best confinement that works on this host.
+   *
+   * @throws EnvironmentException if programs cannot be traced, or cannot be confined
+   */
+  static synchronized Confinement require() throws EnvironmentException {
+    String processor = System.getProperty("os.arch");
+    if (!System.getProperty("os.name").equals("Linux") || !processor.equals(PROCESSOR)) {
+      throw new EnvironmentException(
+          "simulating Linux programs requires Linux on x86-64, but this is %s on %s"
+              .formatted(System.getProperty("os.name"), processor),
+          "Use --cluster process or --cluster docker on this machine.");
+    }
+    if (confinement == null) {
+      confinement = choose();
+    }
+    return confinement;
+  }
+
+  private static Confinement choose() throws EnvironmentException {
+    IOException namespaces = failure(Confinement.NAMESPACES);
+    if (namespaces == null) {
+      return Confinement.NAMESPACES;
+    }
+    if (namespaces instanceof ProgramLauncher.TracingException) {
+      throw new EnvironmentException(
+          String.valueOf(namespaces.getMessage()),
+          "Start a container with --cap-add SYS_PTRACE --security-opt seccomp=unconfined."
+              + " Outside a container, check that the sysctl kernel.yama.ptrace_scope is 0 or 1.");
+    }
+    IOException landlock = failure(Confinement.LANDLOCK);
+    if (landlock == null) {
+      return Confinement.LANDLOCK;
+    }
+    throw new EnvironmentException(
+        "cannot confine simulated programs, so they could change files on this machine."
+            + " With a user namespace: %s. With Landlock: %s"
+                .formatted(namespaces.getMessage(), landlock.getMessage()),
+        "Use Linux 6.2 or later with Landlock enabled, or Linux 5.12 or later with user"
+            + " namespaces allowed (sysctl user.max_user_namespaces above 0, and on Ubuntu"
+            + " kernel.apparmor_restrict_unprivileged_userns=0). Start a container with"
+            + " --security-opt seccomp=unconfined --security-opt apparmor=unconfined.");
+  }
+
+  /** Runs a program under a confinement. Returns why that failed, or null if it worked. */
+  static @Nullable IOException failure(Confinement tried) {
+    try (TracerThread tracer = new TracerThread(() -> 0)) {
+      tracer.run(() -> {
+        try {
+          runTrue(tried);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
+      return null;
+    } catch (UncheckedIOException e) {
+      return Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private static void runTrue(Confinement tried) throws IOException {
+    Path memory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
+    Path scratch =
+        Files.isWritable(memory)
+            ? Files.createTempDirectory(memory, "faultline-check")
+            : Files.createTempDirectory("faultline-check");
+    try (PrivateDirectories directories = new PrivateDirectories(scratch.resolve("private"))) {
+      FileSystemView view = new FileSystemView(tried, directories, List.of(scratch), List.of());
+      new ProgramLauncher(new CLibrary())
+          .start(List.of("/bin/true"), List.of(), scratch.resolve("log"), view, List.of())
+          .letEnd();
+    } finally {
+      FileTree.delete(scratch);
+    }
+  }
+}

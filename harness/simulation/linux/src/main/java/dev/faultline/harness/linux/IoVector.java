@@ -1,0 +1,72 @@
+package dev.faultline.harness.linux;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The places in a program's memory that one call reads or fills, one after the other. */
+record IoVector(List<Part> parts) {
+
+  /** The most parts that a call can have. */
+  static final int MOST = 1024;
+
+  private static final int PART_BYTES = 2 * Long.BYTES;
+
+  /** One place. */
+  record Part(long address, long length) {}
+
+  static IoVector of(long address, long length) {
+    return new IoVector(List.of(new Part(address, length)));
+  }
+
+  /** Reads a list of {@code struct iovec}. */
+  static IoVector list(Call call, long address, int count) throws BadAddressException {
+    ByteBuffer data = Structs.read(call, address, count * PART_BYTES);
+    List<Part> parts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      parts.add(new Part(data.getLong(), data.getLong()));
+    }
+    return new IoVector(parts);
+  }
+
+  long size() {
+    return parts.stream().mapToLong(Part::length).sum();
+  }
+
+  /** Reads up to {@code most} bytes, after the first {@code skipped}. */
+  byte[] gather(Call call, long skipped, int most) throws BadAddressException {
+    if (parts.size() == 1) {
+      Part only = parts.getFirst();
+      return call.read(only.address + skipped, (int) Math.min(only.length - skipped, most));
+    }
+    byte[] data = new byte[(int) Math.min(size() - skipped, most)];
+    int done = 0;
+    long left = skipped;
+    for (Part part : parts) {
+      long from = Math.min(left, part.length);
+      left -= from;
+      int count = (int) Math.min(part.length - from, data.length - done);
+      if (count > 0) {
+        System.arraycopy(call.read(part.address + from, count), 0, data, done, count);
+        done += count;
+      }
+    }
+    return data;
+  }
+
+  /** Writes the first {@code count} bytes of {@code data}, after the first {@code skipped}. */
+  void scatter(Call call, long skipped, byte[] data, int count) throws BadAddressException {
+    int done = 0;
+    long left = skipped;
+    for (Part part : parts) {
+      long from = Math.min(left, part.length);
+      left -= from;
+      int length = (int) Math.min(part.length - from, count - done);
+      if (length > 0) {
+        call.write(part.address + from, Arrays.copyOfRange(data, done, done + length));
+        done += length;
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** A socket by which a program asks the kernel about interfaces, as netlink(7) has it. */
+final class NetlinkSocket extends Descriptor {
+
+  static final int FAMILY = 16;
+  private static final int ADDRESS_BYTES = 12;
+
+  private final int asker;
+  private final Queue<byte[]> answers = new ArrayDeque<>();
+
+  NetlinkSocket(LinuxProcess asker) {
+    super(asker.home());
+    this.asker = asker.number();
+  }
+
+  /** Returns a {@code struct sockaddr_nl}; the kernel's number is 0. */
+  private static byte[] address(int number) {
+    return Structs.room(ADDRESS_BYTES).putInt(FAMILY).putInt(number).array();
+  }
+
+  byte[] address() {
+    return address(asker);
+  }
+
+  static byte[] kernel() {
+    return address(0);
+  }
+
+  @Override
+  protected int events() {
+    return OUT | (answers.isEmpty() ? 0 : IN);
+  }
+
+  @Override
+  public int available() {
+    byte[] next = answers.peek();
+    return next == null ? 0 : next.length;
+  }
+
+  @Override
+  public int write(ByteBuffer from) {
+    int length = from.remaining();
+    answers.addAll(NetworkInterfaces.answers(from, asker));
+    from.position(from.limit());
+    changed(IN);
+    return length;
+  }
+
+  /** Returns the next message; null if there is none. */
+  byte @Nullable [] next(boolean leaves) {
+    return leaves ? answers.peek() : answers.poll();
+  }
+
+  @Override
+  public int read(ByteBuffer to) {
+    byte[] next = next(/* leaves= */ false);
+    if (next == null) {
+      return -Errno.EAGAIN;
+    }
+    int count = Math.min(next.length, to.remaining());
+    to.put(next, 0, count);
+    return count;
+  }
+
+  @Override
+  protected void closing() {}
+}

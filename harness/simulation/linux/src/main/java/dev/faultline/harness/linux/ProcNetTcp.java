@@ -1,0 +1,67 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The sockets of a node that listen or are connected, as /proc/net/tcp has them. */
+final class ProcNetTcp {
+
+  private static final String CONNECTED = "01";
+  private static final String LISTENING = "0A";
+
+  private ProcNetTcp() {}
+
+  /** Returns a line for each, of IPv4 or of IPv6. */
+  static String of(LinuxNode node, boolean isIpv6) {
+    StringBuilder lines = new StringBuilder();
+    int number = 0;
+    for (StreamSocket each : sockets(node)) {
+      boolean isConnected = each.isConnected() && !each.isOver();
+      if (each.isIpv6() == isIpv6 && (each.isListening() || isConnected)) {
+        lines.append(
+            "%4d: %s %s %s 00000000:00000000 00:00000000 00000000 %5d        0 %d 1\n"
+                .formatted(
+                    number,
+                    address(each.local(), isIpv6),
+                    address(isConnected ? each.remote() : null, isIpv6),
+                    isConnected ? CONNECTED : LISTENING,
+                    FileMetadata.USER,
+                    ++number));
+      }
+    }
+    return lines.toString();
+  }
+
+  private static Set<StreamSocket> sockets(LinuxNode node) {
+    Set<StreamSocket> sockets = new LinkedHashSet<>();
+    for (LinuxProcess process : node.processes()) {
+      for (int number : process.files().numbers(0, FdTable.END)) {
+        if (process.files().get(number) instanceof OpenDescriptor file
+            && file.what() instanceof StreamSocket socket) {
+          sockets.add(socket);
+        }
+      }
+    }
+    return sockets;
+  }
+
+  /** Writes the words of an address as the processor has them, and the port as people do. */
+  private static String address(@Nullable InetSocketAddress of, boolean isIpv6) {
+    if (of == null) {
+      return "00000000".repeat(isIpv6 ? 4 : 1) + ":0000";
+    }
+    byte[] structure = SocketAddresses.of(of, isIpv6);
+    ByteBuffer words = ByteBuffer.wrap(structure).order(ByteOrder.LITTLE_ENDIAN);
+    words.position(isIpv6 ? 2 * Integer.BYTES : Integer.BYTES);
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < (isIpv6 ? 4 : 1); i++) {
+      text.append("%08X".formatted(words.getInt()));
+    }
+    return text + ":%04X".formatted(of.getPort());
+  }
+}

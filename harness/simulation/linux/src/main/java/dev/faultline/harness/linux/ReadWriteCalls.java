@@ -1,0 +1,115 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.unmodified.descriptors.DatagramPort;
+import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
+import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/** Moves bytes between the memory of programs and what their made-up files stand for. */
+final class ReadWriteCalls {
+
+  // sys/socket.h.
+  static final int OUT_OF_BAND = 1;
+  static final int PEEK = 2;
+  static final int TRUNCATED = 0x20;
+  static final int DO_NOT_WAIT = 0x40;
+  static final int WAIT_FOR_ALL = 0x100;
+  static final int ERRORS = 0x2000;
+  static final int NO_SIGNAL = 0x4000;
+
+  private static final int RECEIVE_TIMEOUT = 20;
+  private static final int SEND_TIMEOUT = 21;
+
+  /** What one look at a file moves at most; calls for more look again. */
+  private static final int MOST_BYTES = 1 << 18;
+
+  /** All that is read comes through here: programs run one at a time. */
+  private final ByteBuffer buffer = ByteBuffer.allocate(MOST_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+
+  /** Tells whether a call on {@code file} returns at once. */
+  static boolean isAtOnce(OpenDescriptor file, int flags) {
+    return file.isNonBlocking() || (flags & DO_NOT_WAIT) != 0;
+  }
+
+  /** Returns for how long a socket waits; 0 for no end. */
+  static long timeoutNanos(OpenDescriptor file, boolean sends) {
+    return file.what() instanceof NetworkSocket socket
+        ? 1_000L * socket.get(NetworkSocket.SOCKET, sends ? SEND_TIMEOUT : RECEIVE_TIMEOUT)
+        : 0;
+  }
+
+  // Reading.
+
+  /** Reads what there is, and waits if that is nothing. */
+  long read(Call call, OpenDescriptor file, IoVector to, int flags) throws BadAddressException {
+    if ((flags & OUT_OF_BAND) != 0) {
+      return -Errno.EINVAL;
+    }
+    if ((flags & ERRORS) != 0) {
+      return -Errno.EAGAIN;
+    }
+    Descriptor from = file.what();
+    boolean isStream = !(from instanceof DatagramPort);
+    long size = to.size();
+    if (size == 0 && from instanceof StreamSocket) {
+      return 0;
+    }
+    boolean isForMore = isStream && (flags & (WAIT_FOR_ALL | PEEK)) == WAIT_FOR_ALL;
+    long done = OpenDescriptor.done(call);
+    while (true) {
+      buffer.clear().limit((int) Math.min(size - done, MOST_BYTES));
+      int count =
+          from instanceof SignalFd signals
+              ? signals.read((LinuxThread) call, buffer)
+              : (flags & PEEK) != 0 ? from.peek(buffer) : from.read(buffer);
+      boolean mayWait = (done == 0 || isForMore) && !call.isLate() && !isAtOnce(file, flags);
+      if (count == -Errno.EAGAIN && mayWait) {
+        file.setDone(call, done);
+        return file.await(call, Descriptor.IN, timeoutNanos(file, /* sends= */ false));
+      }
+      if (count <= 0) {
+        return done > 0 ? done : count;
+      }
+      to.scatter(call, done, buffer.array(), count);
+      done += count;
+      if (done == size || !(isForMore || (isStream && count == MOST_BYTES))) {
+        return done;
+      }
+    }
+  }
+
+  // Writing.
+
+  /** Writes all, and waits for room, or writes what there is room for if it must not wait. */
+  long write(Call call, OpenDescriptor file, IoVector from, int flags) throws BadAddressException {
+    long size = from.size();
+    long done = OpenDescriptor.done(call);
+    do {
+      byte[] data = from.gather(call, done, MOST_BYTES);
+      int count = file.what().write(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN));
+      if (count == -Errno.EAGAIN && !call.isLate() && !isAtOnce(file, flags)) {
+        file.setDone(call, done);
+        return file.await(call, Descriptor.OUT, timeoutNanos(file, /* sends= */ true));
+      }
+      if (count < 0) {
+        return done > 0 ? done : failed(call, count, flags);
+      }
+      done += count;
+      if (count < data.length && isAtOnce(file, flags)) {
+        return done;
+      }
+    } while (done < size);
+    return done;
+  }
+
+  /** Sends the signal that tells programs of a broken pipe, unless they ask for none. */
+  static long failed(Call call, int error, int flags) {
+    if (error == -Errno.EPIPE && (flags & NO_SIGNAL) == 0) {
+      call.signal(Signals.PIPE);
+    }
+    return error;
+  }
+}

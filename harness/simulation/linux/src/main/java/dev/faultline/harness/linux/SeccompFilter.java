@@ -1,0 +1,264 @@
+package dev.faultline.harness.linux;
+
+import static dev.faultline.harness.linux.SystemCall.*;
+
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * The filter by which the kernel decides which calls stop a program: all but those that cannot wait
+ * and have the same result in each run. Each stop costs some ten microseconds.
+ */
+final class SeccompFilter {
+
+  /** The calls that the scheduler does not see. Some still stop: see {@link #isUnscheduled}. */
+  private static final Set<SystemCall> FREE =
+      EnumSet.of(
+          MMAP,
+          MUNMAP,
+          MPROTECT,
+          MADVISE,
+          BRK,
+          MREMAP,
+          MSYNC,
+          MINCORE,
+          MLOCK,
+          MUNLOCK,
+          MLOCK2,
+          MEMBARRIER,
+          MBIND,
+          SET_MEMPOLICY,
+          PKEY_ALLOC,
+          PKEY_FREE,
+          PKEY_MPROTECT,
+          RT_SIGACTION,
+          RT_SIGPROCMASK,
+          RT_SIGRETURN,
+          RT_SIGPENDING,
+          SIGALTSTACK,
+          ARCH_PRCTL,
+          PRCTL,
+          SET_ROBUST_LIST,
+          GET_ROBUST_LIST,
+          ACCESS,
+          FACCESSAT,
+          FACCESSAT2,
+          READLINK,
+          READLINKAT,
+          GETDENTS,
+          GETCWD,
+          CHDIR,
+          FCHDIR,
+          CHROOT,
+          UMASK,
+          CHMOD,
+          FCHMOD,
+          FCHMODAT,
+          FADVISE64,
+          READAHEAD,
+          GETXATTR,
+          LGETXATTR,
+          FGETXATTR,
+          LISTXATTR,
+          SHMDT,
+          MEMFD_CREATE,
+          UTIME,
+          UTIMES,
+          FUTIMESAT,
+          // Changes of the disk; see FREE_ON_REAL_FILES for those of what a file has in it.
+          RENAME,
+          RENAMEAT,
+          RENAMEAT2,
+          MKDIR,
+          MKDIRAT,
+          RMDIR,
+          LINKAT,
+          SYMLINK,
+          SYMLINKAT,
+          TRUNCATE);
+
+  /** The same for calls whose first argument is a file of the disk. */
+  private static final Set<SystemCall> FREE_ON_REAL_FILES =
+      EnumSet.of(
+          READ, READV, PREAD64, PREADV, LSEEK, CLOSE, FCNTL, IOCTL, WRITE, WRITEV, PWRITE64,
+          PWRITEV, FTRUNCATE);
+
+  /**
+   * What programs have to do without. Some would work behind our back, and {@code rseq} tells which
+   * processor a thread is on.
+   */
+  private static final Set<SystemCall> REFUSED =
+      EnumSet.of(IO_URING_SETUP, IO_SETUP, GET_MEMPOLICY, RSEQ, USERFAULTFD, PERF_EVENT_OPEN, BPF);
+
+  // Instructions of the kernel's filters, linux/filter.h.
+  private static final int LOAD = 0x20;
+  private static final int JUMP_IF_EQUAL = 0x15;
+  private static final int JUMP_IF_AT_LEAST = 0x35;
+  private static final int JUMP_IF_SET = 0x45;
+  private static final int RETURN = 0x06;
+
+  // linux/seccomp.h.
+  private static final int ALLOW = 0x7fff0000;
+  private static final int STOP = 0x7ff00000;
+  private static final int FAIL = 0x00050000;
+
+  // Places in struct seccomp_data, and what the second shows for a call of this kind.
+  private static final int NUMBER = 0;
+  private static final int ARCHITECTURE = 4;
+  private static final int FIRST_ARGUMENT = 16;
+  private static final int SECOND_ARGUMENT = 24;
+  private static final int X86_64 = 0xc000003e;
+
+  /** AT_FDCWD stands for a file, too. */
+  private static final int WORKING_FOLDER = -100;
+
+  private static final int INSTRUCTION_BYTES = 8;
+  private static final int MOST_INSTRUCTIONS = 1024;
+
+  // fcntl(2) and ioctl(2).
+  private static final int F_SETOWN = 8;
+  private static final int F_SETOWN_EX = 15;
+  private static final int IOC_IN = 0x40000000;
+
+  private SeccompFilter() {}
+
+  /**
+   * Returns whether a call stops only for the {@link WriteMonitor}. The scheduler does not see such
+   * a stop, so the schedule is the same under each {@link Confinement}.
+   */
+  static boolean isUnscheduled(SystemCall call, LinuxNode node) {
+    return FREE.contains(call)
+        && isMonitored(call, node.view().confinement())
+        && !(node.disk().isWatched()
+            && (DirectoryEntryCalls.CHANGES.contains(call) || DiskCalls.CHANGES.contains(call)));
+  }
+
+  private static boolean isMonitored(SystemCall call, Confinement confinement) {
+    return confinement == Confinement.LANDLOCK
+        ? !PathArgument.of(call).isEmpty()
+        : PathArgument.mayWrite(call);
+  }
+
+  /**
+   * Returns the filter as the kernel takes it: {@code struct sock_fprog}, and what it points to.
+   *
+   * @param address where the program will have it
+   */
+  static byte[] at(long address, Confinement confinement) {
+    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
+    code.order(ByteOrder.LITTLE_ENDIAN);
+    add(code, LOAD, 0, 0, ARCHITECTURE);
+    add(code, JUMP_IF_EQUAL, 1, 0, X86_64);
+    add(code, RETURN, 0, 0, FAIL | Errno.ENOSYS);
+    add(code, LOAD, 0, 0, NUMBER);
+    Set<SystemCall> allowed = EnumSet.copyOf(FREE);
+    allowed.removeIf(call -> isMonitored(call, confinement));
+    returnIfOneOf(code, allowed, ALLOW);
+    returnIfOneOf(code, REFUSED, FAIL | Errno.ENOSYS);
+    // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
+    answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
+    answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
+    if (confinement == Confinement.LANDLOCK) {
+      // Landlock allows requests such as FS_IOC_SETFLAGS on a file that is open for reading.
+      answerOnRealFiles(code, IOCTL, JUMP_IF_SET, IOC_IN, Errno.ENOTTY);
+    }
+    stopAtLocks(code);
+    int left = FREE_ON_REAL_FILES.size();
+    for (SystemCall each : FREE_ON_REAL_FILES) {
+      add(code, JUMP_IF_EQUAL, left--, 0, each.number());
+    }
+    add(code, RETURN, 0, 0, STOP);
+    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
+    add(code, JUMP_IF_EQUAL, 2, 0, WORKING_FOLDER);
+    add(code, JUMP_IF_AT_LEAST, 0, 1, FdTable.FIRST);
+    add(code, RETURN, 0, 0, STOP);
+    add(code, RETURN, 0, 0, ALLOW);
+    return program(code, address);
+  }
+
+  /** Skips a call on a kernel descriptor if its command matches, and returns {@code errno}. */
+  private static void answerOnRealFiles(
+      ByteBuffer code, SystemCall call, int comparison, int command, int errno) {
+    add(code, JUMP_IF_EQUAL, 0, 6, call.number());
+    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
+    add(code, JUMP_IF_AT_LEAST, 3, 0, FdTable.FIRST);
+    add(code, LOAD, 0, 0, SECOND_ARGUMENT);
+    add(code, comparison, 0, 1, command);
+    add(code, RETURN, 0, 0, FAIL | errno);
+    add(code, LOAD, 0, 0, NUMBER);
+  }
+
+  /** Stops at calls that would wait in the kernel for a lock, or tell of who has one. */
+  private static void stopAtLocks(ByteBuffer code) {
+    add(code, JUMP_IF_EQUAL, 0, 7, FCNTL.number());
+    add(code, LOAD, 0, 0, SECOND_ARGUMENT);
+    add(code, JUMP_IF_EQUAL, 3, 0, LockCalls.LOCK_AND_WAIT);
+    add(code, JUMP_IF_EQUAL, 2, 0, LockCalls.LOCK_FILE_AND_WAIT);
+    add(code, JUMP_IF_EQUAL, 1, 0, LockCalls.ASK);
+    add(code, JUMP_IF_EQUAL, 0, 1, LockCalls.ASK_FILE);
+    add(code, RETURN, 0, 0, STOP);
+    add(code, LOAD, 0, 0, NUMBER);
+  }
+
+  /**
+   * Returns one more filter, for a process that has a made-up file with a low number. It stops at
+   * calls on all files with numbers below {@code end}; the kernel does what the strictest filter
+   * says.
+   */
+  static byte[] below(int end, long address) {
+    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
+    code.order(ByteOrder.LITTLE_ENDIAN);
+    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
+    add(code, JUMP_IF_AT_LEAST, 0, 1, end);
+    add(code, RETURN, 0, 0, ALLOW);
+    add(code, LOAD, 0, 0, NUMBER);
+    returnIfOneOf(code, FREE_ON_REAL_FILES, STOP);
+    add(code, RETURN, 0, 0, ALLOW);
+    return program(code, address);
+  }
+
+  /**
+   * Returns one more filter, for a node whose disk is told of all that changes files. Of memory
+   * only what is a file's and can be written stops.
+   */
+  static byte[] changes(long address) {
+    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
+    code.order(ByteOrder.LITTLE_ENDIAN);
+    add(code, LOAD, 0, 0, NUMBER);
+    add(code, JUMP_IF_EQUAL, 0, 6, MMAP.number());
+    add(code, LOAD, 0, 0, FIRST_ARGUMENT + 2 * Long.BYTES);
+    add(code, JUMP_IF_SET, 0, 3, DiskCalls.WRITABLE);
+    add(code, LOAD, 0, 0, FIRST_ARGUMENT + 3 * Long.BYTES);
+    add(code, JUMP_IF_SET, 0, 1, DiskCalls.SHARED);
+    add(code, RETURN, 0, 0, STOP);
+    add(code, RETURN, 0, 0, ALLOW);
+    returnIfOneOf(code, DiskCalls.CHANGES, STOP);
+    returnIfOneOf(code, DirectoryEntryCalls.CHANGES, STOP);
+    add(code, RETURN, 0, 0, ALLOW);
+    return program(code, address);
+  }
+
+  private static byte[] program(ByteBuffer code, long address) {
+    code.flip();
+    return ByteBuffer.allocate(2 * Long.BYTES + code.limit())
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(code.limit() / INSTRUCTION_BYTES)
+        .putLong(address + 2 * Long.BYTES)
+        .put(code)
+        .array();
+  }
+
+  private static void returnIfOneOf(ByteBuffer code, Set<SystemCall> calls, int answer) {
+    for (SystemCall each : calls) {
+      add(code, JUMP_IF_EQUAL, 0, 1, each.number());
+      add(code, RETURN, 0, 0, answer);
+    }
+  }
+
+  private static void add(ByteBuffer code, int operation, int ifTrue, int ifFalse, int value) {
+    code.putShort((short) operation).put((byte) ifTrue).put((byte) ifFalse).putInt(value);
+  }
+}

@@ -1,0 +1,166 @@
+package dev.faultline.harness.linux;
+
+import static dev.faultline.harness.linux.SystemCall.*;
+
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Answers what programs ask of their machine: the same in each run, wherever that is. */
+final class SystemInfoCalls implements SyscallHandler {
+
+  private static final int NAME_BYTES = 65;
+  private static final long MEMORY_BYTES = 4L << 30;
+  private static final int MOST_CHANCE_BYTES = 1 << 20;
+  private static final int USAGE_BYTES = 144;
+  private static final int RESIDENT_KIB = 50_000;
+
+  private final LongSupplier now;
+
+  SystemInfoCalls(LongSupplier now) {
+    this.now = now;
+  }
+
+  void addTo(SyscallTable table) {
+    table.put(
+        this,
+        UNAME,
+        SYSINFO,
+        STATFS,
+        FSTATFS,
+        GETCPU,
+        GETRUSAGE,
+        GETRANDOM,
+        GETRLIMIT,
+        SETRLIMIT,
+        PRLIMIT64,
+        SCHED_GETAFFINITY,
+        SCHED_SETAFFINITY,
+        SCHED_GETSCHEDULER,
+        SCHED_SETSCHEDULER,
+        SCHED_GETPARAM,
+        SCHED_SETPARAM,
+        SCHED_GET_PRIORITY_MAX,
+        SCHED_GET_PRIORITY_MIN,
+        GETPRIORITY,
+        SETPRIORITY,
+        IOPRIO_GET,
+        IOPRIO_SET,
+        PERSONALITY,
+        SYNC);
+  }
+
+  @Override
+  public long answer(Call call) throws BadAddressException {
+    long first = call.argument(0);
+    long second = call.argument(1);
+    switch (call.kind()) {
+      case UNAME -> call.write(first, names());
+      case SYSINFO -> call.write(first, memory());
+      case STATFS -> {
+        long missing = call.ask(ACCESS, first, 0);
+        if (missing < 0) {
+          return missing;
+        }
+        call.write(second, disk());
+      }
+      case FSTATFS -> call.write(second, disk());
+      case GETCPU -> {
+        for (long each : new long[] {first, second}) {
+          if (each != 0) {
+            call.write(each, new byte[Integer.BYTES]);
+          }
+        }
+      }
+      case GETRUSAGE -> {
+        if (Math.abs((int) first) > 1) {
+          return -Errno.EINVAL;
+        }
+        call.write(second, usage());
+      }
+      case GETRANDOM -> {
+        byte[] drawn = new byte[(int) Math.min(second, MOST_CHANCE_BYTES)];
+        call.process().home().chance().nextBytes(drawn);
+        call.write(first, drawn);
+        return drawn.length;
+      }
+      case GETRLIMIT -> {
+        return call.process().limits().answer(call, (int) first, 0, second);
+      }
+      case SETRLIMIT -> {
+        return call.process().limits().answer(call, (int) first, second, 0);
+      }
+      case PRLIMIT64 -> {
+        LinuxProcess meant =
+            first == 0 ? call.process() : call.process().home().process((int) first);
+        return meant == null
+            ? -Errno.ESRCH
+            : meant.limits().answer(call, (int) second, call.argument(2), call.argument(3));
+      }
+      case SCHED_GETAFFINITY -> {
+        call.write(call.argument(2), new byte[] {1, 0, 0, 0, 0, 0, 0, 0});
+        return Long.BYTES;
+      }
+      case SCHED_GETPARAM -> call.write(second, new byte[Integer.BYTES]);
+      case GETPRIORITY -> {
+        return 20; // The kernel's way to say 0.
+      }
+      default -> {
+        // What is to be set is taken, and changes nothing.
+      }
+    }
+    return 0;
+  }
+
+  /**
+   * struct utsname. Programs look the name of their machine up, and find themselves at the loopback
+   * address.
+   */
+  private static byte[] names() {
+    String[] names = {"Linux", "localhost", "6.1.0", "#1", "x86_64", "(none)"};
+    ByteBuffer all = Structs.room(names.length * NAME_BYTES);
+    for (int i = 0; i < names.length; i++) {
+      all.put(i * NAME_BYTES, names[i].getBytes(StandardCharsets.UTF_8));
+    }
+    return Structs.bytes(all);
+  }
+
+  /** struct sysinfo. */
+  private byte[] memory() {
+    return Structs.room(112)
+        .putLong(0, 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong()))
+        .putLong(32, MEMORY_BYTES)
+        .putLong(40, MEMORY_BYTES / 2)
+        .putShort(80, (short) 50)
+        .putInt(104, 1)
+        .array();
+  }
+
+  /** struct statfs: a disk of 100 GiB. */
+  private static byte[] disk() {
+    long blocks = 25L << 20;
+    return Structs.room(120)
+        .putLong(0xef53)
+        .putLong(4096)
+        .putLong(blocks)
+        .putLong(blocks / 5 * 4)
+        .putLong(blocks / 5 * 4)
+        .putLong(1 << 20)
+        .putLong(1 << 20)
+        .putLong(0)
+        .putLong(255)
+        .putLong(4096)
+        .array();
+  }
+
+  /** struct rusage. */
+  private byte[] usage() {
+    return Structs.room(USAGE_BYTES)
+        .put(TimeStructs.value(LinuxClock.processorNanos(now.getAsLong())))
+        .put(TimeStructs.value(0))
+        .putLong(RESIDENT_KIB)
+        .array();
+  }
+}

@@ -1,0 +1,212 @@
+package dev.faultline.harness.linux;
+
+import static dev.faultline.harness.linux.SystemCall.*;
+
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers calls that open a file by which the system tells of itself, such as how much processor
+ * time a process has used: the same in each run. All other files are the kernel's.
+ */
+final class SystemInfoFiles implements SyscallHandler {
+
+  private static final int WORKING_FOLDER = -100;
+  private static final int CLOSED_AT_EXEC = 0x80000;
+  private static final int CLOSED_AT_EXEC_IN_MEMORY = 1;
+
+  /** How much of a text is written at once. */
+  private static final int PART = 1 << 14;
+
+  private static final List<String> CHANCE = List.of("/dev/urandom", "/dev/random");
+
+  /** Files of a process, by the number that programs know. */
+  private static final Pattern OF_PROCESS = Pattern.compile("/proc/(\\d+|self)(/.*)");
+
+  /** Files that say the same each time, by their paths. */
+  private static final Map<String, String> TEXTS = texts();
+
+  private static final Pattern PROCESS = Pattern.compile("/proc/(\\d{1,9})(|/.*)");
+
+  private final LongSupplier now;
+
+  /** Makes them; {@code now} tells the time of the world. */
+  SystemInfoFiles(LongSupplier now) {
+    this.now = now;
+  }
+
+  /** Reads them: each begins with a line that has its path. */
+  private static Map<String, String> texts() {
+    Map<String, String> texts = new LinkedHashMap<>();
+    try (InputStream file = SystemInfoFiles.class.getResourceAsStream("machine-files.txt")) {
+      String all = new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
+      for (String each : all.substring(1).split("\n>", -1)) {
+        int end = each.indexOf('\n');
+        texts.put(each.substring(0, end), each.substring(end + 1).stripTrailing() + "\n");
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return texts;
+  }
+
+  void addTo(SyscallTable table) {
+    table.put(this, OPEN, OPENAT);
+    table.put(_ -> KERNEL, OPENAT2, CREAT);
+  }
+
+  @Override
+  public long answer(Call call) throws BadAddressException {
+    int at = call.kind() == OPEN ? 0 : 1;
+    String path = call.readText(call.argument(at));
+    long flags = call.argument(at + 1);
+    if (CHANCE.contains(path)) {
+      return OpenDescriptor.open(call, new DevRandom(call.process().home()), flags);
+    }
+    Matcher ofProcess = OF_PROCESS.matcher(path);
+    if (!ofProcess.matches()) {
+      String text = ofMachine(call, path);
+      return text == null ? KERNEL : open(call, text, flags);
+    }
+    boolean isOwn = ofProcess.group(1).equals("self");
+    LinuxProcess process =
+        isOwn
+            ? call.process()
+            : call.process().home().process(Integer.parseInt(ofProcess.group(1)));
+    if (process == null) {
+      return -Errno.ENOENT; // No process of another node, or of this machine, may be seen.
+    }
+    String text = ofProcess(process, ofProcess.group(2));
+    if (text != null) {
+      return open(call, text, flags);
+    }
+    return isOwn
+        ? KERNEL
+        : call.ask(
+            OPENAT,
+            WORKING_FOLDER,
+            text(call, "/proc/" + process.kernelNumber() + ofProcess.group(2)),
+            flags,
+            0);
+  }
+
+  /**
+   * Returns where the kernel has a file of a process that {@code path} names by the number that
+   * programs know; {@code path} itself if it names none.
+   */
+  static String inKernel(Call call, String path) {
+    Matcher named = PROCESS.matcher(path);
+    if (!named.matches()) {
+      return path;
+    }
+    LinuxProcess process = call.process().home().process(Integer.parseInt(named.group(1)));
+    return "/proc/" + (process == null ? "none" : process.kernelNumber()) + named.group(2);
+  }
+
+  private static long text(Call call, String text) throws BadAddressException {
+    byte[] bytes = (text + '\0').getBytes(StandardCharsets.UTF_8);
+    long room = call.room(bytes.length);
+    call.write(room, bytes);
+    return room;
+  }
+
+  /** Opens a file in memory with {@code text}. */
+  private static long open(Call call, String text, long flags) throws BadAddressException {
+    long number =
+        call.ask(
+            MEMFD_CREATE,
+            text(call, "file"),
+            (flags & CLOSED_AT_EXEC) == 0 ? 0 : CLOSED_AT_EXEC_IN_MEMORY);
+    if (number >= 0) {
+      for (int from = 0; from < text.length(); from += PART) {
+        String part = text.substring(from, Math.min(from + PART, text.length()));
+        call.ask(WRITE, number, text(call, part), part.length());
+      }
+      call.ask(LSEEK, number, 0, 0);
+    }
+    return number;
+  }
+
+  private @Nullable String ofMachine(Call call, String path) {
+    long seconds = 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong());
+    return switch (path) {
+      case "/etc/passwd" -> {
+        Path home = call.process().home().view().directories().home();
+        yield Objects.requireNonNull(TEXTS.get(path)).replace("{home}", home.toString());
+      }
+      case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
+      case "/proc/stat" -> {
+        String cpu = " " + ticks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";
+        yield "cpu " + cpu + "cpu0" + cpu + "btime 1704066200\nprocesses 200\n";
+      }
+      case "/proc/sys/kernel/random/uuid" -> {
+        byte[] drawn = new byte[16];
+        call.process().home().chance().nextBytes(drawn);
+        yield UUID.nameUUIDFromBytes(drawn) + "\n";
+      }
+      case "/proc/sys/kernel/random/boot_id" ->
+          UUID.nameUUIDFromBytes(call.process().node().getBytes(StandardCharsets.UTF_8)) + "\n";
+      case "/proc/net/tcp", "/proc/net/tcp6" ->
+          TEXTS.get(path) + ProcNetTcp.of(call.process().home(), path.endsWith("6"));
+      default -> TEXTS.get(path);
+    };
+  }
+
+  private @Nullable String ofProcess(LinuxProcess process, String file) {
+    LinuxProcess parent = process.parent();
+    int parentNumber = parent == null ? 1 : parent.number();
+    return switch (file) {
+      case "/stat" ->
+          "%d (program) S %d %d %d 0 -1 4194560 100 0 0 0 %d 0 0 0 20 0 %d 0 100 100000000 5000%s\n"
+              .formatted(
+                  process.number(),
+                  parentNumber,
+                  process.group(),
+                  process.session(),
+                  ticks(),
+                  process.threads().size(),
+                  " 0".repeat(28));
+      case "/statm" -> "25000 5000 1000 1000 0 10000 0\n";
+      case "/status" ->
+          """
+          Name:\tprogram
+          Umask:\t0022
+          State:\tS (sleeping)
+          Tgid:\t%1$d
+          Pid:\t%1$d
+          PPid:\t%2$d
+          TracerPid:\t0
+          Uid:\t%3$d\t%3$d\t%3$d\t%3$d
+          Gid:\t%3$d\t%3$d\t%3$d\t%3$d
+          VmPeak:\t  100000 kB
+          VmSize:\t  100000 kB
+          VmRSS:\t   20000 kB
+          Threads:\t%4$d
+          Cpus_allowed:\t1
+          Cpus_allowed_list:\t0
+          """
+              .formatted(
+                  process.number(), parentNumber, FileMetadata.USER, process.threads().size());
+      default -> TEXTS.get("/proc/self" + file);
+    };
+  }
+
+  /** Returns the processor time that a program is said to have used, in hundredths of a second. */
+  private long ticks() {
+    return TimeUnit.NANOSECONDS.toMillis(LinuxClock.processorNanos(now.getAsLong())) / 10;
+  }
+}

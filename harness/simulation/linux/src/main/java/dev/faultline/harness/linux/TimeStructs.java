@@ -1,0 +1,62 @@
+package dev.faultline.harness.linux;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
+
+/** Times as programs have them in their memory: seconds, and a part of one. */
+final class TimeStructs {
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MICRO_NANOS = 1_000;
+  private static final int BYTES = 2 * Long.BYTES;
+
+  /** A later time is as good as none; sums with it still fit. */
+  private static final long MOST_SECONDS = 1L << 32;
+
+  private TimeStructs() {}
+
+  /** Reads a {@code struct timespec} in nanoseconds; -1 if it is none. */
+  static long readSpec(Call call, long address) throws BadAddressException {
+    return read(call, address, 1);
+  }
+
+  /** Reads a {@code struct timeval} in nanoseconds; -1 if it is none. */
+  static long readValue(Call call, long address) throws BadAddressException {
+    return read(call, address, MICRO_NANOS);
+  }
+
+  private static long read(Call call, long address, long unitNanos) throws BadAddressException {
+    ByteBuffer data = ByteBuffer.wrap(call.read(address, BYTES)).order(ByteOrder.LITTLE_ENDIAN);
+    long seconds = data.getLong();
+    long part = data.getLong();
+    if (seconds < 0 || part < 0 || part >= SECOND_NANOS / unitNanos) {
+      return -1;
+    }
+    return Math.min(seconds, MOST_SECONDS) * SECOND_NANOS + part * unitNanos;
+  }
+
+  static void writeSpec(Call call, long address, long nanos) throws BadAddressException {
+    call.write(address, spec(nanos));
+  }
+
+  static void writeValue(Call call, long address, long nanos) throws BadAddressException {
+    call.write(address, value(nanos));
+  }
+
+  static byte[] spec(long nanos) {
+    return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS);
+  }
+
+  static byte[] value(long nanos) {
+    return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS / MICRO_NANOS);
+  }
+
+  private static byte[] pair(long seconds, long part) {
+    return ByteBuffer.allocate(BYTES)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(seconds)
+        .putLong(part)
+        .array();
+  }
+}

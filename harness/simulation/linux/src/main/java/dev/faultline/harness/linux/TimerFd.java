@@ -1,0 +1,121 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.unmodified.descriptors.Owner;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Can be read when a time has come, as a timerfd. */
+final class TimerFd extends Descriptor {
+
+  private final Scheduler scheduler;
+  private final LinuxClock clock;
+  private final int clockNumber;
+  private Scheduler.@Nullable Timer timer;
+
+  /** When it rings next, on its clock; 0 if it does not. */
+  private long dueNanos;
+
+  private long everyNanos;
+
+  /** How often it has rung since it was read; it only goes on when it is asked. */
+  private long count;
+
+  TimerFd(Owner owner, Scheduler scheduler, LinuxClock clock, int clockNumber) {
+    super(owner);
+    this.scheduler = scheduler;
+    this.clock = clock;
+    this.clockNumber = clockNumber;
+  }
+
+  private long now() {
+    return clock.at(clockNumber, scheduler.nowNanos());
+  }
+
+  /**
+   * Sets it anew.
+   *
+   * @param nanos when it rings, 0 for never
+   * @param isAbsolute whether that is a time of its clock, and not from now on
+   * @param everyNanos how long after that it rings again and again, 0 for once
+   */
+  void set(long nanos, boolean isAbsolute, long everyNanos) {
+    this.everyNanos = everyNanos;
+    count = 0;
+    dueNanos = nanos == 0 ? 0 : isAbsolute ? nanos : now() + nanos;
+    plan();
+  }
+
+  private void plan() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+    if (dueNanos != 0) {
+      long now = scheduler.nowNanos();
+      timer = scheduler.at(clock.when(clockNumber, dueNanos, now), this::ring);
+    }
+  }
+
+  private void ring() {
+    timer = null;
+    if (now() < dueNanos) { // Its clock was set back, or goes slower now.
+      plan();
+      return;
+    }
+    count = 1;
+    changed(IN);
+  }
+
+  /** Makes up for the times at which it has not rung because it was not asked. */
+  private void catchUp() {
+    if (count > 0 && timer == null) {
+      if (everyNanos == 0) {
+        dueNanos = 0;
+        return;
+      }
+      long more = (now() - dueNanos) / everyNanos;
+      count += more;
+      dueNanos += (more + 1) * everyNanos;
+      plan();
+    }
+  }
+
+  /** Returns how long it takes until it rings; 0 if it does not. */
+  long leftNanos() {
+    catchUp();
+    return dueNanos == 0 ? 0 : Math.max(dueNanos - now(), 1);
+  }
+
+  long everyNanos() {
+    return everyNanos;
+  }
+
+  @Override
+  protected int events() {
+    return count > 0 ? IN : 0;
+  }
+
+  @Override
+  public int read(ByteBuffer to) {
+    if (to.remaining() < Long.BYTES) {
+      return -Errno.EINVAL;
+    }
+    if (count == 0) {
+      return -Errno.EAGAIN;
+    }
+    catchUp();
+    to.putLong(count);
+    count = 0;
+    return Long.BYTES;
+  }
+
+  @Override
+  protected void closing() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+}

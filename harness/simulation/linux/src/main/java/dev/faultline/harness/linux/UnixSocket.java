@@ -1,0 +1,358 @@
+package dev.faultline.harness.linux;
+
+import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.unmodified.descriptors.Owner;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A socket that has a path, a name or nothing in place of an address, and only reaches processes of
+ * its own node. What is sent is there at once.
+ */
+final class UnixSocket extends Descriptor {
+
+  /** What a socket keeps that was not read yet, before senders have to wait. */
+  static final int MOST_BYTES = 212_992;
+
+  private static final int MOST_MESSAGES = 512;
+
+  /** What becomes of the borders between what is sent. */
+  enum Kind {
+    /** They are lost, as with TCP. */
+    STREAM,
+    /** They stay, and there need not be a connection. */
+    DATAGRAMS,
+    /** They stay, within a connection. */
+    PACKETS
+  }
+
+  /** Who has connected or listened, as the other end is told. */
+  record Identity(int process, int user, int group) {
+
+    static final Identity UNKNOWN = new Identity(0, -1, -1);
+  }
+
+  /** What was sent at once, with the files that were handed over with it. */
+  static final class Message {
+
+    private final ByteBuffer data;
+    final byte[] sender;
+    List<OpenFile> files;
+
+    Message(byte[] data, byte[] sender, List<OpenFile> files) {
+      this.data = ByteBuffer.wrap(data);
+      this.sender = sender;
+      this.files = files;
+    }
+
+    int size() {
+      return data.remaining();
+    }
+  }
+
+  private final Kind kind;
+  private final Queue<Message> received = new ArrayDeque<>();
+  private final Queue<UnixSocket> pending = new ArrayDeque<>();
+  private byte[] name = {};
+  private @Nullable UnixSocket peer;
+  private Identity self = Identity.UNKNOWN;
+  private Identity other = Identity.UNKNOWN;
+  private int receivedBytes;
+  private int backlog = -1;
+  private int error;
+  private boolean isInputOver;
+  private boolean isOutputOver;
+
+  UnixSocket(Owner owner, Kind kind) {
+    super(owner);
+    this.kind = kind;
+  }
+
+  /** Connects two new sockets. */
+  static void join(UnixSocket one, UnixSocket two, Identity maker) {
+    one.peer = two;
+    two.peer = one;
+    one.other = maker;
+    two.other = maker;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  byte[] name() {
+    return name;
+  }
+
+  void setName(byte[] given) {
+    name = given;
+  }
+
+  @Nullable UnixSocket peer() {
+    return peer;
+  }
+
+  Identity other() {
+    return other;
+  }
+
+  boolean isListening() {
+    return backlog >= 0;
+  }
+
+  int takeError() {
+    int why = error;
+    error = 0;
+    return why;
+  }
+
+  boolean isConnection() {
+    return kind != Kind.DATAGRAMS;
+  }
+
+  @Override
+  protected int events() {
+    if (isListening()) {
+      return pending.isEmpty() ? 0 : IN;
+    }
+    boolean isOver = isInputOver && isOutputOver;
+    boolean hasRoom = !isConnection() || peer == null || peer.hasRoom();
+    return (isInputOver ? IN | READ_HANG_UP : 0)
+        | (received.isEmpty() ? 0 : IN)
+        | (hasRoom ? OUT : 0)
+        | (isOver || (isConnection() && peer == null) ? HANG_UP : 0)
+        | (error != 0 ? ERROR : 0);
+  }
+
+  private boolean hasRoom() {
+    return receivedBytes < MOST_BYTES && received.size() < MOST_MESSAGES;
+  }
+
+  @Override
+  public int available() {
+    Message first = received.peek();
+    return kind == Kind.STREAM ? receivedBytes : first == null ? 0 : first.size();
+  }
+
+  // Connecting.
+
+  /** Begins to take connections. Returns 0 or a negative error. */
+  int listen(int most, Identity who) {
+    if (!isConnection()) {
+      return -Errno.EOPNOTSUPP;
+    }
+    if (name.length == 0 || peer != null) {
+      return -Errno.EINVAL;
+    }
+    backlog = Math.max(most, 0);
+    self = who;
+    return 0;
+  }
+
+  /** Connects to {@code to}. Returns 0 or a negative error: EAGAIN if that has no room now. */
+  int connect(UnixSocket to, Identity who) {
+    if (to.kind != kind) {
+      return -Errno.EPROTOTYPE;
+    }
+    if (!isConnection()) {
+      peer = to;
+      return 0;
+    }
+    if (peer != null || isListening()) {
+      return peer == null ? -Errno.EINVAL : -Errno.EISCONN;
+    }
+    if (to.isClosed() || !to.isListening()) {
+      return -Errno.ECONNREFUSED;
+    }
+    if (to.pending.size() > to.backlog) {
+      return -Errno.EAGAIN;
+    }
+    UnixSocket accepted = new UnixSocket(to.owner(), kind);
+    accepted.name = to.name;
+    join(this, accepted, to.self);
+    accepted.other = who;
+    to.pending.add(accepted);
+    to.changed(IN);
+    return 0;
+  }
+
+  void disconnect() {
+    peer = null;
+  }
+
+  /** Returns a connection that waits to be taken; null if there is none. */
+  @Nullable UnixSocket accept() {
+    UnixSocket next = pending.poll();
+    if (next != null) {
+      changed(OUT); // Who wants to connect may have waited for room.
+    }
+    return next;
+  }
+
+  // Sending.
+
+  /**
+   * Sends to {@code to}, or to the peer if that is null.
+   *
+   * @return how many bytes, or a negative error
+   */
+  int send(ByteBuffer from, List<OpenFile> files, @Nullable UnixSocket to) {
+    UnixSocket target = to == null ? peer : to;
+    if (error != 0 && !(kind == Kind.STREAM && isOutputOver)) {
+      return -takeError();
+    }
+    if (isOutputOver) {
+      return -Errno.EPIPE;
+    }
+    if (target == null) {
+      return -Errno.ENOTCONN;
+    }
+    if (target.isClosed() || target.isInputOver) {
+      return isConnection() || !target.isClosed() ? -Errno.EPIPE : -Errno.ECONNREFUSED;
+    }
+    int size = from.remaining();
+    if (kind != Kind.STREAM && size > MOST_BYTES) {
+      return -Errno.EMSGSIZE;
+    }
+    int room = target.hasRoom() ? MOST_BYTES - target.receivedBytes : 0;
+    if (room <= 0 || (kind != Kind.STREAM && size > room)) {
+      return -Errno.EAGAIN;
+    }
+    byte[] data = new byte[Math.min(size, room)];
+    from.get(data);
+    if (data.length > 0 || kind != Kind.STREAM) {
+      files.forEach(OpenFile::hold);
+      target.received.add(new Message(data, name, files));
+      target.receivedBytes += data.length;
+      target.changed(IN);
+    }
+    return data.length;
+  }
+
+  @Override
+  public int write(ByteBuffer from) {
+    return send(from, List.of(), null);
+  }
+
+  // Receiving.
+
+  /** What has come of one look at what was received. */
+  static final class Received {
+    byte[] sender = {};
+    List<OpenFile> files = List.of();
+
+    /** How long the message was, of which there may be less. */
+    int length;
+  }
+
+  /**
+   * Reads what there is, up to the end of a message that has files with it.
+   *
+   * @param leaves whether it stays there
+   * @return how many bytes, 0 at the end, or a negative error
+   */
+  int receive(ByteBuffer to, boolean leaves, Received what) {
+    if (kind != Kind.STREAM && error != 0) {
+      return -takeError();
+    }
+    if (received.isEmpty()) {
+      boolean isUnconnected = isConnection() && peer == null && !isInputOver;
+      return error != 0
+          ? -takeError()
+          : isInputOver ? 0 : isUnconnected ? -Errno.EINVAL : -Errno.EAGAIN;
+    }
+    int before = to.position();
+    for (Message next : List.copyOf(received)) {
+      int done = to.position() - before;
+      if (done > 0 && (!next.files.isEmpty() || !to.hasRemaining())) {
+        break;
+      }
+      what.length = next.size();
+      what.sender = next.sender;
+      what.files = next.files;
+      int count = Math.min(to.remaining(), next.size());
+      to.put(to.position(), next.data, next.data.position(), count);
+      to.position(to.position() + count);
+      if (!leaves) {
+        take(next, count);
+      }
+      if (kind != Kind.STREAM || !what.files.isEmpty()) {
+        break;
+      }
+    }
+    return to.position() - before;
+  }
+
+  private void take(Message first, int count) {
+    boolean hadRoom = hasRoom();
+    int taken = kind == Kind.STREAM ? count : first.size();
+    first.data.position(first.data.position() + taken);
+    first.files = List.of(); // They are handed over once.
+    receivedBytes -= taken;
+    if (first.size() == 0) {
+      received.remove();
+      if (peer != null) {
+        peer.changed(OUT);
+      }
+    }
+    if (!hadRoom && hasRoom()) {
+      changed(OUT);
+    }
+  }
+
+  /** Takes files that a read call does not hand over. */
+  private static void drop(Received what) {
+    List.copyOf(what.files).forEach(OpenFile::release);
+  }
+
+  @Override
+  public int read(ByteBuffer to) {
+    Received what = new Received();
+    int count = receive(to, /* leaves= */ false, what);
+    drop(what);
+    return count;
+  }
+
+  @Override
+  public int peek(ByteBuffer to) {
+    return receive(to, /* leaves= */ true, new Received());
+  }
+
+  // The end.
+
+  /** Ends one direction or both. Returns 0 or a negative error. */
+  int shutdown(boolean input, boolean output) {
+    isInputOver |= input;
+    isOutputOver |= output;
+    if (isConnection() && peer != null) {
+      peer.isInputOver |= output;
+      peer.isOutputOver |= input;
+      peer.changed();
+    }
+    changed();
+    return 0;
+  }
+
+  @Override
+  protected void closing() {
+    for (UnixSocket each : pending) {
+      Objects.requireNonNull(each.peer).error = Errno.ECONNRESET;
+      each.close();
+    }
+    if (isConnection() && peer != null) {
+      if (!received.isEmpty()) {
+        peer.error = Errno.ECONNRESET;
+      }
+      peer.isInputOver = true;
+      peer.isOutputOver = true;
+      peer.changed();
+    }
+    received.forEach(message -> message.files.forEach(OpenFile::release));
+    received.clear();
+  }
+}

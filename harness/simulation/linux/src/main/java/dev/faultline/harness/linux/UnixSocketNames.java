@@ -1,0 +1,97 @@
+package dev.faultline.harness.linux;
+
+import static dev.faultline.harness.linux.SystemCall.*;
+
+import dev.faultline.harness.unmodified.descriptors.Errno;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds local sockets by their paths, which are files of the disk, or by names that are no files.
+ * The program itself makes and finds the file, so that the kernel says what it may do.
+ */
+final class UnixSocketNames {
+
+  private static final int SOCKET_FILE = 0140777;
+  private static final int STAT_BYTES = 144;
+
+  /** A file by the numbers that the kernel knows it by, or a name within a node. */
+  private record Key(String place, long number) {}
+
+  private final Map<Key, UnixSocket> sockets = new LinkedHashMap<>();
+  private int unnamed;
+
+  private static boolean isFile(byte[] name) {
+    return name[0] != 0;
+  }
+
+  private static Key key(Call call, UnixSocket socket, byte[] name) {
+    return new Key(call.process().node() + socket.kind() + Arrays.toString(name), 0);
+  }
+
+  /** Gives {@code socket} a name; an empty one stands for any. Returns 0 or a negative error. */
+  long bind(Call call, UnixSocket socket, byte[] name) throws BadAddressException {
+    byte[] given =
+        name.length > 0 ? name : "\0%05x".formatted(++unnamed).getBytes(StandardCharsets.US_ASCII);
+    boolean isNamed = socket.name().length > 0;
+    Key key = key(call, socket, given);
+    if (isFile(given)) {
+      long made = call.ask(MKNOD, path(call, given), SOCKET_FILE, 0);
+      if (made == -Errno.EROFS) {
+        String path = new String(given, StandardCharsets.UTF_8);
+        call.process()
+            .home()
+            .writes()
+            .refused(BIND, PathArgument.resolve(call, PathArgument.AT_FDCWD, path, false));
+      }
+      if (made < 0) {
+        return made == -Errno.EEXIST ? -Errno.EADDRINUSE : made;
+      }
+      if (isNamed) {
+        call.ask(UNLINK, path(call, given));
+        return -Errno.EINVAL;
+      }
+      key = find(call, given);
+    } else if (isNamed) {
+      return -Errno.EINVAL;
+    } else if (sockets.containsKey(key) && !sockets.get(key).isClosed()) {
+      return -Errno.EADDRINUSE;
+    }
+    sockets.values().removeIf(UnixSocket::isClosed);
+    sockets.put(key, socket);
+    socket.setName(given);
+    return 0;
+  }
+
+  /** Returns an address of the program at which it finds {@code name}. */
+  private static long path(Call call, byte[] name) throws BadAddressException {
+    long at = call.room(STAT_BYTES + name.length + 1);
+    call.write(at + STAT_BYTES, Arrays.copyOf(name, name.length + 1));
+    return at + STAT_BYTES;
+  }
+
+  private static @Nullable Key find(Call call, byte[] name) throws BadAddressException {
+    long path = path(call, name);
+    if (call.ask(STAT, path, path - STAT_BYTES) < 0) {
+      return null;
+    }
+    ByteBuffer state = Structs.read(call, path - STAT_BYTES, STAT_BYTES);
+    return new Key("device " + state.getLong(), state.getLong());
+  }
+
+  /** Returns the socket with that name for {@code from}; null if there is none. */
+  @Nullable UnixSocket get(Call call, UnixSocket from, byte[] name) throws BadAddressException {
+    Key key = isFile(name) ? find(call, name) : key(call, from, name);
+    UnixSocket found = key == null ? null : sockets.get(key);
+    return found == null || found.isClosed() ? null : found;
+  }
+
+  /** Returns why there is no socket with that name. */
+  long missing(Call call, byte[] name) throws BadAddressException {
+    return isFile(name) && find(call, name) == null ? -Errno.ENOENT : -Errno.ECONNREFUSED;
+  }
+}
