@@ -1,5 +1,9 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -72,7 +76,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
     interrupted = null;
     thread.tracee.readRegisters();
     thread.noteLoop();
-    thread.process().home().hasLoop(Long.toHexString(thread.tracee.get(Tracee.RIP)));
+    thread.process().home().hasLoop(Long.toHexString(thread.tracee.get(RIP)));
     return true;
   }
 
@@ -102,7 +106,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
       } else if (used - usedNanos >= now.patienceNanos()) {
         interrupted = now;
         everyMillis = LOOK_OFTEN_MILLIS;
-        library.call(SystemCall.TGKILL, now.process(), now.thread(), Signals.STOP);
+        library.call(SystemCall.TGKILL, now.process(), now.thread(), SIGSTOP);
         before = null;
       }
     }

@@ -1,10 +1,14 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Sched.POSIX_SPAWN_SETSID;
+import static dev.faultline.harness.linux.abi.Sched.POSIX_SPAWN_SETSIGDEF;
+import static dev.faultline.harness.linux.abi.Sched.POSIX_SPAWN_SETSIGMASK;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -59,7 +63,8 @@ final class CLibrary {
    * POSIX_SPAWN_SETSIGDEF, _SETSIGMASK and _SETSID: signals do what they do by default, and those
    * of the terminal go elsewhere.
    */
-  private static final short OWN_SIGNALS = 0x04 | 0x08 | 0x80;
+  private static final short OWN_SIGNALS =
+      POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID;
 
   /** More than any of the structures of posix_spawn takes. */
   private static final int STRUCTURE_BYTES = 1024;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import org.jspecify.annotations.Nullable;
 
 /**

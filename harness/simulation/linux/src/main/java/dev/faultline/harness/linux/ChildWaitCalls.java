@@ -1,6 +1,32 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Resource.SIZEOF_RUSAGE;
+import static dev.faultline.harness.linux.abi.Signal.CLD_CONTINUED;
+import static dev.faultline.harness.linux.abi.Signal.CLD_DUMPED;
+import static dev.faultline.harness.linux.abi.Signal.CLD_EXITED;
+import static dev.faultline.harness.linux.abi.Signal.CLD_KILLED;
+import static dev.faultline.harness.linux.abi.Signal.CLD_STOPPED;
+import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
+import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+import static dev.faultline.harness.linux.abi.Signal.SI_CODE;
+import static dev.faultline.harness.linux.abi.Signal.SI_PID;
+import static dev.faultline.harness.linux.abi.Signal.SI_SIGNO;
+import static dev.faultline.harness.linux.abi.Signal.SI_STATUS;
+import static dev.faultline.harness.linux.abi.Signal.SI_UID;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Wait.P_ALL;
+import static dev.faultline.harness.linux.abi.Wait.P_PGID;
+import static dev.faultline.harness.linux.abi.Wait.P_PID;
+import static dev.faultline.harness.linux.abi.Wait.WCONTINUED;
+import static dev.faultline.harness.linux.abi.Wait.WCOREFLAG;
+import static dev.faultline.harness.linux.abi.Wait.WEXITED;
+import static dev.faultline.harness.linux.abi.Wait.WNOHANG;
+import static dev.faultline.harness.linux.abi.Wait.WNOWAIT;
+import static dev.faultline.harness.linux.abi.Wait.WSTOPPED;
+import static dev.faultline.harness.linux.abi.Wait.W_CONTINUED;
+import static dev.faultline.harness.linux.abi.Wait.W_STOPPED;
+import static dev.faultline.harness.linux.abi.Wait.__WALL;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -9,18 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers calls by which processes wait for their children to end, to be stopped or to go on. */
 final class ChildWaitCalls implements SyscallHandler {
 
-  // sys/wait.h: options, and whose changes are waited for.
-  private static final int DO_NOT_WAIT = 1;
-  private static final int ENDED = 4;
-  private static final int ANY_CHANGE = 14;
-  private static final int DO_NOT_COLLECT = 0x1000000;
-  private static final int ANY_KIND = 0x40000000;
-  private static final int ALL = 0;
-  private static final int ONE = 1;
-  private static final int GROUP = 2;
-
-  private static final int INFO_BYTES = 128;
-  private static final int USAGE_BYTES = 144;
+  private static final int ANY_CHANGE = WEXITED | WSTOPPED | WCONTINUED;
 
   @Override
   public long answer(Call call) throws BadAddressException {
@@ -32,8 +47,8 @@ final class ChildWaitCalls implements SyscallHandler {
     return child.isChildOf(parent)
         && !child.isCollected()
         && switch (kind) {
-          case ONE -> child.number() == number;
-          case GROUP -> child.group() == number;
+          case P_PID -> child.number() == number;
+          case P_PGID -> child.group() == number;
           default -> true;
         };
   }
@@ -48,7 +63,7 @@ final class ChildWaitCalls implements SyscallHandler {
     for (LinuxProcess each : parent.process().home().processes()) {
       if (isMeant(parent.process(), each, kind, number)) {
         boolean isThere = !each.isGone() || isInKernel(parent, each);
-        boolean isNews = each.isGone() ? (options & ENDED) != 0 : each.stop().news(options) != 0;
+        boolean isNews = each.isGone() ? (options & WEXITED) != 0 : each.stop().news(options) != 0;
         if (isThere && isNews) {
           return each;
         }
@@ -60,15 +75,10 @@ final class ChildWaitCalls implements SyscallHandler {
 
   /** The kernel forgets children at once if their parent ignores their signals. */
   private static boolean isInKernel(LinuxThread parent, LinuxProcess child) {
-    long room = parent.room(INFO_BYTES);
+    long room = parent.room(SIZEOF_SIGINFO);
     long found =
         parent.ask(
-            WAITID,
-            ONE,
-            child.kernelNumber(),
-            room,
-            ENDED | DO_NOT_WAIT | DO_NOT_COLLECT | ANY_KIND,
-            0);
+            WAITID, P_PID, child.kernelNumber(), room, WEXITED | WNOHANG | WNOWAIT | __WALL, 0);
     if (found < 0) {
       child.collect();
     }
@@ -82,7 +92,7 @@ final class ChildWaitCalls implements SyscallHandler {
   /** Notes that the parent knows of what has become of a child. */
   private static void told(LinuxThread parent, LinuxProcess child) {
     if (child.isGone()) {
-      parent.ask(WAIT4, child.kernelNumber(), 0, DO_NOT_WAIT | ANY_KIND, 0);
+      parent.ask(WAIT4, child.kernelNumber(), 0, WNOHANG | __WALL, 0);
       child.collect();
     } else {
       child.stop().told();
@@ -91,12 +101,12 @@ final class ChildWaitCalls implements SyscallHandler {
 
   /** wait4(2). */
   private static long await(LinuxThread parent, int which) throws BadAddressException {
-    int kind = which > 0 ? ONE : which == -1 ? ALL : GROUP;
+    int kind = which > 0 ? P_PID : which == -1 ? P_ALL : P_PGID;
     int number = which == 0 ? parent.process().group() : Math.abs(which);
     int options = (int) parent.argument(2);
-    LinuxProcess changed = findChanged(parent, kind, number, options | ENDED);
+    LinuxProcess changed = findChanged(parent, kind, number, options | WEXITED);
     if (changed == null) {
-      return (options & DO_NOT_WAIT) != 0 ? 0 : WAIT;
+      return (options & WNOHANG) != 0 ? 0 : WAIT;
     }
     if (changed == parent.process()) {
       return -Errno.ECHILD;
@@ -105,7 +115,7 @@ final class ChildWaitCalls implements SyscallHandler {
       Structs.writeInt(parent, parent.argument(1), status(changed));
     }
     if (parent.argument(3) != 0) {
-      parent.write(parent.argument(3), new byte[USAGE_BYTES]);
+      parent.write(parent.argument(3), new byte[SIZEOF_RUSAGE]);
     }
     told(parent, changed);
     return changed.number();
@@ -115,24 +125,24 @@ final class ChildWaitCalls implements SyscallHandler {
   private static long await(LinuxThread parent) throws BadAddressException {
     int kind = (int) parent.argument(0);
     int options = (int) parent.argument(3);
-    if (kind > GROUP || (options & ANY_CHANGE) == 0) {
+    if (kind > P_PGID || (options & ANY_CHANGE) == 0) {
       return -Errno.EINVAL;
     }
     LinuxProcess changed = findChanged(parent, kind, (int) parent.argument(1), options);
     if (changed == parent.process()) {
       return -Errno.ECHILD;
     }
-    if (changed == null && (options & DO_NOT_WAIT) == 0) {
+    if (changed == null && (options & WNOHANG) == 0) {
       return WAIT;
     }
     if (parent.argument(2) != 0) {
-      ByteBuffer info = Structs.room(INFO_BYTES);
+      ByteBuffer info = Structs.room(SIZEOF_SIGINFO);
       if (changed != null) {
         tell(info, changed.number(), status(changed));
       }
       Structs.write(parent, parent.argument(2), info);
     }
-    if (changed != null && (options & DO_NOT_COLLECT) == 0) {
+    if (changed != null && (options & WNOWAIT) == 0) {
       told(parent, changed);
     }
     return 0;
@@ -142,13 +152,14 @@ final class ChildWaitCalls implements SyscallHandler {
   private static void tell(ByteBuffer info, int child, int status) {
     int signal = status & 0x7f;
     int high = status >> Byte.SIZE & 0xff;
-    info.putInt(0, Signals.CHILD).putInt(16, child).putInt(20, FileMetadata.USER);
-    if (status == GroupStop.CONTINUED) {
-      info.putInt(8, 6).putInt(24, Signals.CONTINUE);
-    } else if (signal == 0 || signal == GroupStop.STOPPED) {
-      info.putInt(8, signal == 0 ? 1 : 5).putInt(24, high);
+    info.putInt(SI_SIGNO, SIGCHLD).putInt(SI_PID, child).putInt(SI_UID, FileMetadata.USER);
+    if (status == W_CONTINUED) {
+      info.putInt(SI_CODE, CLD_CONTINUED).putInt(SI_STATUS, SIGCONT);
+    } else if (signal == 0 || signal == W_STOPPED) {
+      info.putInt(SI_CODE, signal == 0 ? CLD_EXITED : CLD_STOPPED).putInt(SI_STATUS, high);
     } else {
-      info.putInt(8, (status & 0x80) == 0 ? 2 : 3).putInt(24, signal);
+      info.putInt(SI_CODE, (status & WCOREFLAG) == 0 ? CLD_KILLED : CLD_DUMPED)
+          .putInt(SI_STATUS, signal);
     }
   }
 }

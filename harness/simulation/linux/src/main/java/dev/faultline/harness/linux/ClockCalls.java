@@ -1,6 +1,10 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
+import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -11,8 +15,7 @@ import java.util.function.LongSupplier;
 /** Answers what programs ask of clocks, and lets them sleep. */
 final class ClockCalls implements SyscallHandler {
 
-  private static final int ABSOLUTE = 1;
-  private static final int LAST_CLOCK = 11;
+  private static final int LAST_CLOCK = CLOCK_TAI;
 
   /** A hundredth of a second, in which times(2) counts. */
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -92,11 +95,12 @@ final class ClockCalls implements SyscallHandler {
         }
         yield clock.monotonic(time) / TICK_NANOS;
       }
-      case NANOSLEEP -> sleep(call, LinuxClock.MONOTONIC, false, first, second);
+      case NANOSLEEP -> sleep(call, CLOCK_MONOTONIC, false, first, second);
       case CLOCK_NANOSLEEP ->
-          number > LAST_CLOCK || number == LinuxClock.THREAD_TIME
+          number > LAST_CLOCK || number == CLOCK_THREAD_CPUTIME_ID
               ? -Errno.EINVAL
-              : sleep(call, number, (second & ABSOLUTE) != 0, call.argument(2), call.argument(3));
+              : sleep(
+                  call, number, (second & TIMER_ABSTIME) != 0, call.argument(2), call.argument(3));
       case SCHED_YIELD -> YIELD;
       default -> -Errno.EPERM; // None may set clocks.
     };

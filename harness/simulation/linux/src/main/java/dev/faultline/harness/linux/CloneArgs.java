@@ -1,5 +1,17 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Sched.CLONE_ARGS_CHILD_TID;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_ARGS_FLAGS;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_ARGS_PARENT_TID;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_CHILD_CLEARTID;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_CHILD_SETTID;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_FILES;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_PARENT_SETTID;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_THREAD;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_UNTRACED;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_VFORK;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_VM;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -12,16 +24,6 @@ import java.nio.ByteOrder;
  */
 record CloneArgs(long flags, long parentNumberAt, long childNumberAt) {
 
-  // linux/sched.h.
-  private static final long VM = 0x100;
-  private static final long FILES = 0x400;
-  private static final long VFORK = 0x4000;
-  private static final long THREAD = 0x10000;
-  private static final long PARENT_SETTID = 0x100000;
-  private static final long CHILD_CLEARTID = 0x200000;
-  private static final long CLONE_UNTRACED = 0x800000;
-  private static final long CHILD_SETTID = 0x1000000;
-
   /** The beginning of struct clone_args: flags, pidfd, child_tid, parent_tid. */
   private static final int ARGUMENTS = 4;
 
@@ -29,13 +31,16 @@ record CloneArgs(long flags, long parentNumberAt, long childNumberAt) {
   static CloneArgs of(LinuxThread thread) throws BadAddressException {
     return switch (thread.kind()) {
       case FORK -> new CloneArgs(0, 0, 0);
-      case VFORK -> new CloneArgs(VM | VFORK, 0, 0);
+      case VFORK -> new CloneArgs(CLONE_VM | CLONE_VFORK, 0, 0);
       case CLONE -> new CloneArgs(thread.argument(0), thread.argument(2), thread.argument(3));
       case CLONE3 -> {
         ByteBuffer data =
             ByteBuffer.wrap(thread.read(thread.argument(0), ARGUMENTS * Long.BYTES))
                 .order(ByteOrder.LITTLE_ENDIAN);
-        yield new CloneArgs(data.getLong(0), data.getLong(24), data.getLong(16));
+        yield new CloneArgs(
+            data.getLong(CLONE_ARGS_FLAGS),
+            data.getLong(CLONE_ARGS_PARENT_TID),
+            data.getLong(CLONE_ARGS_CHILD_TID));
       }
       default ->
           throw new IllegalStateException(thread.kind() + " does not create a thread or a process");
@@ -51,31 +56,31 @@ record CloneArgs(long flags, long parentNumberAt, long childNumberAt) {
   }
 
   boolean isThread() {
-    return has(THREAD);
+    return has(CLONE_THREAD);
   }
 
   boolean hasSameFiles() {
-    return has(FILES);
+    return has(CLONE_FILES);
   }
 
   boolean hasSameMemory() {
-    return has(VM);
+    return has(CLONE_VM);
   }
 
   /** Tells whether the one that asks waits until the new process runs another program, or ends. */
   boolean isAwaited() {
-    return has(VFORK);
+    return has(CLONE_VFORK);
   }
 
   boolean isToldToParent() {
-    return has(PARENT_SETTID);
+    return has(CLONE_PARENT_SETTID);
   }
 
   boolean isToldToChild() {
-    return has(CHILD_SETTID);
+    return has(CLONE_CHILD_SETTID);
   }
 
   boolean isClearedAtEnd() {
-    return has(CHILD_CLEARTID);
+    return has(CLONE_CHILD_CLEARTID);
   }
 }

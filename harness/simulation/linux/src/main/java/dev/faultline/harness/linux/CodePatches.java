@@ -1,5 +1,17 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Elf.ELFMAG;
+import static dev.faultline.harness.linux.abi.Elf.E_ENTRY;
+import static dev.faultline.harness.linux.abi.Elf.E_PHENTSIZE;
+import static dev.faultline.harness.linux.abi.Elf.E_PHNUM;
+import static dev.faultline.harness.linux.abi.Elf.E_PHOFF;
+import static dev.faultline.harness.linux.abi.Elf.PF_X;
+import static dev.faultline.harness.linux.abi.Elf.PT_LOAD;
+import static dev.faultline.harness.linux.abi.Elf.P_FILESZ;
+import static dev.faultline.harness.linux.abi.Elf.P_FLAGS;
+import static dev.faultline.harness.linux.abi.Elf.P_OFFSET;
+import static dev.faultline.harness.linux.abi.Elf.P_VADDR;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -110,37 +122,28 @@ record CodePatches(long entry, boolean isGo, List<Place> places) {
 
   private static final int HEAD_BYTES = 1 << 14;
 
-  // Places in ELF's structures.
-  private static final int MAGIC = 0x464c457f;
-  private static final int ENTRY = 24;
-  private static final int SEGMENTS = 32;
-  private static final int SEGMENT_BYTES = 54;
-  private static final int SEGMENT_COUNT = 56;
-  private static final int LOADED = 1;
-  private static final int EXECUTABLE = 1;
-
   /** Looks through a program's file. */
   static CodePatches of(Path file) {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       MappedByteBuffer elf = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
       elf.order(ByteOrder.LITTLE_ENDIAN);
-      if (elf.getInt(0) != MAGIC) {
+      if (elf.getInt(0) != ELFMAG) {
         return new CodePatches(0, false, List.of());
       }
       List<Place> places = new ArrayList<>();
       byte[] head = new byte[Math.min(HEAD_BYTES, elf.capacity())];
       elf.get(0, head);
       boolean isGo = indexOf(head, 0, GO) >= 0;
-      for (int i = 0; i < elf.getShort(SEGMENT_COUNT); i++) {
-        int segment = (int) elf.getLong(SEGMENTS) + i * elf.getShort(SEGMENT_BYTES);
-        if (elf.getInt(segment) == LOADED && (elf.getInt(segment + 4) & EXECUTABLE) != 0) {
-          int from = (int) elf.getLong(segment + 8);
-          byte[] code = new byte[(int) elf.getLong(segment + 32)];
+      for (int i = 0; i < elf.getShort(E_PHNUM); i++) {
+        int segment = (int) elf.getLong(E_PHOFF) + i * elf.getShort(E_PHENTSIZE);
+        if (elf.getInt(segment) == PT_LOAD && (elf.getInt(segment + P_FLAGS) & PF_X) != 0) {
+          int from = (int) elf.getLong(segment + P_OFFSET);
+          byte[] code = new byte[(int) elf.getLong(segment + P_FILESZ)];
           elf.get(from, code);
-          find(code, isGo ? ALL : COUNTERS, elf.getLong(segment + 16), places);
+          find(code, isGo ? ALL : COUNTERS, elf.getLong(segment + P_VADDR), places);
         }
       }
-      return new CodePatches(elf.getLong(ENTRY), isGo, List.copyOf(places));
+      return new CodePatches(elf.getLong(E_ENTRY), isGo, List.copyOf(places));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,6 +1,15 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Capability.CAP_DAC_OVERRIDE;
+import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSION_3;
+import static dev.faultline.harness.linux.abi.Capability.PR_CAP_AMBIENT;
+import static dev.faultline.harness.linux.abi.Capability.PR_CAP_AMBIENT_RAISE;
+import static dev.faultline.harness.linux.abi.Capability.PR_SET_NO_NEW_PRIVS;
+import static dev.faultline.harness.linux.abi.Capability.PR_SET_SECUREBITS;
+import static dev.faultline.harness.linux.abi.Capability.SECBIT_NOROOT;
+import static dev.faultline.harness.linux.abi.Capability.SECBIT_NOROOT_LOCKED;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_NEWUSER;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,16 +22,6 @@ import java.util.stream.Collectors;
  * told are emulated separately, by {@link UserCalls}. See user_namespaces(7) and capabilities(7).
  */
 final class Credentials {
-
-  private static final int CLONE_NEWUSER = 0x10000000;
-  private static final int PR_SET_SECUREBITS = 28;
-  private static final int PR_SET_NO_NEW_PRIVS = 38;
-  private static final int PR_CAP_AMBIENT = 47;
-  private static final int PR_CAP_AMBIENT_RAISE = 2;
-  private static final int SECBIT_NOROOT = 1;
-  private static final int SECBIT_NOROOT_LOCKED = 2;
-  private static final int LINUX_CAPABILITY_VERSION_3 = 0x20080522;
-  private static final int CAP_DAC_OVERRIDE = 1;
 
   /** What stat(2) reports for an id that the user namespace does not map. */
   private static final int OVERFLOW_ID = 65534;

@@ -1,5 +1,8 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import java.nio.ByteBuffer;
 
@@ -15,7 +18,7 @@ final class DevRandom extends Descriptor {
 
   @Override
   protected int events() {
-    return IN | OUT;
+    return POLLIN | POLLOUT;
   }
 
   @Override

@@ -1,7 +1,12 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.ErrnoBase.ENOSPC;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_REMOVEDIR;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CREAT;
+import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,11 +23,6 @@ final class DirectoryEntryCalls implements SyscallHandler {
       EnumSet.of(
           OPEN, OPENAT, CREAT, RENAME, RENAMEAT, RENAMEAT2, UNLINK, UNLINKAT, RMDIR, MKDIR, MKDIRAT,
           LINK, LINKAT, SYMLINK, SYMLINKAT);
-
-  // fcntl.h.
-  private static final int CREATE = 0x40;
-  private static final int TRUNCATE_FILE = 0x200;
-  private static final int REMOVE_FOLDER = 0x200;
 
   void addTo(SyscallTable table) {
     table.putLast(this, CHANGES.toArray(SystemCall[]::new));
@@ -51,8 +51,8 @@ final class DirectoryEntryCalls implements SyscallHandler {
 
   private static long open(Call call) throws BadAddressException, IOException {
     boolean isAt = call.kind() == OPENAT;
-    long flags = call.kind() == CREAT ? CREATE | TRUNCATE_FILE : call.argument(isAt ? 2 : 1);
-    if ((flags & (CREATE | TRUNCATE_FILE)) == 0) {
+    long flags = call.kind() == CREAT ? O_CREAT | O_TRUNC : call.argument(isAt ? 2 : 1);
+    if ((flags & (O_CREAT | O_TRUNC)) == 0) {
       return KERNEL;
     }
     Path path = place(call, 0);
@@ -61,12 +61,12 @@ final class DirectoryEntryCalls implements SyscallHandler {
       return KERNEL;
     }
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      if ((flags & TRUNCATE_FILE) != 0 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+      if ((flags & O_TRUNC) != 0 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
         DiskCalls.resizing(disk.file(path), 0);
       }
       return KERNEL;
     }
-    return (flags & CREATE) == 0 ? KERNEL : made(call, path);
+    return (flags & O_CREAT) == 0 ? KERNEL : made(call, path);
   }
 
   private static long create(Call call) throws BadAddressException {
@@ -77,7 +77,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
   /** Has the kernel make something new, and notes its name. */
   private static long made(Call call, Path path) {
     if (disk(call).refusesToWrite()) {
-      return -DiskCalls.ENOSPC;
+      return -ENOSPC;
     }
     long result = call.ask(call.kind(), DiskCalls.arguments(call));
     if (result >= 0) {
@@ -89,7 +89,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
   private static long remove(Call call) throws BadAddressException, IOException {
     boolean isAt = call.kind() == UNLINKAT;
     Path path = place(call, 0);
-    boolean isOfFolder = call.kind() == RMDIR || (isAt && (call.argument(2) & REMOVE_FOLDER) != 0);
+    boolean isOfFolder = call.kind() == RMDIR || (isAt && (call.argument(2) & AT_REMOVEDIR) != 0);
     boolean isThere =
         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
             && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) == isOfFolder;

@@ -1,7 +1,18 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.ErrnoBase.ENOSPC;
+import static dev.faultline.harness.linux.abi.Fcntl.FALLOC_FL_KEEP_SIZE;
+import static dev.faultline.harness.linux.abi.Fcntl.O_APPEND;
+import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
+import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
+import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Uio.IOV_LEN;
+import static dev.faultline.harness.linux.abi.Uio.RWF_DSYNC;
+import static dev.faultline.harness.linux.abi.Uio.RWF_SYNC;
+import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.io.IOException;
@@ -36,20 +47,6 @@ final class DiskCalls implements SyscallHandler {
           FALLOCATE,
           COPY_FILE_RANGE,
           MMAP);
-
-  static final int ENOSPC = 28;
-  private static final int EIO = 5;
-
-  // fcntl.h, mman.h and falloc.h.
-  private static final int APPEND = 0x400;
-  private static final int SYNCHRONOUS = 0x1000;
-
-  /** RWF_DSYNC and RWF_SYNC of pwritev2(2). */
-  private static final int SYNCED_BY_CALL = 6;
-
-  static final int SHARED = 1;
-  static final int WRITABLE = 2;
-  private static final int KEEP_SIZE = 1;
 
   private final Scheduler scheduler;
 
@@ -114,7 +111,7 @@ final class DiskCalls implements SyscallHandler {
     LinuxDisk disk = disk(call);
     long due = waiting.begunNanos + waiting.sync.nanos() + disk.planned().syncDelay().toNanos();
     if (due <= scheduler.nowNanos()) {
-      return disk.end(waiting.sync) ? waiting.result : -EIO;
+      return disk.end(waiting.sync) ? waiting.result : -Errno.EIO;
     }
     Runnable again = call::again;
     Scheduler.Timer timer = scheduler.at(due, again);
@@ -155,8 +152,8 @@ final class DiskCalls implements SyscallHandler {
     FdInfo state = FdInfo.of(call.process(), number);
     long refused = note(disk(call), file, state, offset, length(call));
     boolean isSynced =
-        state.has(SYNCHRONOUS)
-            || (call.kind() == PWRITEV2 && (call.argument(5) & SYNCED_BY_CALL) != 0);
+        state.has(O_DSYNC)
+            || (call.kind() == PWRITEV2 && (call.argument(5) & (RWF_DSYNC | RWF_SYNC)) != 0);
     if (refused < 0 || !isSynced) {
       return refused < 0 ? refused : KERNEL;
     }
@@ -184,7 +181,7 @@ final class DiskCalls implements SyscallHandler {
     }
     UnsyncedFile known = disk.file(file);
     known.changing(
-        state.has(APPEND) ? known.size() : offset < 0 ? state.position() : offset, length);
+        state.has(O_APPEND) ? known.size() : offset < 0 ? state.position() : offset, length);
     disk.written();
     return 0;
   }
@@ -196,7 +193,7 @@ final class DiskCalls implements SyscallHandler {
       default -> {
         long sum = 0; // struct iovec: an address and a length.
         for (long i = 0; i < call.argument(2); i++) {
-          sum += Structs.readLong(call, call.argument(1) + 16 * i + 8);
+          sum += Structs.readLong(call, call.argument(1) + SIZEOF_IOVEC * i + IOV_LEN);
         }
         yield sum;
       }
@@ -227,7 +224,7 @@ final class DiskCalls implements SyscallHandler {
       UnsyncedFile known = disk(call).file(file);
       if (mode == 0) {
         resizing(known, Math.max(known.size(), call.argument(2) + call.argument(3)));
-      } else if (mode != KEEP_SIZE) { // It makes holes, or moves what is there.
+      } else if (mode != FALLOC_FL_KEEP_SIZE) { // It makes holes, or moves what is there.
         known.changing(0, known.size());
       }
     }
@@ -253,8 +250,8 @@ final class DiskCalls implements SyscallHandler {
 
   private long map(Call call) throws IOException {
     boolean isWritten =
-        (call.argument(2) & WRITABLE) != 0
-            && (call.argument(3) & SHARED) != 0
+        (call.argument(2) & PROT_WRITE) != 0
+            && (call.argument(3) & MAP_SHARED) != 0
             && (int) call.argument(4) >= 0;
     Path file = file(call, call.argument(4));
     if (isWritten && isMine(call, file)) {

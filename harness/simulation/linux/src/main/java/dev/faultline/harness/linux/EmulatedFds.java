@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 
@@ -103,7 +104,7 @@ final class EmulatedFds implements SyscallHandler {
 
   private static boolean isLocal(Call call) {
     if (call.kind() == SOCKET || call.kind() == SOCKETPAIR) {
-      return (int) call.argument(0) == SocketAddresses.LOCAL;
+      return (int) call.argument(0) == AF_UNIX;
     }
     OpenDescriptor file = OpenDescriptor.of(call);
     return file != null && file.what() instanceof UnixSocket;

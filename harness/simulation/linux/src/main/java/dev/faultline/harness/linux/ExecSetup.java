@@ -1,5 +1,29 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Elf.AT_EGID;
+import static dev.faultline.harness.linux.abi.Elf.AT_ENTRY;
+import static dev.faultline.harness.linux.abi.Elf.AT_NULL;
+import static dev.faultline.harness.linux.abi.Elf.AT_RANDOM;
+import static dev.faultline.harness.linux.abi.Elf.AT_SYSINFO_EHDR;
+import static dev.faultline.harness.linux.abi.Elf.AT_UID;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
+import static dev.faultline.harness.linux.abi.Mman.MAP_ANONYMOUS;
+import static dev.faultline.harness.linux.abi.Mman.MAP_FIXED;
+import static dev.faultline.harness.linux.abi.Mman.MAP_PRIVATE;
+import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Mman.PROT_EXEC;
+import static dev.faultline.harness.linux.abi.Mman.PROT_READ;
+import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
+import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Ptrace.RSP;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_FILTER_FLAG_TSYNC;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_SET_MODE_FILTER;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,32 +45,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExecSetup {
 
-  // linux/auxvec.h: what the kernel tells a program, after its arguments and environment.
-  private static final long AT_NULL = 0;
-  private static final long AT_ENTRY = 9;
-  private static final long AT_USER = 11;
-  private static final long AT_EFFECTIVE_GROUP = 14;
-  private static final long AT_RANDOM = 25;
-  private static final long AT_SYSINFO_EHDR = 33;
   private static final int CHANCE_BYTES = 16;
-
-  private static final int READ_WRITE = 3;
-  private static final int READ_EXECUTE = 5;
-  private static final int SHARED_FIXED = 0x11;
-  private static final int PRIVATE_FIXED_ANONYMOUS = 0x32;
-  private static final int OPEN_READ_WRITE = 2;
-  private static final int WORKING_FOLDER = -100;
-  private static final int SET_FILTER = 1;
-  private static final int FOR_ALL_THREADS = 1;
 
   /** Input, output and errors, which programs most often put other files in the place of. */
   private static final int STANDARD_FILES = 3;
 
-  private static final int PAGE_BYTES = 4096;
   private static final int MOST_PAGES = 8;
 
   /** Below a program's stack when it begins; it has room for all that calls here need. */
-  private static final int BELOW_STACK = 16 * PAGE_BYTES;
+  private static final int BELOW_STACK = 16 * PAGE_SIZE;
 
   private final SharedPage page;
   private @Nullable Vdso vdso;
@@ -83,10 +90,10 @@ final class ExecSetup {
       if (folder != null) {
         long room = calls.room();
         tracee.write(room, SeccompFilter.at(room, thread.process().home().view().confinement()));
-        calls.make(SystemCall.SECCOMP, SET_FILTER, 0, room);
+        calls.make(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, room);
         if (thread.process().home().disk().isWatched()) {
           tracee.write(room, SeccompFilter.changes(room));
-          calls.make(SystemCall.SECCOMP, SET_FILTER, 0, room);
+          calls.make(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, room);
         }
       }
       calls.end();
@@ -117,7 +124,11 @@ final class ExecSetup {
       throw new IllegalStateException(e);
     }
     long refused =
-        thread.ask(SystemCall.SECCOMP, SET_FILTER, FOR_ALL_THREADS, thread.room(filter.length));
+        thread.ask(
+            SystemCall.SECCOMP,
+            SECCOMP_SET_MODE_FILTER,
+            SECCOMP_FILTER_FLAG_TSYNC,
+            thread.room(filter.length));
     if (refused != 0) {
       throw new IllegalStateException("cannot add a seccomp filter: errno " + -refused);
     }
@@ -130,7 +141,7 @@ final class ExecSetup {
    */
   private static long[] tellChance(Tracee tracee, RandomGenerator chance)
       throws BadAddressException {
-    long at = tracee.get(Tracee.RSP);
+    long at = tracee.get(RSP);
     at += Long.BYTES * (number(tracee, at) + 2); // Arguments, and the zero after them.
     while (number(tracee, at) != 0) {
       at += Long.BYTES; // Environment.
@@ -144,7 +155,7 @@ final class ExecSetup {
         byte[] drawn = new byte[CHANCE_BYTES];
         chance.nextBytes(drawn);
         tracee.write(value, drawn);
-      } else if (kind >= AT_USER && kind <= AT_EFFECTIVE_GROUP) {
+      } else if (kind >= AT_UID && kind <= AT_EGID) {
         tracee.write(at + Long.BYTES, Structs.room(Long.BYTES).putLong(FileMetadata.USER).array());
       } else if (kind == AT_SYSINFO_EHDR) {
         library = value;
@@ -165,9 +176,9 @@ final class ExecSetup {
   private Vdso vdso(Tracee tracee, long address) {
     Vdso known = vdso;
     if (known == null) {
-      byte[] image = new byte[MOST_PAGES * PAGE_BYTES];
+      byte[] image = new byte[MOST_PAGES * PAGE_SIZE];
       int length = 0;
-      for (byte[] part = new byte[PAGE_BYTES];
+      for (byte[] part = new byte[PAGE_SIZE];
           length < image.length && tracee.readSome(address + length, part) == part.length;
           length += part.length) {
         System.arraycopy(part, 0, image, length, part.length);
@@ -184,20 +195,18 @@ final class ExecSetup {
         SystemCall.MMAP,
         SharedPage.CODE,
         SharedPage.CODE_BYTES,
-        READ_EXECUTE,
-        PRIVATE_FIXED_ANONYMOUS,
+        PROT_READ | PROT_EXEC,
+        MAP_PRIVATE | MAP_FIXED | MAP_ANONYMOUS,
         -1,
         0);
     tracee.patch(SharedPage.CODE, SharedPage.functions());
-    long file =
-        calls.make(
-            SystemCall.OPENAT, WORKING_FOLDER, calls.text(page.file().toString()), OPEN_READ_WRITE);
+    long file = calls.make(SystemCall.OPENAT, AT_FDCWD, calls.text(page.file().toString()), O_RDWR);
     calls.make(
         SystemCall.MMAP,
         SharedPage.DATA,
         SharedPage.DATA_BYTES,
-        READ_WRITE,
-        SHARED_FIXED,
+        PROT_READ | PROT_WRITE,
+        MAP_SHARED | MAP_FIXED,
         file,
         SharedPage.place(node));
     calls.make(SystemCall.CLOSE, file);
@@ -286,8 +295,8 @@ final class ExecSetup {
 
     Calls(Tracee tracee, long place) {
       this.tracee = tracee;
-      this.begin = tracee.get(Tracee.RIP);
-      tracee.set(Tracee.RIP, place + Tracee.SYSCALL_BYTES);
+      this.begin = tracee.get(RIP);
+      tracee.set(RIP, place + Tracee.SYSCALL_BYTES);
     }
 
     long make(SystemCall call, long... arguments) {
@@ -300,7 +309,7 @@ final class ExecSetup {
     }
 
     long room() {
-      return tracee.get(Tracee.RSP) - BELOW_STACK;
+      return tracee.get(RSP) - BELOW_STACK;
     }
 
     long text(String text) throws BadAddressException {
@@ -309,9 +318,9 @@ final class ExecSetup {
     }
 
     void end() {
-      tracee.set(Tracee.RIP, begin);
-      tracee.set(Tracee.RAX, 0);
-      tracee.set(Tracee.ORIG_RAX, -1);
+      tracee.set(RIP, begin);
+      tracee.set(RAX, 0);
+      tracee.set(ORIG_RAX, -1);
       tracee.writeRegisters();
     }
   }

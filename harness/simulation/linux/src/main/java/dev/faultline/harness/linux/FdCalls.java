@@ -1,6 +1,43 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.CLOSE_RANGE_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.FD_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETPIPE_SZ;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETFL;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETPIPE_SZ;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDONLY;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
+import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
+import static dev.faultline.harness.linux.abi.Ioctl.FIOCLEX;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONBIO;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONCLEX;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONREAD;
+import static dev.faultline.harness.linux.abi.Ioctl.TIOCOUTQ;
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
+import static dev.faultline.harness.linux.abi.Stat.STATX_BASIC_STATS;
+import static dev.faultline.harness.linux.abi.Stat.STX_BLKSIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_MASK;
+import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
+import static dev.faultline.harness.linux.abi.Stat.STX_NLINK;
+import static dev.faultline.harness.linux.abi.Stat.ST_BLKSIZE;
+import static dev.faultline.harness.linux.abi.Stat.ST_MODE;
+import static dev.faultline.harness.linux.abi.Stat.ST_NLINK;
+import static dev.faultline.harness.linux.abi.Stat.S_IFCHR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFIFO;
+import static dev.faultline.harness.linux.abi.Stat.S_IFSOCK;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
@@ -11,37 +48,9 @@ import java.nio.ByteBuffer;
 /** Answers what programs do with the numbers of made-up files, and ask of them. */
 final class FdCalls implements SyscallHandler {
 
-  // fcntl.h.
-  private static final int COPY = 0;
-  private static final int GET_CLOSED_AT_EXEC = 1;
-  private static final int SET_CLOSED_AT_EXEC = 2;
-  private static final int GET_FLAGS = 3;
-  private static final int SET_FLAGS = 4;
-  private static final int SET_OWNER = 8;
-  private static final int COPY_CLOSED_AT_EXEC = 1030;
-  private static final int SET_PIPE_SIZE = 1031;
-  private static final int GET_PIPE_SIZE = 1032;
-  private static final int WRITE_ONLY = 1;
-  private static final int READ_AND_WRITE = 2;
-  private static final int AT_FOLDER = -100;
-
-  /** A flag of close_range(2). */
-  private static final int CLOSES_AT_EXEC = 4;
-
-  // sys/ioctl.h.
-  private static final int HOW_MUCH_TO_READ = 0x541B;
-  private static final int HOW_MUCH_TO_SEND = 0x5411;
-  private static final int SET_NON_BLOCKING = 0x5421;
-  private static final int DO_NOT_CLOSE_AT_EXEC = 0x5450;
-  private static final int CLOSE_AT_EXEC = 0x5451;
-
-  // sys/stat.h.
-  private static final int STAT_BYTES = 144;
-  private static final int ALL_STAT_BYTES = 256;
-  private static final int BASIC = 0x7ff;
-  private static final int SOCKET_MODE = 0140777;
-  private static final int PIPE_MODE = 0010600;
-  private static final int DEVICE_MODE = 0020666;
+  private static final int SOCKET_MODE = S_IFSOCK | 0777;
+  private static final int PIPE_MODE = S_IFIFO | 0600;
+  private static final int DEVICE_MODE = S_IFCHR | 0666;
   private static final int OTHER_MODE = 0600;
 
   private static final byte[] NOTHING = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
@@ -69,7 +78,7 @@ final class FdCalls implements SyscallHandler {
       case WRITE -> transfers.write(call, file, IoVector.of(call.argument(1), call.argument(2)), 0);
       case READV, WRITEV -> {
         int count = (int) call.argument(2);
-        if (count < 0 || count > IoVector.MOST) {
+        if (count < 0 || count > UIO_MAXIOV) {
           yield -Errno.EINVAL;
         }
         IoVector parts = IoVector.list(call, call.argument(1), count);
@@ -95,8 +104,12 @@ final class FdCalls implements SyscallHandler {
 
   /** Fills a {@code struct statx}. */
   private static long describeAll(Call call, OpenDescriptor file) throws BadAddressException {
-    ByteBuffer state = Structs.room(ALL_STAT_BYTES);
-    state.putInt(0, BASIC).putInt(4, 4096).putInt(16, 1).putShort(28, (short) mode(file));
+    ByteBuffer state = Structs.room(SIZEOF_STATX);
+    state
+        .putInt(STX_MASK, STATX_BASIC_STATS)
+        .putInt(STX_BLKSIZE, PAGE_SIZE)
+        .putInt(STX_NLINK, 1)
+        .putShort(STX_MODE, (short) mode(file));
     Structs.write(call, call.argument(4), state);
     return 0;
   }
@@ -123,7 +136,7 @@ final class FdCalls implements SyscallHandler {
   private static long closeMany(Call call) {
     int first = (int) Math.min(call.argument(0) & 0xffffffffL, FdTable.END);
     int last = (int) Math.min(call.argument(1) & 0xffffffffL, FdTable.END);
-    boolean isLater = (call.argument(2) & CLOSES_AT_EXEC) != 0;
+    boolean isLater = (call.argument(2) & CLOSE_RANGE_CLOEXEC) != 0;
     if (first > last) {
       return -Errno.EINVAL;
     }
@@ -163,16 +176,16 @@ final class FdCalls implements SyscallHandler {
     if (to < FdTable.FIRST) {
       long name = call.room(NOTHING.length);
       call.write(name, NOTHING);
-      long nothing = call.ask(OPENAT, AT_FOLDER, name, READ_AND_WRITE, 0);
+      long nothing = call.ask(OPENAT, AT_FDCWD, name, O_RDWR, 0);
       if (nothing < 0) {
         return nothing;
       }
       if (nothing != to) {
-        call.ask(DUP3, nothing, to, flags & OpenDescriptor.CLOSED_AT_EXEC);
+        call.ask(DUP3, nothing, to, flags & O_CLOEXEC);
         call.ask(CLOSE, nothing);
       }
     }
-    call.process().files().put(to, file, (flags & OpenDescriptor.CLOSED_AT_EXEC) != 0);
+    call.process().files().put(to, file, (flags & O_CLOEXEC) != 0);
     return to;
   }
 
@@ -183,41 +196,40 @@ final class FdCalls implements SyscallHandler {
     long argument = call.argument(2);
     int command = (int) call.argument(1);
     return switch (command) {
-      case COPY, COPY_CLOSED_AT_EXEC ->
+      case F_DUPFD, F_DUPFD_CLOEXEC ->
           argument < 0 || argument >= FdTable.END
               ? -Errno.EINVAL
               : files.add(
-                  file, command == COPY_CLOSED_AT_EXEC, Math.max((int) argument, FdTable.FIRST));
-      case GET_CLOSED_AT_EXEC -> files.isClosedAtExec(number) ? 1 : 0;
-      case SET_CLOSED_AT_EXEC -> {
-        files.closeAtExec(number, (argument & 1) != 0);
+                  file, command == F_DUPFD_CLOEXEC, Math.max((int) argument, FdTable.FIRST));
+      case F_GETFD -> files.isClosedAtExec(number) ? FD_CLOEXEC : 0;
+      case F_SETFD -> {
+        files.closeAtExec(number, (argument & FD_CLOEXEC) != 0);
         yield number < FdTable.FIRST ? KERNEL : 0;
       }
-      case GET_FLAGS ->
-          (file.isNonBlocking() ? OpenDescriptor.NON_BLOCKING : 0) | access(file.what());
-      case SET_FLAGS -> {
-        file.setNonBlocking((argument & OpenDescriptor.NON_BLOCKING) != 0);
+      case F_GETFL -> (file.isNonBlocking() ? O_NONBLOCK : 0) | access(file.what());
+      case F_SETFL -> {
+        file.setNonBlocking((argument & O_NONBLOCK) != 0);
         yield 0;
       }
-      case SET_OWNER -> 0;
-      case GET_PIPE_SIZE, SET_PIPE_SIZE ->
+      case F_SETOWN -> 0;
+      case F_GETPIPE_SZ, F_SETPIPE_SZ ->
           file.what() instanceof PipeEnd ? PipeEnd.MOST_BYTES : -Errno.EBADF;
       default -> -Errno.EINVAL;
     };
   }
 
   private static int access(Descriptor what) {
-    return what instanceof PipeEnd pipe ? (pipe.isToRead() ? 0 : WRITE_ONLY) : READ_AND_WRITE;
+    return what instanceof PipeEnd pipe ? (pipe.isToRead() ? O_RDONLY : O_WRONLY) : O_RDWR;
   }
 
   private static long ask(Call call, OpenDescriptor file, int number) throws BadAddressException {
     long at = call.argument(2);
     switch ((int) call.argument(1)) {
-      case HOW_MUCH_TO_READ -> Structs.writeInt(call, at, file.what().available());
-      case HOW_MUCH_TO_SEND -> Structs.writeInt(call, at, 0);
-      case SET_NON_BLOCKING -> file.setNonBlocking(Structs.readInt(call, at) != 0);
-      case CLOSE_AT_EXEC -> call.process().files().closeAtExec(number, true);
-      case DO_NOT_CLOSE_AT_EXEC -> call.process().files().closeAtExec(number, false);
+      case FIONREAD -> Structs.writeInt(call, at, file.what().available());
+      case TIOCOUTQ -> Structs.writeInt(call, at, 0);
+      case FIONBIO -> file.setNonBlocking(Structs.readInt(call, at) != 0);
+      case FIOCLEX -> call.process().files().closeAtExec(number, true);
+      case FIONCLEX -> call.process().files().closeAtExec(number, false);
       default -> {
         return isSocket(file.what())
             ? NetworkInterfaces.ask(call, (int) call.argument(1), at)
@@ -237,10 +249,10 @@ final class FdCalls implements SyscallHandler {
   }
 
   private static long describe(Call call, OpenDescriptor file, long to) throws BadAddressException {
-    ByteBuffer state = Structs.room(STAT_BYTES);
-    state.putLong(16, 1); // Links.
-    state.putInt(24, mode(file));
-    state.putLong(56, 4096); // A good size for a transfer.
+    ByteBuffer state = Structs.room(SIZEOF_STAT);
+    state.putLong(ST_NLINK, 1);
+    state.putInt(ST_MODE, mode(file));
+    state.putLong(ST_BLKSIZE, PAGE_SIZE);
     Structs.write(call, to, state);
     return 0;
   }

@@ -1,5 +1,27 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
+import static dev.faultline.harness.linux.abi.Stat.STX_ATIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_BLKSIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_BLOCKS;
+import static dev.faultline.harness.linux.abi.Stat.STX_BTIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_CTIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_DEV_MAJOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_DEV_MINOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_GID;
+import static dev.faultline.harness.linux.abi.Stat.STX_INO;
+import static dev.faultline.harness.linux.abi.Stat.STX_MNT_ID;
+import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
+import static dev.faultline.harness.linux.abi.Stat.STX_MTIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_NLINK;
+import static dev.faultline.harness.linux.abi.Stat.STX_RDEV_MAJOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_UID;
+import static dev.faultline.harness.linux.abi.Stat.S_IFDIR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
+import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,31 +49,6 @@ final class FileMetadata {
   /** The user and the group that programs have, whoever has started them. */
   static final int USER = 1000;
 
-  // Places in struct statx.
-  private static final int LINKS = 16;
-  private static final int OWNER = 20;
-  private static final int GROUP = 24;
-  private static final int MODE = 28;
-  private static final int NUMBER = 32;
-  private static final int SIZE = 40;
-  private static final int BLOCKS = 48;
-  private static final int ACCESSED = 64;
-  private static final int BORN = 80;
-  private static final int CHANGED = 96;
-  private static final int MODIFIED = 112;
-
-  /** What a file stands for that is a device itself. */
-  private static final int OWN_DEVICE = 128;
-
-  private static final int DEVICE = 136;
-  private static final int MOUNT = 144;
-
-  static final int BYTES = 256;
-
-  private static final int KIND = 0170000;
-  private static final int FOLDER = 0040000;
-  private static final int REGULAR = 0100000;
-  private static final int PAGE_BYTES = 4096;
   private static final int BLOCKS_OF_PAGE = 8;
 
   /** No node has such a late time by itself, and the real time is later. */
@@ -104,8 +101,8 @@ final class FileMetadata {
 
   /** Replaces the owner and the group in a statx from a user namespace with the host's ids. */
   static void translateOwner(ByteBuffer state) {
-    state.putInt(OWNER, Credentials.hostUid(state.getInt(OWNER)));
-    state.putInt(GROUP, Credentials.hostGid(state.getInt(GROUP)));
+    state.putInt(STX_UID, Credentials.hostUid(state.getInt(STX_UID)));
+    state.putInt(STX_GID, Credentials.hostGid(state.getInt(STX_GID)));
   }
 
   private static long nanos(Instant time) {
@@ -123,23 +120,23 @@ final class FileMetadata {
   }
 
   private static Key key(ByteBuffer state) {
-    return new Key(device(state, DEVICE), state.getLong(NUMBER));
+    return new Key(device(state, STX_DEV_MAJOR), state.getLong(STX_INO));
   }
 
   /** Tells whether a program of this machine has made the file; {@code state} is its statx. */
   private boolean isOwn(ByteBuffer state) {
-    return nanos(state, BORN) >= bornNanos && !around.contains(key(state));
+    return nanos(state, STX_BTIME) >= bornNanos && !around.contains(key(state));
   }
 
   /** Tells whether the file was written to since a program looked at it. */
   boolean isWritten(ByteBuffer state) {
-    long nanos = nanos(state, MODIFIED);
+    long nanos = nanos(state, STX_MTIME);
     return isOwn(state) && nanos >= REAL_NANOS && given.getOrDefault(key(state), 0L) != nanos;
   }
 
   /** Notes that a program has given the file its time itself. */
   void noteGiven(ByteBuffer state) {
-    given.put(key(state), nanos(state, MODIFIED));
+    given.put(key(state), nanos(state, STX_MTIME));
   }
 
   /** Returns the number that programs know a file by. */
@@ -158,28 +155,28 @@ final class FileMetadata {
    */
   void correct(ByteBuffer state, long nowNanos) {
     boolean isOwn = isOwn(state);
-    long nanos = isWritten(state) ? nowNanos : nanos(state, MODIFIED);
-    int kind = state.getShort(MODE) & KIND;
-    if (!isOwn && (kind != REGULAR || nanos >= bornNanos)) {
+    long nanos = isWritten(state) ? nowNanos : nanos(state, STX_MTIME);
+    int kind = state.getShort(STX_MODE) & S_IFMT;
+    if (!isOwn && (kind != S_IFREG || nanos >= bornNanos)) {
       nanos = 0; // Others write there, too, or the kernel.
     }
     Seen known = seen(key(state), nanos);
-    int place = devices.computeIfAbsent(device(state, DEVICE), _ -> devices.size() + 1);
-    if (isOwn || (owner != 0 && state.getInt(OWNER) == owner)) {
-      state.putInt(OWNER, USER).putInt(GROUP, USER);
+    int place = devices.computeIfAbsent(device(state, STX_DEV_MAJOR), _ -> devices.size() + 1);
+    if (isOwn || (owner != 0 && state.getInt(STX_UID) == owner)) {
+      state.putInt(STX_UID, USER).putInt(STX_GID, USER);
     }
-    if (kind == FOLDER) {
-      state.putLong(SIZE, PAGE_BYTES).putInt(LINKS, isOwn ? state.getInt(LINKS) : 2);
+    if (kind == S_IFDIR) {
+      state.putLong(STX_SIZE, PAGE_SIZE).putInt(STX_NLINK, isOwn ? state.getInt(STX_NLINK) : 2);
     }
-    if (kind == FOLDER || isOwn) { // How much a file takes depends on the disk, and on the moment.
-      state.putLong(BLOCKS, Math.ceilDiv(state.getLong(SIZE), PAGE_BYTES) * BLOCKS_OF_PAGE);
+    if (kind == S_IFDIR || isOwn) { // How much a file takes depends on the disk, and on the moment.
+      state.putLong(STX_BLOCKS, Math.ceilDiv(state.getLong(STX_SIZE), PAGE_SIZE) * BLOCKS_OF_PAGE);
     }
-    state.putLong(NUMBER, known.number).putInt(DEVICE, DISK).putInt(DEVICE + 4, place);
-    state.putLong(MOUNT, place);
-    for (int at : new int[] {ACCESSED, MODIFIED, CHANGED}) {
+    state.putLong(STX_INO, known.number).putInt(STX_DEV_MAJOR, DISK).putInt(STX_DEV_MINOR, place);
+    state.putLong(STX_MNT_ID, place);
+    for (int at : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
       put(state, at, nanos);
     }
-    put(state, BORN, Math.min(known.nanos, nanos));
+    put(state, STX_BTIME, Math.min(known.nanos, nanos));
   }
 
   private static void put(ByteBuffer state, int at, long nanos) {
@@ -190,16 +187,19 @@ final class FileMetadata {
 
   /** Returns as struct stat what {@code state} tells as struct statx. */
   static ByteBuffer plain(ByteBuffer state) {
-    ByteBuffer plain = Structs.room(144);
+    ByteBuffer plain = Structs.room(SIZEOF_STAT);
     plain
-        .putLong(device(state, DEVICE))
-        .putLong(state.getLong(NUMBER))
-        .putLong(state.getInt(LINKS));
-    plain.putInt(Short.toUnsignedInt(state.getShort(MODE)));
-    plain.putInt(state.getInt(OWNER)).putInt(state.getInt(GROUP)).putInt(0);
-    plain.putLong(device(state, OWN_DEVICE));
-    plain.putLong(state.getLong(SIZE)).putLong(state.getInt(4)).putLong(state.getLong(BLOCKS));
-    for (int at : new int[] {ACCESSED, MODIFIED, CHANGED}) {
+        .putLong(device(state, STX_DEV_MAJOR))
+        .putLong(state.getLong(STX_INO))
+        .putLong(state.getInt(STX_NLINK));
+    plain.putInt(Short.toUnsignedInt(state.getShort(STX_MODE)));
+    plain.putInt(state.getInt(STX_UID)).putInt(state.getInt(STX_GID)).putInt(0);
+    plain.putLong(device(state, STX_RDEV_MAJOR));
+    plain
+        .putLong(state.getLong(STX_SIZE))
+        .putLong(state.getInt(STX_BLKSIZE))
+        .putLong(state.getLong(STX_BLOCKS));
+    for (int at : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
       plain.putLong(state.getLong(at)).putLong(state.getInt(at + Long.BYTES));
     }
     return plain;

@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Stat.MAXSYMLINKS;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +26,6 @@ final class FileSystemView {
           .map(name -> Path.of("/dev", name))
           .filter(Files::exists)
           .toList();
-
-  /** The kernel's limit on symbolic links in one path. See path_resolution(7). */
-  private static final int MAXSYMLINKS = 40;
 
   private static final Path ROOT = Path.of("/");
   private static final List<Path> PROC_SELF =

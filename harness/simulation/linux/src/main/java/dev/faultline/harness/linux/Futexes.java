@@ -1,5 +1,29 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_BITSET_MATCH_ANY;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_CLOCK_REALTIME;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_CMP_REQUEUE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_ADD;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_ANDN;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_EQ;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_GE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_GT;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_LE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_LT;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_NE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_OR;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_SET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_XOR;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_PRIVATE_FLAG;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_REQUEUE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT_BITSET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_BITSET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_OP;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
+
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -18,18 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Those with priorities ({@code FUTEX_LOCK_PI}) are refused, as by a kernel without them.
  */
 final class Futexes implements SyscallHandler {
-
-  // linux/futex.h.
-  private static final int WAIT_AT = 0;
-  private static final int WAKE = 1;
-  private static final int REQUEUE = 3;
-  private static final int CMP_REQUEUE = 4;
-  private static final int WAKE_OP = 5;
-  private static final int WAIT_BITSET = 9;
-  private static final int WAKE_BITSET = 10;
-  private static final int PRIVATE = 128;
-  private static final int REALTIME = 256;
-  private static final int ANY = -1;
 
   /** How late the end of a timeout may come that nothing depends on. */
   private static final long LATE_NANOS = Duration.ofMillis(50).toNanos();
@@ -79,26 +91,26 @@ final class Futexes implements SyscallHandler {
   @Override
   public long answer(Call call) throws BadAddressException {
     int operation = (int) call.argument(1);
-    boolean isPrivate = (operation & PRIVATE) != 0;
+    boolean isPrivate = (operation & FUTEX_PRIVATE_FLAG) != 0;
     Place place = place(call.process(), call.argument(0), isPrivate);
     int most = (int) call.argument(2);
     if ((call.argument(0) & 3) != 0) {
       return -Errno.EINVAL;
     }
-    return switch (operation & ~(PRIVATE | REALTIME)) {
-      case WAIT_AT -> await(call, place, ANY, operation);
-      case WAIT_BITSET -> await(call, place, (int) call.argument(5), operation);
-      case WAKE -> wake(place, most, ANY);
-      case WAKE_BITSET -> {
+    return switch (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) {
+      case FUTEX_WAIT -> await(call, place, FUTEX_BITSET_MATCH_ANY, operation);
+      case FUTEX_WAIT_BITSET -> await(call, place, (int) call.argument(5), operation);
+      case FUTEX_WAKE -> wake(place, most, FUTEX_BITSET_MATCH_ANY);
+      case FUTEX_WAKE_BITSET -> {
         int mask = (int) call.argument(5);
         yield mask == 0 ? -Errno.EINVAL : wake(place, most, mask);
       }
-      case REQUEUE -> move(call, place, isPrivate);
-      case CMP_REQUEUE ->
+      case FUTEX_REQUEUE -> move(call, place, isPrivate);
+      case FUTEX_CMP_REQUEUE ->
           word(call, call.argument(0)) == (int) call.argument(5)
               ? move(call, place, isPrivate)
               : -Errno.EAGAIN;
-      case WAKE_OP -> changeAndWake(call, place, isPrivate);
+      case FUTEX_WAKE_OP -> changeAndWake(call, place, isPrivate);
       default -> -Errno.ENOSYS;
     };
   }
@@ -127,8 +139,9 @@ final class Futexes implements SyscallHandler {
         return -Errno.EINVAL;
       }
       LinuxClock clock = call.process().clock();
-      boolean isAbsolute = (operation & ~(PRIVATE | REALTIME)) == WAIT_BITSET;
-      int number = (operation & REALTIME) != 0 ? LinuxClock.REALTIME : LinuxClock.MONOTONIC;
+      boolean isAbsolute =
+          (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) == FUTEX_WAIT_BITSET;
+      int number = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
       long time = now.getAsLong();
       if (word(call, call.argument(0)) != (int) call.argument(2)) {
         return -Errno.EAGAIN;
@@ -173,13 +186,14 @@ final class Futexes implements SyscallHandler {
 
   /** Wakes all that wait at an address of a process, because a thread of it has ended. */
   void wakeAll(LinuxProcess process, long address) {
-    wake(place(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, ANY);
-    wake(place(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, ANY);
+    wake(place(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
+    wake(
+        place(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
   }
 
   /** Wakes up to {@code most} threads of a process that wait at an address of its own memory. */
   void wakePrivate(LinuxProcess process, long address, int most) {
-    wake(place(process, address, /* isPrivate= */ true), most, ANY);
+    wake(place(process, address, /* isPrivate= */ true), most, FUTEX_BITSET_MATCH_ANY);
   }
 
   /** Wakes some, and has others wait at the second address. */
@@ -189,7 +203,7 @@ final class Futexes implements SyscallHandler {
     if (most < 0 || mostMoved < 0) {
       return -Errno.EINVAL;
     }
-    int woken = most == 0 ? 0 : wake(place, most, ANY);
+    int woken = most == 0 ? 0 : wake(place, most, FUTEX_BITSET_MATCH_ANY);
     Place to = place(call.process(), call.argument(4), isPrivate);
     int moved = 0;
     for (Waiter each : List.copyOf(waiters.getOrDefault(place, List.of()))) {
@@ -216,14 +230,14 @@ final class Futexes implements SyscallHandler {
     int old = word(call, call.argument(4));
     int changed =
         switch (change) {
-          case 0 -> operand;
-          case 1 -> old + operand;
-          case 2 -> old | operand;
-          case 3 -> old & ~operand;
-          case 4 -> old ^ operand;
+          case FUTEX_OP_SET -> operand;
+          case FUTEX_OP_ADD -> old + operand;
+          case FUTEX_OP_OR -> old | operand;
+          case FUTEX_OP_ANDN -> old & ~operand;
+          case FUTEX_OP_XOR -> old ^ operand;
           default -> old;
         };
-    if (change > 4) {
+    if (change > FUTEX_OP_XOR) {
       return -Errno.ENOSYS;
     }
     call.write(
@@ -231,18 +245,21 @@ final class Futexes implements SyscallHandler {
         ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(changed).array());
     boolean holds =
         switch (told >>> 24 & 15) {
-          case 0 -> old == compared;
-          case 1 -> old != compared;
-          case 2 -> old < compared;
-          case 3 -> old <= compared;
-          case 4 -> old > compared;
-          case 5 -> old >= compared;
+          case FUTEX_OP_CMP_EQ -> old == compared;
+          case FUTEX_OP_CMP_NE -> old != compared;
+          case FUTEX_OP_CMP_LT -> old < compared;
+          case FUTEX_OP_CMP_LE -> old <= compared;
+          case FUTEX_OP_CMP_GT -> old > compared;
+          case FUTEX_OP_CMP_GE -> old >= compared;
           default -> false;
         };
-    int woken = wake(place, (int) call.argument(2), ANY);
+    int woken = wake(place, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
     return holds
         ? (long) woken
-            + wake(place(call.process(), call.argument(4), isPrivate), (int) call.argument(3), ANY)
+            + wake(
+                place(call.process(), call.argument(4), isPrivate),
+                (int) call.argument(3),
+                FUTEX_BITSET_MATCH_ANY)
         : woken;
   }
 }

@@ -1,6 +1,12 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.SEEK_CUR;
+import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
+import static dev.faultline.harness.linux.abi.Stat.DT_DIR;
+import static dev.faultline.harness.linux.abi.Stat.D_NAME;
+import static dev.faultline.harness.linux.abi.Stat.D_RECLEN;
+import static dev.faultline.harness.linux.abi.Stat.D_TYPE;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,15 +27,7 @@ import java.util.function.LongSupplier;
  */
 final class GetdentsCalls implements SyscallHandler {
 
-  private static final int FROM_BEGIN = 0;
-  private static final int AT_POSITION = 1;
   private static final int PART_BYTES = 1 << 14;
-
-  // Of struct linux_dirent64.
-  private static final int LENGTH_AT = 16;
-  private static final int KIND_AT = 18;
-  private static final int NAME_AT = 19;
-  private static final byte FOLDER = 4;
 
   private static final Path PROCESSES = Path.of("/proc");
 
@@ -37,18 +35,17 @@ final class GetdentsCalls implements SyscallHandler {
   record Entry(String name, long number, byte kind) {
 
     int length() {
-      return Math.ceilDiv(NAME_AT + name.length() + 1, Long.BYTES) * Long.BYTES;
+      return Math.ceilDiv(D_NAME + name.length() + 1, Long.BYTES) * Long.BYTES;
     }
 
     private static Entry at(ByteBuffer data, int begin) {
-      int end = begin + NAME_AT;
+      int end = begin + D_NAME;
       while (data.get(end) != 0) {
         end++;
       }
-      byte[] name = new byte[end - begin - NAME_AT];
-      data.get(begin + NAME_AT, name);
-      return new Entry(
-          new String(name, ISO_8859_1), data.getLong(begin), data.get(begin + KIND_AT));
+      byte[] name = new byte[end - begin - D_NAME];
+      data.get(begin + D_NAME, name);
+      return new Entry(new String(name, ISO_8859_1), data.getLong(begin), data.get(begin + D_TYPE));
     }
   }
 
@@ -62,7 +59,7 @@ final class GetdentsCalls implements SyscallHandler {
   @Override
   public long answer(Call call) throws BadAddressException {
     int folder = (int) call.argument(0);
-    long position = call.ask(LSEEK, folder, 0, AT_POSITION);
+    long position = call.ask(LSEEK, folder, 0, SEEK_CUR);
     List<Entry> entries = call.process().listings().get(folder);
     if (position <= 0 || entries == null) {
       List<Entry> found = new ArrayList<>();
@@ -88,7 +85,7 @@ final class GetdentsCalls implements SyscallHandler {
     byte[] data = new byte[told.position()];
     told.get(0, data);
     call.write(call.argument(1), data);
-    call.ask(LSEEK, folder, next, FROM_BEGIN);
+    call.ask(LSEEK, folder, next, SEEK_SET);
     return data.length;
   }
 
@@ -98,7 +95,7 @@ final class GetdentsCalls implements SyscallHandler {
     long length = call.ask(GETDENTS64, folder, room, PART_BYTES);
     while (length > 0) {
       ByteBuffer data = Structs.read(call, room, (int) length);
-      for (int at = 0; at < length; at += data.getShort(at + LENGTH_AT)) {
+      for (int at = 0; at < length; at += data.getShort(at + D_RECLEN)) {
         entries.add(Entry.at(data, at));
       }
       length = call.ask(GETDENTS64, folder, room, PART_BYTES);
@@ -135,7 +132,7 @@ final class GetdentsCalls implements SyscallHandler {
     entries.removeIf(entry -> Character.isDigit(entry.name.charAt(0)));
     for (LinuxProcess each : node.processes()) {
       if (!each.isGone()) {
-        entries.add(new Entry(Integer.toString(each.number()), each.number(), FOLDER));
+        entries.add(new Entry(Integer.toString(each.number()), each.number(), DT_DIR));
       }
     }
   }

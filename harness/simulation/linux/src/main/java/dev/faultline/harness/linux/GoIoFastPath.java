@@ -1,5 +1,9 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLERR;
+import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
@@ -41,7 +45,7 @@ final class GoIoFastPath {
 
   private static final int NONE = -1;
   private static final int[] NO_FILES = new int[MOST * ENTRY];
-  private static final int OVER = Descriptor.READ_HANG_UP | Descriptor.HANG_UP | Descriptor.ERROR;
+  private static final int OVER = POLLRDHUP | POLLHUP | POLLERR;
 
   static {
     Arrays.fill(NO_FILES, NONE);
@@ -119,7 +123,7 @@ final class GoIoFastPath {
 
   private int state(MemorySegment page, int place, Descriptor file) {
     int ready = file.ready();
-    if ((ready & (Descriptor.IN | OVER)) == 0) {
+    if ((ready & (POLLIN | OVER)) == 0) {
       return IS_EMPTY;
     }
     int length = file.available();

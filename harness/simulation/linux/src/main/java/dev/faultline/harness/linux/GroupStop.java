@@ -1,5 +1,10 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Wait.WCONTINUED;
+import static dev.faultline.harness.linux.abi.Wait.WSTOPPED;
+import static dev.faultline.harness.linux.abi.Wait.W_CONTINUED;
+import static dev.faultline.harness.linux.abi.Wait.W_STOPPED;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,15 +13,6 @@ import java.util.List;
  * has not heard of that.
  */
 final class GroupStop {
-
-  /** What wait4(2) tells of a stop, with the signal above that, and of its end. */
-  static final int STOPPED = 0x7f;
-
-  static final int CONTINUED = 0xffff;
-
-  // What those who wait want to hear of.
-  private static final int STOPS = 2;
-  private static final int ENDS_OF_STOPS = 8;
 
   private final List<LinuxThread> held = new ArrayList<>();
   private boolean isStopped;
@@ -33,13 +29,13 @@ final class GroupStop {
 
   void begin(int signal) {
     isStopped = true;
-    status = signal << Byte.SIZE | STOPPED;
+    status = signal << Byte.SIZE | W_STOPPED;
   }
 
   /** Ends it; returns the threads that can go on. */
   List<LinuxThread> end() {
     isStopped = false;
-    status = CONTINUED;
+    status = W_CONTINUED;
     List<LinuxThread> free = List.copyOf(held);
     held.clear();
     return free;
@@ -49,7 +45,7 @@ final class GroupStop {
 
   /** Returns what a parent that waits with {@code options} is told of it; 0 for nothing. */
   int news(int options) {
-    int asked = status == CONTINUED ? ENDS_OF_STOPS : STOPS;
+    int asked = status == W_CONTINUED ? WCONTINUED : WSTOPPED;
     return (options & asked) != 0 ? status : 0;
   }
 

@@ -1,6 +1,14 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
+import static dev.faultline.harness.linux.abi.Socket.MSG_CMSG_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Socket.SCM_RIGHTS;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_CMSGHDR;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SA_FAMILY;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.lang.foreign.MemorySegment;
@@ -13,17 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class InFlightFile extends OpenFile {
 
-  private static final int DATAGRAMS = 2;
-  private static final int FAMILY_BYTES = 2;
-  private static final int CLOSED_AT_EXEC = 0x40000000;
-
   // A message for the kernel: struct msghdr, and what that points to.
-  private static final int NAME_AT = MessageHeader.BYTES;
+  private static final int NAME_AT = SIZEOF_MSGHDR;
   private static final int NAME_BYTES = 112;
   private static final int PART_AT = NAME_AT + NAME_BYTES;
   private static final int CONTROL_AT = PART_AT + 2 * Long.BYTES;
-  private static final int FILE_AT = CONTROL_AT + UnixMessages.CONTROL_BYTES;
-  private static final int CONTROL_BYTES = UnixMessages.CONTROL_BYTES + Long.BYTES;
+  private static final int FILE_AT = CONTROL_AT + SIZEOF_CMSGHDR;
+  private static final int CONTROL_BYTES = SIZEOF_CMSGHDR + Long.BYTES;
   private static final int BYTES = CONTROL_AT + CONTROL_BYTES;
 
   private final CLibrary library;
@@ -53,15 +57,15 @@ final class InFlightFile extends OpenFile {
   /** Opens it for the process of {@code call}; returns its number there, or a negative error. */
   long arrive(Call call, boolean isClosedAtExec) throws BadAddressException {
     long at = call.room(BYTES);
-    long socket = call.ask(SOCKET, SocketAddresses.LOCAL, DATAGRAMS, 0);
+    long socket = call.ask(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
     if (socket < 0) {
       return socket;
     }
     Structs.write(call, at, message(at, NAME_BYTES));
-    call.ask(BIND, socket, at + NAME_AT, FAMILY_BYTES); // The kernel makes a name up.
+    call.ask(BIND, socket, at + NAME_AT, SIZEOF_SA_FAMILY); // The kernel makes a name up.
     call.ask(GETSOCKNAME, socket, at + NAME_AT, at + Long.BYTES);
     send(Structs.read(call, at, PART_AT));
-    long received = call.ask(RECVMSG, socket, at, isClosedAtExec ? CLOSED_AT_EXEC : 0);
+    long received = call.ask(RECVMSG, socket, at, isClosedAtExec ? MSG_CMSG_CLOEXEC : 0);
     call.ask(CLOSE, socket);
     return received < 0 ? received : Structs.readInt(call, at + FILE_AT);
   }
@@ -72,17 +76,17 @@ final class InFlightFile extends OpenFile {
     message.putLong(at + NAME_AT).putLong(nameLength);
     message.putLong(at + PART_AT).putLong(1);
     message.putLong(at + CONTROL_AT).putLong(CONTROL_BYTES);
-    message.putShort(NAME_AT, (short) SocketAddresses.LOCAL);
+    message.putShort(NAME_AT, (short) AF_UNIX);
     message.putLong(PART_AT, at + BYTES - 1).putLong(PART_AT + Long.BYTES, 1);
     message.position(CONTROL_AT);
-    message.putLong(UnixMessages.CONTROL_BYTES + Integer.BYTES);
-    return message.putInt(UnixMessages.OF_SOCKET).putInt(UnixMessages.FILES).putInt(number);
+    message.putLong(SIZEOF_CMSGHDR + Integer.BYTES);
+    return message.putInt(SOL_SOCKET).putInt(SCM_RIGHTS).putInt(number);
   }
 
   /** Sends it to the socket whose name stands in {@code there}, the beginning of a message. */
   private void send(ByteBuffer there) {
     int length = there.getInt(Long.BYTES);
-    long socket = library.call(SOCKET, SocketAddresses.LOCAL, DATAGRAMS, 0);
+    long socket = library.call(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
     MemorySegment own = library.buffer(BYTES);
     ByteBuffer message = message(own.address(), length);
     message.put(NAME_AT, there, NAME_AT, length);

@@ -1,5 +1,8 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Ptrace.RSP;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +56,7 @@ final class InjectedCalls {
 
   /** Copies a structure into the process. The returned address is valid for the next call only. */
   long struct(ByteBuffer data) {
-    long address = tracee.get(Tracee.RSP) - SCRATCH_BYTES + used;
+    long address = tracee.get(RSP) - SCRATCH_BYTES + used;
     used += data.capacity();
     try {
       tracee.write(address, Structs.bytes(data));

@@ -1,7 +1,11 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONREAD;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
@@ -17,7 +21,6 @@ import java.time.Duration;
 final class Inotify extends Descriptor {
 
   private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
-  private static final int HOW_MUCH_TO_READ = 0x541B;
   private static final int MOST_BYTES = 1 << 16;
 
   private final CLibrary library = new CLibrary();
@@ -45,8 +48,7 @@ final class Inotify extends Descriptor {
     byte[] name = (place + path + '\0').getBytes(StandardCharsets.ISO_8859_1);
     FileSystemView view = thread.process().home().view();
     if (view.confinement() == Confinement.LANDLOCK) {
-      FileSystemView.Lookup found =
-          PathArgument.resolve(thread, PathArgument.AT_FDCWD, path, false);
+      FileSystemView.Lookup found = PathArgument.resolve(thread, AT_FDCWD, path, false);
       if (found != null && found.crossesPrivate()) {
         name = (view.onHost(found.path()) + "\0").getBytes(StandardCharsets.ISO_8859_1);
       }
@@ -69,7 +71,7 @@ final class Inotify extends Descriptor {
       int there = available();
       if (there > known) {
         known = there;
-        changed(IN);
+        changed(POLLIN);
       }
       scheduler.after(LOOK_NANOS, this::look);
     }
@@ -78,13 +80,13 @@ final class Inotify extends Descriptor {
   @Override
   public int available() {
     MemorySegment length = library.buffer(Integer.BYTES);
-    library.call(SystemCall.IOCTL, number, HOW_MUCH_TO_READ, length.address());
+    library.call(SystemCall.IOCTL, number, FIONREAD, length.address());
     return length.get(JAVA_INT, 0);
   }
 
   @Override
   protected int events() {
-    return available() == 0 ? 0 : IN;
+    return available() == 0 ? 0 : POLLIN;
   }
 
   @Override

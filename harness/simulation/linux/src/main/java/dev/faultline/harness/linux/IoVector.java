@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,11 +9,6 @@ import java.util.List;
 
 /** The places in a program's memory that one call reads or fills, one after the other. */
 record IoVector(List<Part> parts) {
-
-  /** The most parts that a call can have. */
-  static final int MOST = 1024;
-
-  private static final int PART_BYTES = 2 * Long.BYTES;
 
   /** One place. */
   record Part(long address, long length) {}
@@ -22,7 +19,7 @@ record IoVector(List<Part> parts) {
 
   /** Reads a list of {@code struct iovec}. */
   static IoVector list(Call call, long address, int count) throws BadAddressException {
-    ByteBuffer data = Structs.read(call, address, count * PART_BYTES);
+    ByteBuffer data = Structs.read(call, address, count * SIZEOF_IOVEC);
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       parts.add(new Part(data.getLong(), data.getLong()));

@@ -1,9 +1,15 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.PathArgument.AT_FDCWD;
-import static dev.faultline.harness.linux.PathArgument.O_CLOEXEC;
-import static dev.faultline.harness.linux.PathArgument.O_PATH;
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_PATH;
+import static dev.faultline.harness.linux.abi.LandlockAbi.LANDLOCK_ACCESS_FS_IOCTL_DEV;
+import static dev.faultline.harness.linux.abi.LandlockAbi.LANDLOCK_ACCESS_FS_REMOVE_DIR;
+import static dev.faultline.harness.linux.abi.LandlockAbi.LANDLOCK_ACCESS_FS_TRUNCATE;
+import static dev.faultline.harness.linux.abi.LandlockAbi.LANDLOCK_ACCESS_FS_WRITE_FILE;
+import static dev.faultline.harness.linux.abi.LandlockAbi.LANDLOCK_CREATE_RULESET_VERSION;
+import static dev.faultline.harness.linux.abi.LandlockAbi.LANDLOCK_RULE_PATH_BENEATH;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,13 +18,6 @@ import java.util.List;
 
 /** Limits where a process and its descendants may write. Reads stay allowed. See landlock(7). */
 final class Landlock {
-
-  private static final int LANDLOCK_CREATE_RULESET_VERSION = 1;
-  private static final int LANDLOCK_RULE_PATH_BENEATH = 1;
-  private static final long LANDLOCK_ACCESS_FS_WRITE_FILE = 1 << 1;
-  private static final long LANDLOCK_ACCESS_FS_REMOVE_DIR = 1 << 4;
-  private static final long LANDLOCK_ACCESS_FS_TRUNCATE = 1 << 14;
-  private static final long LANDLOCK_ACCESS_FS_IOCTL_DEV = 1 << 15;
 
   /** The consecutive bits REMOVE_DIR, REMOVE_FILE, MAKE_CHAR to MAKE_SYM, and REFER. */
   private static final long DIRECTORY_ACCESS =

@@ -1,5 +1,12 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Time.CLOCK_PROCESS_CPUTIME_ID;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME_ALARM;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME_COARSE;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
+
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import java.time.Duration;
@@ -7,14 +14,6 @@ import java.util.concurrent.TimeUnit;
 
 /** The clocks of a node by the numbers that programs know them by; none ever shows less again. */
 final class LinuxClock {
-
-  static final int REALTIME = 0;
-  static final int MONOTONIC = 1;
-  static final int PROCESS_TIME = 2;
-  static final int THREAD_TIME = 3;
-  private static final int REALTIME_COARSE = 5;
-  private static final int REALTIME_ALARM = 8;
-  private static final int TAI = 11;
 
   /** For how long a machine has run when a simulation begins; programs expect some time. */
   private static final long BOOTED_NANOS = Duration.ofSeconds(1000).toNanos();
@@ -35,10 +34,10 @@ final class LinuxClock {
   }
 
   static boolean isWall(int number) {
-    return number == REALTIME
-        || number == REALTIME_COARSE
-        || number == REALTIME_ALARM
-        || number == TAI;
+    return number == CLOCK_REALTIME
+        || number == CLOCK_REALTIME_COARSE
+        || number == CLOCK_REALTIME_ALARM
+        || number == CLOCK_TAI;
   }
 
   /** Returns what the monotonic clock shows at a time of the world. */
@@ -60,7 +59,7 @@ final class LinuxClock {
   long at(int number, long worldNanos) {
     return isWall(number)
         ? wall(worldNanos)
-        : number == PROCESS_TIME || number == THREAD_TIME || number < 0
+        : number == CLOCK_PROCESS_CPUTIME_ID || number == CLOCK_THREAD_CPUTIME_ID || number < 0
             ? processorNanos(worldNanos)
             : monotonic(worldNanos);
   }

@@ -1,5 +1,11 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.loop.Scheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A thread of a program, and the call that it is stopped at. */
 final class LinuxThread implements Call {
-
-  private static final int PAGE_BYTES = 4096;
 
   private static final Set<SystemCall> RESTS =
       EnumSet.of(
@@ -186,7 +190,7 @@ final class LinuxThread implements Call {
   /** The filter has stopped it: it has made a call. */
   void hasCalled() {
     tracee.readRegisters();
-    kind = SystemCall.of((int) tracee.get(Tracee.ORIG_RAX));
+    kind = SystemCall.of((int) tracee.get(ORIG_RAX));
     place = Place.BEFORE_CALL;
     isCalling = true;
     isInLoop = false;
@@ -194,7 +198,7 @@ final class LinuxThread implements Call {
 
   /** Returns the number of its call, also if no call is known by that. */
   int callNumber() {
-    return (int) tracee.get(Tracee.ORIG_RAX);
+    return (int) tracee.get(ORIG_RAX);
   }
 
   /** Its call waits; true if it did not do so before. */
@@ -210,8 +214,8 @@ final class LinuxThread implements Call {
   /** Gives the call its result: the kernel passes over it. */
   void answer(long result) {
     child = null;
-    tracee.set(Tracee.RAX, result);
-    tracee.set(Tracee.ORIG_RAX, -1);
+    tracee.set(RAX, result);
+    tracee.set(ORIG_RAX, -1);
     tracee.writeRegisters();
     end();
   }
@@ -250,9 +254,9 @@ final class LinuxThread implements Call {
 
   /** Has the thread make its call anew when it goes on. */
   void repeat() {
-    tracee.set(Tracee.RAX, Objects.requireNonNull(kind).number());
-    tracee.set(Tracee.RIP, tracee.get(Tracee.RIP) - Tracee.SYSCALL_BYTES);
-    tracee.set(Tracee.ORIG_RAX, -1);
+    tracee.set(RAX, Objects.requireNonNull(kind).number());
+    tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_BYTES);
+    tracee.set(ORIG_RAX, -1);
     tracee.writeRegisters();
     end();
   }
@@ -313,7 +317,7 @@ final class LinuxThread implements Call {
   public String readText(long address) throws BadAddressException {
     StringBuilder text = new StringBuilder();
     for (long from = address; ; ) {
-      byte[] part = tracee.read(from, (int) (PAGE_BYTES - from % PAGE_BYTES));
+      byte[] part = tracee.read(from, (int) (PAGE_SIZE - from % PAGE_SIZE));
       for (int i = 0; i < part.length; i++) {
         if (part[i] == 0) {
           return text.append(new String(part, 0, i, StandardCharsets.ISO_8859_1)).toString();

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;

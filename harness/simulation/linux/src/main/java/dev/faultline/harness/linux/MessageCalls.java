@@ -1,15 +1,21 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Socket.MSG_DONTWAIT;
+import static dev.faultline.harness.linux.abi.Socket.MSG_ERRQUEUE;
+import static dev.faultline.harness.linux.abi.Socket.MSG_PEEK;
+import static dev.faultline.harness.linux.abi.Socket.MSG_TRUNC;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MMSGHDR;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+
 import dev.faultline.harness.unmodified.descriptors.DatagramPort;
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /** Answers the calls that only sockets have for what goes through them. */
 final class MessageCalls implements SyscallHandler {
-
-  private static final int ENTRY_BYTES = MessageHeader.BYTES + Long.BYTES;
 
   private final ReadWriteCalls transfers;
   private final UnixMessages locals;
@@ -89,14 +95,14 @@ final class MessageCalls implements SyscallHandler {
       int flags,
       MessageHeader.Received received)
       throws BadAddressException {
-    if ((flags & ReadWriteCalls.ERRORS) != 0) {
+    if ((flags & MSG_ERRQUEUE) != 0) {
       return -Errno.EAGAIN;
     }
     if (file.what() instanceof UnixSocket socket) {
       return locals.receive(call, file, socket, header, flags, received);
     }
     if (file.what() instanceof NetlinkSocket socket) {
-      byte[] next = socket.next((flags & ReadWriteCalls.PEEK) != 0);
+      byte[] next = socket.next((flags & MSG_PEEK) != 0);
       return next == null
           ? await(call, file, flags)
           : take(call, header, flags, next, NetlinkSocket.kernel(), received);
@@ -108,7 +114,7 @@ final class MessageCalls implements SyscallHandler {
     if (error != 0) {
       return -error;
     }
-    DatagramPort.Datagram next = datagrams.next((flags & ReadWriteCalls.PEEK) != 0);
+    DatagramPort.Datagram next = datagrams.next((flags & MSG_PEEK) != 0);
     if (next == null) {
       return await(call, file, flags);
     }
@@ -119,7 +125,7 @@ final class MessageCalls implements SyscallHandler {
   private static long await(Call call, OpenDescriptor file, int flags) {
     return call.isLate() || ReadWriteCalls.isAtOnce(file, flags)
         ? -Errno.EAGAIN
-        : file.await(call, Descriptor.IN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
+        : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
   }
 
   /** Hands over a message, or as much of it as there is room for. */
@@ -134,8 +140,8 @@ final class MessageCalls implements SyscallHandler {
     int count = (int) Math.min(data.length, header.data().size());
     header.data().scatter(call, 0, data, count);
     received.sender = sender;
-    received.flags = count < data.length ? ReadWriteCalls.TRUNCATED : 0;
-    return (flags & ReadWriteCalls.TRUNCATED) != 0 ? data.length : count;
+    received.flags = count < data.length ? MSG_TRUNC : 0;
+    return (flags & MSG_TRUNC) != 0 ? data.length : count;
   }
 
   /** Receives into what a {@code struct msghdr} describes. */
@@ -156,10 +162,10 @@ final class MessageCalls implements SyscallHandler {
   /** Sends or receives a list of messages, as far as that goes without waiting for the next one. */
   private long many(Call call, OpenDescriptor file, boolean sends) throws BadAddressException {
     int flags = (int) call.argument(3);
-    int count = (int) Math.min(call.argument(2), IoVector.MOST);
+    int count = (int) Math.min(call.argument(2), UIO_MAXIOV);
     for (int i = 0; i < count; i++) {
-      long at = call.argument(1) + (long) ENTRY_BYTES * i;
-      int more = i == 0 ? flags : flags | ReadWriteCalls.DO_NOT_WAIT;
+      long at = call.argument(1) + (long) SIZEOF_MMSGHDR * i;
+      int more = i == 0 ? flags : flags | MSG_DONTWAIT;
       MessageHeader header = MessageHeader.read(call, at);
       long answer =
           header == null
@@ -168,7 +174,7 @@ final class MessageCalls implements SyscallHandler {
       if (answer < 0) {
         return i == 0 ? answer : i;
       }
-      Structs.writeInt(call, at + MessageHeader.BYTES, (int) answer);
+      Structs.writeInt(call, at + SIZEOF_MSGHDR, (int) answer);
     }
     return count;
   }

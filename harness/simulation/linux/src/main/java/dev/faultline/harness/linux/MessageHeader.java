@@ -1,5 +1,15 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Socket.MSG_CONTROL;
+import static dev.faultline.harness.linux.abi.Socket.MSG_CONTROLLEN;
+import static dev.faultline.harness.linux.abi.Socket.MSG_FLAGS;
+import static dev.faultline.harness.linux.abi.Socket.MSG_IOV;
+import static dev.faultline.harness.linux.abi.Socket.MSG_IOVLEN;
+import static dev.faultline.harness.linux.abi.Socket.MSG_NAME;
+import static dev.faultline.harness.linux.abi.Socket.MSG_NAMELEN;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param control where that is which is no part of the message, such as files
  */
 record MessageHeader(long name, int nameLength, IoVector data, long control, long controlLength) {
-
-  /** In a list of them each is followed by a length. */
-  static final int BYTES = 56;
-
-  private static final int NAME_LENGTH_AT = 8;
-  private static final int CONTROL_LENGTH_AT = 40;
-  private static final int FLAGS_AT = 48;
 
   /** What there is to tell of a message that was received. */
   static final class Received {
@@ -33,27 +36,25 @@ record MessageHeader(long name, int nameLength, IoVector data, long control, lon
 
   /** Reads one; null if it cannot be right. */
   static @Nullable MessageHeader read(Call call, long address) throws BadAddressException {
-    ByteBuffer header = Structs.read(call, address, BYTES);
-    long count = header.getLong(24);
-    return count < 0 || count > IoVector.MOST
+    ByteBuffer header = Structs.read(call, address, SIZEOF_MSGHDR);
+    long count = header.getLong(MSG_IOVLEN);
+    return count < 0 || count > UIO_MAXIOV
         ? null
         : new MessageHeader(
-            header.getLong(0),
-            header.getInt(NAME_LENGTH_AT),
-            IoVector.list(call, header.getLong(16), (int) count),
-            header.getLong(32),
-            header.getLong(CONTROL_LENGTH_AT));
+            header.getLong(MSG_NAME),
+            header.getInt(MSG_NAMELEN),
+            IoVector.list(call, header.getLong(MSG_IOV), (int) count),
+            header.getLong(MSG_CONTROL),
+            header.getLong(MSG_CONTROLLEN));
   }
 
   /** Tells the program what has come; this was read at {@code address}. */
   void tell(Call call, long address, Received received) throws BadAddressException {
     if (name != 0) {
-      SocketAddresses.write(call, received.sender, name, address + NAME_LENGTH_AT);
+      SocketAddresses.write(call, received.sender, name, address + MSG_NAMELEN);
     }
     Structs.write(
-        call,
-        address + CONTROL_LENGTH_AT,
-        Structs.room(Long.BYTES).putLong(received.controlLength));
-    Structs.writeInt(call, address + FLAGS_AT, received.flags);
+        call, address + MSG_CONTROLLEN, Structs.room(Long.BYTES).putLong(received.controlLength));
+    Structs.writeInt(call, address + MSG_FLAGS, received.flags);
   }
 }

@@ -1,12 +1,16 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.PathArgument.AT_FDCWD;
-import static dev.faultline.harness.linux.PathArgument.O_CLOEXEC;
-import static dev.faultline.harness.linux.PathArgument.O_NOFOLLOW;
-import static dev.faultline.harness.linux.PathArgument.O_PATH;
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NOFOLLOW;
+import static dev.faultline.harness.linux.abi.Fcntl.O_PATH;
+import static dev.faultline.harness.linux.abi.Ptrace.RDI;
+import static dev.faultline.harness.linux.abi.Ptrace.RSI;
+import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.FileSystemView.Lookup;
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +34,6 @@ final class MountEmulation {
       EnumSet.of(
           CHMOD, FCHMOD, FCHMODAT, CHOWN, LCHOWN, FCHOWN, FCHOWNAT, UTIME, UTIMES, FUTIMESAT,
           UTIMENSAT);
-
-  private static final int PATH_MAX = 4096;
 
   private MountEmulation() {}
 
@@ -69,7 +71,7 @@ final class MountEmulation {
       if (!Files.isExecutable(file)) {
         return Files.exists(file) ? -Errno.EACCES : -Errno.ENOENT;
       }
-      thread.tracee.set(index == 0 ? Tracee.RDI : Tracee.RSI, arguments[index]);
+      thread.tracee.set(index == 0 ? RDI : RSI, arguments[index]);
       thread.tracee.writeRegisters();
     }
     return SyscallHandler.KERNEL;

@@ -1,9 +1,17 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.PathArgument.AT_EMPTY_PATH;
-import static dev.faultline.harness.linux.PathArgument.AT_FDCWD;
-import static dev.faultline.harness.linux.PathArgument.O_CLOEXEC;
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_EMPTY_PATH;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_RECURSIVE;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Mount.MOUNT_ATTR_NODEV;
+import static dev.faultline.harness.linux.abi.Mount.MOUNT_ATTR_RDONLY;
+import static dev.faultline.harness.linux.abi.Mount.MOUNT_ATTR_SIZE_VER0;
+import static dev.faultline.harness.linux.abi.Mount.MOVE_MOUNT_F_EMPTY_PATH;
+import static dev.faultline.harness.linux.abi.Mount.MS_PRIVATE;
+import static dev.faultline.harness.linux.abi.Mount.OPEN_TREE_CLONE;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_NEWNS;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
@@ -19,15 +27,6 @@ import java.util.Map;
  * mount_setattr(2) and move_mount(2). Requires Linux 5.12.
  */
 final class MountNamespace {
-
-  private static final int CLONE_NEWNS = 0x20000;
-  private static final int MS_PRIVATE = 1 << 18;
-  private static final int AT_RECURSIVE = 0x8000;
-  private static final int OPEN_TREE_CLONE = 1;
-  private static final int MOVE_MOUNT_F_EMPTY_PATH = 4;
-  private static final int MOUNT_ATTR_RDONLY = 1;
-  private static final int MOUNT_ATTR_NODEV = 4;
-  private static final int MOUNT_ATTR_SIZE_VER0 = 32;
 
   /** A bind mount that is not attached yet. */
   private record Detached(long fd, Path target) {}

@@ -1,5 +1,10 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_SOCKADDR_NL;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.linux.abi.Socket.AF_NETLINK;
+
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -9,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A socket by which a program asks the kernel about interfaces, as netlink(7) has it. */
 final class NetlinkSocket extends Descriptor {
-
-  static final int FAMILY = 16;
-  private static final int ADDRESS_BYTES = 12;
 
   private final int asker;
   private final Queue<byte[]> answers = new ArrayDeque<>();
@@ -23,7 +25,7 @@ final class NetlinkSocket extends Descriptor {
 
   /** Returns a {@code struct sockaddr_nl}; the kernel's number is 0. */
   private static byte[] address(int number) {
-    return Structs.room(ADDRESS_BYTES).putInt(FAMILY).putInt(number).array();
+    return Structs.room(SIZEOF_SOCKADDR_NL).putInt(AF_NETLINK).putInt(number).array();
   }
 
   byte[] address() {
@@ -36,7 +38,7 @@ final class NetlinkSocket extends Descriptor {
 
   @Override
   protected int events() {
-    return OUT | (answers.isEmpty() ? 0 : IN);
+    return POLLOUT | (answers.isEmpty() ? 0 : POLLIN);
   }
 
   @Override
@@ -50,7 +52,7 @@ final class NetlinkSocket extends Descriptor {
     int length = from.remaining();
     answers.addAll(NetworkInterfaces.answers(from, asker));
     from.position(from.limit());
-    changed(IN);
+    changed(POLLIN);
     return length;
   }
 

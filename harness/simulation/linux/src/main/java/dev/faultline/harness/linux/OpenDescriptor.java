@@ -1,16 +1,17 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import org.jspecify.annotations.Nullable;
 
 /** A made-up file that is open: all numbers that stand for it have its state in common. */
 final class OpenDescriptor extends OpenFile {
 
-  /** Flags that all calls have in common which make files. */
-  static final int NON_BLOCKING = 0x800;
-
-  static final int CLOSED_AT_EXEC = 0x80000;
-  static final int FLAGS = NON_BLOCKING | CLOSED_AT_EXEC;
+  static final int FLAGS = O_NONBLOCK | O_CLOEXEC;
 
   private final Descriptor what;
 
@@ -27,8 +28,8 @@ final class OpenDescriptor extends OpenFile {
     return call.process()
         .files()
         .add(
-            new OpenDescriptor(made, (flags & NON_BLOCKING) != 0),
-            (flags & CLOSED_AT_EXEC) != 0,
+            new OpenDescriptor(made, (flags & O_NONBLOCK) != 0),
+            (flags & O_CLOEXEC) != 0,
             FdTable.FIRST);
   }
 
@@ -119,16 +120,16 @@ final class OpenDescriptor extends OpenFile {
 
   /** As {@link #await}, for something to read here, or for room in {@code other}. */
   long awaitEither(Call call, Descriptor other) {
-    Descriptor.Watcher watcher = waker(call, Descriptor.OUT);
+    Descriptor.Watcher watcher = waker(call, POLLOUT);
     other.watch(watcher);
     call.atEnd(() -> other.leave(watcher));
-    return await(call, Descriptor.IN, 0);
+    return await(call, POLLIN, 0);
   }
 
   /** As {@link #await}, for room that {@code other} has to make. */
   long awaitOther(Call call, Descriptor other) {
     if (!call.hasWaited()) {
-      Descriptor.Watcher watcher = waker(call, Descriptor.OUT);
+      Descriptor.Watcher watcher = waker(call, POLLOUT);
       other.watch(watcher);
       call.atEnd(() -> other.leave(watcher));
     }

@@ -1,9 +1,19 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_SYMLINK_FOLLOW;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_SYMLINK_NOFOLLOW;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CREAT;
+import static dev.faultline.harness.linux.abi.Fcntl.O_EXCL;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NOFOLLOW;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
+import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -24,20 +34,6 @@ import org.jspecify.annotations.Nullable;
 record PathArgument(int dirfdIndex, int pathIndex) {
 
   static final int NONE = -1;
-
-  static final int AT_FDCWD = -100;
-  static final int AT_SYMLINK_NOFOLLOW = 0x100;
-  static final int AT_REMOVEDIR = 0x200;
-  static final int AT_EMPTY_PATH = 0x1000;
-  static final int O_NOFOLLOW = 0x20000;
-  static final int O_CLOEXEC = 0x80000;
-  static final int O_PATH = 0x200000;
-  private static final int AT_SYMLINK_FOLLOW = 0x400;
-  private static final int O_WRONLY = 1;
-  private static final int O_RDWR = 2;
-  private static final int O_CREAT = 0x40;
-  private static final int O_EXCL = 0x80;
-  private static final int O_TRUNC = 0x200;
 
   /** The calls that only read. Whether an open(2) writes depends on its flags. */
   private static final Set<SystemCall> READS =

@@ -1,6 +1,8 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
+import static dev.faultline.harness.linux.abi.Poll.EFD_SEMAPHORE;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.EventCounter;
@@ -9,12 +11,6 @@ import java.nio.ByteBuffer;
 
 /** Makes what wakes threads and processes of a program: pipes, counters, and files of signals. */
 final class PipeCalls implements SyscallHandler {
-
-  /** A flag of pipe2(2), which keeps the borders between what is written; it changes nothing. */
-  private static final int PACKETS = 0x4000;
-
-  /** A flag of eventfd(2). */
-  private static final int ONE_BY_ONE = 1;
 
   @Override
   public long answer(Call call) throws BadAddressException {
@@ -29,7 +25,7 @@ final class PipeCalls implements SyscallHandler {
 
   private static long makePipe(Call call) throws BadAddressException {
     long flags = call.kind() == PIPE ? 0 : call.argument(1);
-    if ((flags & ~(PACKETS | OpenDescriptor.FLAGS)) != 0) {
+    if ((flags & ~(O_DIRECT | OpenDescriptor.FLAGS)) != 0) {
       return -Errno.EINVAL;
     }
     PipeEnd source = PipeEnd.make(call.process().home());
@@ -41,11 +37,11 @@ final class PipeCalls implements SyscallHandler {
   }
 
   private static long makeCounter(Call call, long flags) {
-    if ((flags & ~(ONE_BY_ONE | OpenDescriptor.FLAGS)) != 0) {
+    if ((flags & ~(EFD_SEMAPHORE | OpenDescriptor.FLAGS)) != 0) {
       return -Errno.EINVAL;
     }
     long count = Integer.toUnsignedLong((int) call.argument(0));
-    boolean isOneByOne = (flags & ONE_BY_ONE) != 0;
+    boolean isOneByOne = (flags & EFD_SEMAPHORE) != 0;
     return OpenDescriptor.open(
         call, new EventCounter(call.process().home(), count, isOneByOne), flags);
   }

@@ -1,6 +1,19 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
+import static dev.faultline.harness.linux.abi.Poll.EPOLL_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Poll.EPOLL_CTL_DEL;
+import static dev.faultline.harness.linux.abi.Poll.POLLERR;
+import static dev.faultline.harness.linux.abi.Poll.POLLFD_EVENTS;
+import static dev.faultline.harness.linux.abi.Poll.POLLFD_REVENTS;
+import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLNVAL;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.linux.abi.Poll.POLLPRI;
+import static dev.faultline.harness.linux.abi.Poll.SIZEOF_EPOLL_EVENT;
+import static dev.faultline.harness.linux.abi.Poll.SIZEOF_POLLFD;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
@@ -14,30 +27,17 @@ import java.util.function.LongSupplier;
 /** Answers the calls by which programs wait for many files: epoll, poll and select. */
 final class PollCalls implements SyscallHandler {
 
-  /** A {@code struct epoll_event}: events, and what the program gets back with them. */
-  private static final int EVENT_BYTES = 12;
-
-  /** A {@code struct pollfd}: a number, events that are asked for, and events that are there. */
-  private static final int POLLED_BYTES = 8;
-
   /**
    * How late the end of a timeout is noticed. Programs round down what they wait for to
    * milliseconds, and would look once more for what is left.
    */
   private static final long OVERRUN_NANOS = 900_000;
 
-  private static final int NO_SUCH_FILE = 0x20;
-  private static final int DELETE = 2;
-  private static final int GET_FLAGS = 3;
   private static final int MOST_EVENTS = 1 << 16;
   private static final int MOST_SELECTED = 1 << 16;
 
   /** What select(2) means by reading, writing and exceptions. */
-  private static final int[] SETS = {
-    Descriptor.IN | Descriptor.HANG_UP | Descriptor.ERROR,
-    Descriptor.OUT | Descriptor.ERROR,
-    Descriptor.URGENT
-  };
+  private static final int[] SETS = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
 
   private final LongSupplier now;
 
@@ -51,9 +51,7 @@ final class PollCalls implements SyscallHandler {
     return switch (call.kind()) {
       case EPOLL_CREATE -> (int) call.argument(0) <= 0 ? -Errno.EINVAL : make(call, 0);
       case EPOLL_CREATE1 ->
-          (call.argument(0) & ~OpenDescriptor.CLOSED_AT_EXEC) != 0
-              ? -Errno.EINVAL
-              : make(call, call.argument(0));
+          (call.argument(0) & ~EPOLL_CLOEXEC) != 0 ? -Errno.EINVAL : make(call, call.argument(0));
       case EPOLL_CTL -> control(call);
       case EPOLL_WAIT, EPOLL_PWAIT -> {
         long timeoutNanos = millis((int) call.argument(3));
@@ -136,10 +134,10 @@ final class PollCalls implements SyscallHandler {
     if (!(file.what() instanceof EventChoice choice) || choice.equals(on.what())) {
       return -Errno.EINVAL;
     }
-    if (operation == DELETE) {
+    if (operation == EPOLL_CTL_DEL) {
       return choice.control(operation, number, on.what(), 0, 0);
     }
-    ByteBuffer event = Structs.read(call, call.argument(3), EVENT_BYTES);
+    ByteBuffer event = Structs.read(call, call.argument(3), SIZEOF_EPOLL_EVENT);
     return choice.control(operation, number, on.what(), event.getInt(), event.getLong());
   }
 
@@ -157,11 +155,11 @@ final class PollCalls implements SyscallHandler {
     if (count == 0 && isInterrupted(call)) {
       return -Errno.EINTR;
     }
-    return count == 0 && !isOver(call, timeoutNanos) ? file.await(call, Descriptor.IN, 0) : count;
+    return count == 0 && !isOver(call, timeoutNanos) ? file.await(call, POLLIN, 0) : count;
   }
 
   private static int list(Call call, EventChoice choice, int most) throws BadAddressException {
-    byte[] told = new byte[EVENT_BYTES * most];
+    byte[] told = new byte[SIZEOF_EPOLL_EVENT * most];
     ByteBuffer events = Structs.of(told);
     int count =
         choice.list(
@@ -172,7 +170,7 @@ final class PollCalls implements SyscallHandler {
                 call.process().quickFiles().use(number);
               }
             });
-    call.write(call.argument(1), Arrays.copyOf(told, EVENT_BYTES * count));
+    call.write(call.argument(1), Arrays.copyOf(told, SIZEOF_EPOLL_EVENT * count));
     return count;
   }
 
@@ -183,13 +181,13 @@ final class PollCalls implements SyscallHandler {
     if (count < 0 || count > FdTable.END) {
       return -Errno.EINVAL;
     }
-    ByteBuffer files = Structs.read(call, call.argument(0), POLLED_BYTES * count);
+    ByteBuffer files = Structs.read(call, call.argument(0), SIZEOF_POLLFD * count);
     int found = 0;
     for (int i = 0; i < count; i++) {
-      int number = files.getInt(POLLED_BYTES * i);
-      int events = files.getShort(POLLED_BYTES * i + 4);
+      int number = files.getInt(SIZEOF_POLLFD * i);
+      int events = files.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS);
       int ready = number < 0 ? 0 : ready(call, number, events);
-      files.putShort(POLLED_BYTES * i + 6, (short) ready);
+      files.putShort(SIZEOF_POLLFD * i + POLLFD_REVENTS, (short) ready);
       found += ready == 0 ? 0 : 1;
     }
     if (found == 0 && isInterrupted(call)) {
@@ -197,9 +195,9 @@ final class PollCalls implements SyscallHandler {
     }
     if (found == 0 && !isOver(call, timeoutNanos)) {
       for (int i = 0; i < count; i++) {
-        OpenDescriptor file = OpenDescriptor.find(call, files.getInt(POLLED_BYTES * i));
+        OpenDescriptor file = OpenDescriptor.find(call, files.getInt(SIZEOF_POLLFD * i));
         if (file != null) {
-          watch(call, file.what(), files.getShort(POLLED_BYTES * i + 4));
+          watch(call, file.what(), files.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS));
         }
       }
       return WAIT;
@@ -214,8 +212,8 @@ final class PollCalls implements SyscallHandler {
     if (file != null) {
       return file.what().ready(events);
     }
-    boolean isOpen = number < FdTable.FIRST && call.ask(FCNTL, number, GET_FLAGS) >= 0;
-    return isOpen ? events & (Descriptor.IN | Descriptor.OUT) : NO_SUCH_FILE;
+    boolean isOpen = number < FdTable.FIRST && call.ask(FCNTL, number, F_GETFL) >= 0;
+    return isOpen ? events & (POLLIN | POLLOUT) : POLLNVAL;
   }
 
   // select(2).
@@ -251,7 +249,7 @@ final class PollCalls implements SyscallHandler {
       BitSet asked = asked(call, i, length, count);
       for (int number : asked.stream().toArray()) {
         int ready = ready(call, number, SETS[i]);
-        if (ready == NO_SUCH_FILE) {
+        if (ready == POLLNVAL) {
           return -Errno.EBADF;
         }
         if ((ready & SETS[i]) != 0) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Stat.S_IRWXU;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
@@ -22,7 +23,6 @@ final class PrivateDirectories implements AutoCloseable {
   private static final List<String> VOLATILE = List.of("/tmp", "/run", "/dev/shm");
   private static final String PERSISTENT = "/var/tmp";
 
-  private static final int S_IRWXU = 0700;
   private static final int HOME_MODE = 0755;
   private static final int SHARED_MODE = 01777;
 

@@ -1,6 +1,10 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+import static dev.faultline.harness.linux.abi.Signal.SI_SIGNO;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -13,8 +17,6 @@ final class ProcessCalls implements SyscallHandler {
 
   /** What is the parent of those that have none. */
   private static final int INIT = 1;
-
-  private static final int INFO_BYTES = 128;
 
   private final ProcessLifecycle lives;
 
@@ -100,7 +102,7 @@ final class ProcessCalls implements SyscallHandler {
               process,
               first,
               SignalInfo.withValue(
-                  second, process.number(), call.read(call.argument(2), INFO_BYTES)));
+                  second, process.number(), call.read(call.argument(2), SIZEOF_SIGINFO)));
       case RT_TGSIGQUEUEINFO ->
           kill(
               process,
@@ -108,7 +110,7 @@ final class ProcessCalls implements SyscallHandler {
               SignalInfo.withValue(
                   (int) call.argument(2),
                   process.number(),
-                  call.read(call.argument(3), INFO_BYTES)));
+                  call.read(call.argument(3), SIZEOF_SIGINFO)));
       case RT_SIGSUSPEND -> {
         long mask = number(call, call.argument(0));
         yield (Signals.pending(thread) & ~mask) == 0 ? WAIT : KERNEL;
@@ -127,7 +129,7 @@ final class ProcessCalls implements SyscallHandler {
 
   private long kill(LinuxProcess sender, int number, SignalInfo sent) {
     int signal = sent.signal();
-    if (signal < 0 || signal > Signals.LAST) {
+    if (signal < 0 || signal > SIGRTMAX) {
       return -Errno.EINVAL;
     }
     boolean isFound = false;
@@ -140,7 +142,7 @@ final class ProcessCalls implements SyscallHandler {
                   : each.group() == (number == 0 ? sender.group() : -number);
       if (isMeant && !each.isCollected()) {
         isFound = true;
-        if (signal == Signals.KILL) {
+        if (signal == SIGKILL) {
           lives.kill(each);
         } else if (signal != 0 && !each.isGone()) {
           lives.signals().send(each, sent);
@@ -152,13 +154,13 @@ final class ProcessCalls implements SyscallHandler {
 
   private long kill(LinuxProcess sender, @Nullable LinuxThread thread, SignalInfo sent) {
     int signal = sent.signal();
-    if (signal < 0 || signal > Signals.LAST) {
+    if (signal < 0 || signal > SIGRTMAX) {
       return -Errno.EINVAL;
     }
     if (thread == null) {
       return -Errno.ESRCH;
     }
-    if (signal == Signals.KILL) {
+    if (signal == SIGKILL) {
       lives.kill(thread.process());
     } else if (signal != 0) {
       lives.signals().send(thread, sent);
@@ -178,7 +180,7 @@ final class ProcessCalls implements SyscallHandler {
       if (thread.argument(1) != 0) {
         Structs.write(thread, thread.argument(1), info);
       }
-      return info.getInt(0);
+      return info.getInt(SI_SIGNO);
     }
     if (thread.isLate()) {
       return -Errno.EAGAIN;

@@ -1,8 +1,12 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -117,15 +121,15 @@ final class ProcessLifecycle {
         }
         default -> {
           if (stop < 0) {
-            end(thread.process(), Signals.KILL);
+            end(thread.process(), SIGKILL);
             return false;
           }
-          if (stop == Signals.STOP && world.loops().hasInterrupted(thread)) {
+          if (stop == SIGSTOP && world.loops().hasInterrupted(thread)) {
             world.scheduler().pass(LOOP_NANOS);
             world.beReady(thread);
             return false;
           }
-          if (stop <= Signals.LAST) { // Others are of no interest, such as that it has stopped.
+          if (stop <= SIGRTMAX) { // Others are of no interest, such as that it has stopped.
             signal = signals.arrived(thread, stop);
             if (thread.process().stop().isStopped()) {
               world.beReady(thread);
@@ -311,8 +315,8 @@ final class ProcessLifecycle {
   /** Ends a process at once. */
   void kill(LinuxProcess process) {
     if (!process.isGone()) {
-      library.call(SystemCall.KILL, process.kernelNumber(), Signals.KILL, 0);
-      end(process, Signals.KILL);
+      library.call(SystemCall.KILL, process.kernelNumber(), SIGKILL, 0);
+      end(process, SIGKILL);
     }
   }
 

@@ -1,8 +1,13 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Sched.ADDR_NO_RANDOMIZE;
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGUSR1;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -38,13 +43,6 @@ final class ProgramLauncher {
           + "; umask 022; exec >>\"$1\" 2>&1; shift; unset PWD OLDPWD SHLVL;"
           + " kill -s USR1 $$ && exec \"$@\" </dev/null";
 
-  private static final int SIGUSR1 = 10;
-
-  /** Addresses are the same in each run; see personality(2). */
-  private static final int ADDR_NO_RANDOMIZE = 0x0040000;
-
-  private static final int CLOSED_AT_EXEC = 0x80000;
-
   private final CLibrary library;
 
   ProgramLauncher(CLibrary library) {
@@ -71,7 +69,7 @@ final class ProgramLauncher {
           "cannot disable address space randomization: personality failed with errno " + -random);
     }
     MemorySegment pipe = library.arena().allocate(2L * Integer.BYTES);
-    require(library.call(SystemCall.PIPE2, pipe.address(), CLOSED_AT_EXEC, 0), "create a pipe");
+    require(library.call(SystemCall.PIPE2, pipe.address(), O_CLOEXEC, 0), "create a pipe");
     int input = pipe.get(JAVA_INT, 0);
     int output = pipe.get(JAVA_INT, Integer.BYTES);
     try {
@@ -82,7 +80,7 @@ final class ProgramLauncher {
       Tracee tracee = new Tracee(library, id);
       long refused = tracee.seize();
       if (refused < 0) {
-        library.call(SystemCall.KILL, id, Signals.KILL, 0);
+        library.call(SystemCall.KILL, id, SIGKILL, 0);
         tracee.await();
         throw new TracingException("cannot trace programs: ptrace failed with errno " + -refused);
       }
@@ -117,7 +115,7 @@ final class ProgramLauncher {
       view.confinement().apply(calls, view, writableFiles);
       calls.finish();
     } catch (IOException | RuntimeException e) {
-      library.call(SystemCall.KILL, shell.id(), Signals.KILL, 0);
+      library.call(SystemCall.KILL, shell.id(), SIGKILL, 0);
       shell.letEnd();
       throw e;
     }

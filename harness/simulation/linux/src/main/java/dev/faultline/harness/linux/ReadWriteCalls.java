@@ -1,5 +1,18 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.linux.abi.Signal.SIGPIPE;
+import static dev.faultline.harness.linux.abi.Socket.MSG_DONTWAIT;
+import static dev.faultline.harness.linux.abi.Socket.MSG_ERRQUEUE;
+import static dev.faultline.harness.linux.abi.Socket.MSG_NOSIGNAL;
+import static dev.faultline.harness.linux.abi.Socket.MSG_OOB;
+import static dev.faultline.harness.linux.abi.Socket.MSG_PEEK;
+import static dev.faultline.harness.linux.abi.Socket.MSG_WAITALL;
+import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
+import static dev.faultline.harness.linux.abi.Socket.SO_RCVTIMEO;
+import static dev.faultline.harness.linux.abi.Socket.SO_SNDTIMEO;
+
 import dev.faultline.harness.unmodified.descriptors.DatagramPort;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
@@ -11,18 +24,6 @@ import java.nio.ByteOrder;
 /** Moves bytes between the memory of programs and what their made-up files stand for. */
 final class ReadWriteCalls {
 
-  // sys/socket.h.
-  static final int OUT_OF_BAND = 1;
-  static final int PEEK = 2;
-  static final int TRUNCATED = 0x20;
-  static final int DO_NOT_WAIT = 0x40;
-  static final int WAIT_FOR_ALL = 0x100;
-  static final int ERRORS = 0x2000;
-  static final int NO_SIGNAL = 0x4000;
-
-  private static final int RECEIVE_TIMEOUT = 20;
-  private static final int SEND_TIMEOUT = 21;
-
   /** What one look at a file moves at most; calls for more look again. */
   private static final int MOST_BYTES = 1 << 18;
 
@@ -31,13 +32,13 @@ final class ReadWriteCalls {
 
   /** Tells whether a call on {@code file} returns at once. */
   static boolean isAtOnce(OpenDescriptor file, int flags) {
-    return file.isNonBlocking() || (flags & DO_NOT_WAIT) != 0;
+    return file.isNonBlocking() || (flags & MSG_DONTWAIT) != 0;
   }
 
   /** Returns for how long a socket waits; 0 for no end. */
   static long timeoutNanos(OpenDescriptor file, boolean sends) {
     return file.what() instanceof NetworkSocket socket
-        ? 1_000L * socket.get(NetworkSocket.SOCKET, sends ? SEND_TIMEOUT : RECEIVE_TIMEOUT)
+        ? 1_000L * socket.get(SOL_SOCKET, sends ? SO_SNDTIMEO : SO_RCVTIMEO)
         : 0;
   }
 
@@ -45,10 +46,10 @@ final class ReadWriteCalls {
 
   /** Reads what there is, and waits if that is nothing. */
   long read(Call call, OpenDescriptor file, IoVector to, int flags) throws BadAddressException {
-    if ((flags & OUT_OF_BAND) != 0) {
+    if ((flags & MSG_OOB) != 0) {
       return -Errno.EINVAL;
     }
-    if ((flags & ERRORS) != 0) {
+    if ((flags & MSG_ERRQUEUE) != 0) {
       return -Errno.EAGAIN;
     }
     Descriptor from = file.what();
@@ -57,18 +58,18 @@ final class ReadWriteCalls {
     if (size == 0 && from instanceof StreamSocket) {
       return 0;
     }
-    boolean isForMore = isStream && (flags & (WAIT_FOR_ALL | PEEK)) == WAIT_FOR_ALL;
+    boolean isForMore = isStream && (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
     long done = OpenDescriptor.done(call);
     while (true) {
       buffer.clear().limit((int) Math.min(size - done, MOST_BYTES));
       int count =
           from instanceof SignalFd signals
               ? signals.read((LinuxThread) call, buffer)
-              : (flags & PEEK) != 0 ? from.peek(buffer) : from.read(buffer);
+              : (flags & MSG_PEEK) != 0 ? from.peek(buffer) : from.read(buffer);
       boolean mayWait = (done == 0 || isForMore) && !call.isLate() && !isAtOnce(file, flags);
       if (count == -Errno.EAGAIN && mayWait) {
         file.setDone(call, done);
-        return file.await(call, Descriptor.IN, timeoutNanos(file, /* sends= */ false));
+        return file.await(call, POLLIN, timeoutNanos(file, /* sends= */ false));
       }
       if (count <= 0) {
         return done > 0 ? done : count;
@@ -92,7 +93,7 @@ final class ReadWriteCalls {
       int count = file.what().write(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN));
       if (count == -Errno.EAGAIN && !call.isLate() && !isAtOnce(file, flags)) {
         file.setDone(call, done);
-        return file.await(call, Descriptor.OUT, timeoutNanos(file, /* sends= */ true));
+        return file.await(call, POLLOUT, timeoutNanos(file, /* sends= */ true));
       }
       if (count < 0) {
         return done > 0 ? done : failed(call, count, flags);
@@ -107,8 +108,8 @@ final class ReadWriteCalls {
 
   /** Sends the signal that tells programs of a broken pipe, unless they ask for none. */
   static long failed(Call call, int error, int flags) {
-    if (error == -Errno.EPIPE && (flags & NO_SIGNAL) == 0) {
-      call.signal(Signals.PIPE);
+    if (error == -Errno.EPIPE && (flags & MSG_NOSIGNAL) == 0) {
+      call.signal(SIGPIPE);
     }
     return error;
   }

@@ -1,5 +1,15 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_CORE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NICE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NOFILE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NPROC;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_RTPRIO;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_STACK;
+import static dev.faultline.harness.linux.abi.Resource.RLIM_INFINITY;
+import static dev.faultline.harness.linux.abi.Resource.RLIM_NLIMITS;
+import static dev.faultline.harness.linux.abi.Resource.SIZEOF_RLIMIT;
+
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -10,37 +20,25 @@ import java.util.Arrays;
  */
 final class ResourceLimits {
 
-  private static final int COUNT = 16;
-  private static final long NONE = -1;
-  private static final int BYTES = 2 * Long.BYTES;
-
-  // sys/resource.h.
-  private static final int STACK = 3;
-  private static final int CORE = 4;
-  private static final int PROCESSES = 6;
-  private static final int FILES = 7;
-  private static final int PRIORITY = 13;
-  private static final int REAL_TIME_PRIORITY = 14;
-
-  private final long[] now = new long[COUNT];
-  private final long[] most = new long[COUNT];
+  private final long[] now = new long[RLIM_NLIMITS];
+  private final long[] most = new long[RLIM_NLIMITS];
 
   /** Makes those that the first process of a node has. */
   ResourceLimits() {
-    Arrays.fill(now, NONE);
-    Arrays.fill(most, NONE);
-    now[STACK] = 8 << 20;
-    now[CORE] = 0;
-    set(PROCESSES, 1 << 14);
-    set(FILES, 1 << 16);
-    set(PRIORITY, 0);
-    set(REAL_TIME_PRIORITY, 0);
+    Arrays.fill(now, RLIM_INFINITY);
+    Arrays.fill(most, RLIM_INFINITY);
+    now[RLIMIT_STACK] = 8 << 20;
+    now[RLIMIT_CORE] = 0;
+    set(RLIMIT_NPROC, 1 << 14);
+    set(RLIMIT_NOFILE, 1 << 16);
+    set(RLIMIT_NICE, 0);
+    set(RLIMIT_RTPRIO, 0);
   }
 
   /** Makes those of a child. */
   ResourceLimits(ResourceLimits parent) {
-    System.arraycopy(parent.now, 0, now, 0, COUNT);
-    System.arraycopy(parent.most, 0, most, 0, COUNT);
+    System.arraycopy(parent.now, 0, now, 0, RLIM_NLIMITS);
+    System.arraycopy(parent.most, 0, most, 0, RLIM_NLIMITS);
   }
 
   private void set(int which, long value) {
@@ -50,12 +48,12 @@ final class ResourceLimits {
 
   /** Tells a limit where {@code oldAt} is not 0, and takes a new one from {@code newAt}. */
   long answer(Call call, int which, long newAt, long oldAt) throws BadAddressException {
-    if (which < 0 || which >= COUNT) {
+    if (which < 0 || which >= RLIM_NLIMITS) {
       return -Errno.EINVAL;
     }
-    ByteBuffer old = Structs.room(BYTES).putLong(now[which]).putLong(most[which]);
+    ByteBuffer old = Structs.room(SIZEOF_RLIMIT).putLong(now[which]).putLong(most[which]);
     if (newAt != 0) {
-      ByteBuffer wanted = Structs.read(call, newAt, BYTES);
+      ByteBuffer wanted = Structs.read(call, newAt, SIZEOF_RLIMIT);
       long soft = wanted.getLong();
       long hard = wanted.getLong();
       if (Long.compareUnsigned(soft, hard) > 0) {

@@ -1,7 +1,35 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETLK;
+import static dev.faultline.harness.linux.abi.Fcntl.F_OFD_GETLK;
+import static dev.faultline.harness.linux.abi.Fcntl.F_OFD_SETLKW;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETLKW;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN_EX;
+import static dev.faultline.harness.linux.abi.Ioctl.IOC_IN;
+import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
+import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
+import static dev.faultline.harness.linux.abi.Seccomp.AUDIT_ARCH_X86_64;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_ABS;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_JEQ;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_JGE;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_JMP;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_JSET;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_K;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_LD;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_RET;
+import static dev.faultline.harness.linux.abi.Seccomp.BPF_W;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_DATA_ARCH;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_DATA_ARGS;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_DATA_NR;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_RET_ALLOW;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_RET_ERRNO;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_RET_TRACE;
+import static dev.faultline.harness.linux.abi.Seccomp.SIZEOF_SOCK_FILTER;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -94,34 +122,16 @@ final class SeccompFilter {
       EnumSet.of(IO_URING_SETUP, IO_SETUP, GET_MEMPOLICY, RSEQ, USERFAULTFD, PERF_EVENT_OPEN, BPF);
 
   // Instructions of the kernel's filters, linux/filter.h.
-  private static final int LOAD = 0x20;
-  private static final int JUMP_IF_EQUAL = 0x15;
-  private static final int JUMP_IF_AT_LEAST = 0x35;
-  private static final int JUMP_IF_SET = 0x45;
-  private static final int RETURN = 0x06;
-
-  // linux/seccomp.h.
-  private static final int ALLOW = 0x7fff0000;
-  private static final int STOP = 0x7ff00000;
-  private static final int FAIL = 0x00050000;
+  private static final int LOAD = BPF_LD | BPF_W | BPF_ABS;
+  private static final int JUMP_IF_EQUAL = BPF_JMP | BPF_JEQ | BPF_K;
+  private static final int JUMP_IF_AT_LEAST = BPF_JMP | BPF_JGE | BPF_K;
+  private static final int JUMP_IF_SET = BPF_JMP | BPF_JSET | BPF_K;
+  private static final int RETURN = BPF_RET | BPF_K;
 
   // Places in struct seccomp_data, and what the second shows for a call of this kind.
-  private static final int NUMBER = 0;
-  private static final int ARCHITECTURE = 4;
-  private static final int FIRST_ARGUMENT = 16;
-  private static final int SECOND_ARGUMENT = 24;
-  private static final int X86_64 = 0xc000003e;
+  private static final int SECOND_ARGUMENT = SECCOMP_DATA_ARGS + Long.BYTES;
 
-  /** AT_FDCWD stands for a file, too. */
-  private static final int WORKING_FOLDER = -100;
-
-  private static final int INSTRUCTION_BYTES = 8;
   private static final int MOST_INSTRUCTIONS = 1024;
-
-  // fcntl(2) and ioctl(2).
-  private static final int F_SETOWN = 8;
-  private static final int F_SETOWN_EX = 15;
-  private static final int IOC_IN = 0x40000000;
 
   private SeccompFilter() {}
 
@@ -148,16 +158,16 @@ final class SeccompFilter {
    * @param address where the program will have it
    */
   static byte[] at(long address, Confinement confinement) {
-    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
+    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
-    add(code, LOAD, 0, 0, ARCHITECTURE);
-    add(code, JUMP_IF_EQUAL, 1, 0, X86_64);
-    add(code, RETURN, 0, 0, FAIL | Errno.ENOSYS);
-    add(code, LOAD, 0, 0, NUMBER);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARCH);
+    add(code, JUMP_IF_EQUAL, 1, 0, AUDIT_ARCH_X86_64);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ERRNO | Errno.ENOSYS);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
     Set<SystemCall> allowed = EnumSet.copyOf(FREE);
     allowed.removeIf(call -> isMonitored(call, confinement));
-    returnIfOneOf(code, allowed, ALLOW);
-    returnIfOneOf(code, REFUSED, FAIL | Errno.ENOSYS);
+    returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);
+    returnIfOneOf(code, REFUSED, SECCOMP_RET_ERRNO | Errno.ENOSYS);
     // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
     answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
     answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
@@ -170,12 +180,12 @@ final class SeccompFilter {
     for (SystemCall each : FREE_ON_REAL_FILES) {
       add(code, JUMP_IF_EQUAL, left--, 0, each.number());
     }
-    add(code, RETURN, 0, 0, STOP);
-    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
-    add(code, JUMP_IF_EQUAL, 2, 0, WORKING_FOLDER);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
+    add(code, JUMP_IF_EQUAL, 2, 0, AT_FDCWD);
     add(code, JUMP_IF_AT_LEAST, 0, 1, FdTable.FIRST);
-    add(code, RETURN, 0, 0, STOP);
-    add(code, RETURN, 0, 0, ALLOW);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
   }
 
@@ -183,24 +193,24 @@ final class SeccompFilter {
   private static void answerOnRealFiles(
       ByteBuffer code, SystemCall call, int comparison, int command, int errno) {
     add(code, JUMP_IF_EQUAL, 0, 6, call.number());
-    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
     add(code, JUMP_IF_AT_LEAST, 3, 0, FdTable.FIRST);
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
     add(code, comparison, 0, 1, command);
-    add(code, RETURN, 0, 0, FAIL | errno);
-    add(code, LOAD, 0, 0, NUMBER);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ERRNO | errno);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
   }
 
   /** Stops at calls that would wait in the kernel for a lock, or tell of who has one. */
   private static void stopAtLocks(ByteBuffer code) {
     add(code, JUMP_IF_EQUAL, 0, 7, FCNTL.number());
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
-    add(code, JUMP_IF_EQUAL, 3, 0, LockCalls.LOCK_AND_WAIT);
-    add(code, JUMP_IF_EQUAL, 2, 0, LockCalls.LOCK_FILE_AND_WAIT);
-    add(code, JUMP_IF_EQUAL, 1, 0, LockCalls.ASK);
-    add(code, JUMP_IF_EQUAL, 0, 1, LockCalls.ASK_FILE);
-    add(code, RETURN, 0, 0, STOP);
-    add(code, LOAD, 0, 0, NUMBER);
+    add(code, JUMP_IF_EQUAL, 3, 0, F_SETLKW);
+    add(code, JUMP_IF_EQUAL, 2, 0, F_OFD_SETLKW);
+    add(code, JUMP_IF_EQUAL, 1, 0, F_GETLK);
+    add(code, JUMP_IF_EQUAL, 0, 1, F_OFD_GETLK);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
   }
 
   /**
@@ -209,14 +219,14 @@ final class SeccompFilter {
    * says.
    */
   static byte[] below(int end, long address) {
-    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
+    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
-    add(code, LOAD, 0, 0, FIRST_ARGUMENT);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
     add(code, JUMP_IF_AT_LEAST, 0, 1, end);
-    add(code, RETURN, 0, 0, ALLOW);
-    add(code, LOAD, 0, 0, NUMBER);
-    returnIfOneOf(code, FREE_ON_REAL_FILES, STOP);
-    add(code, RETURN, 0, 0, ALLOW);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
+    returnIfOneOf(code, FREE_ON_REAL_FILES, SECCOMP_RET_TRACE);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
   }
 
@@ -225,19 +235,19 @@ final class SeccompFilter {
    * only what is a file's and can be written stops.
    */
   static byte[] changes(long address) {
-    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * INSTRUCTION_BYTES);
+    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
-    add(code, LOAD, 0, 0, NUMBER);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
     add(code, JUMP_IF_EQUAL, 0, 6, MMAP.number());
-    add(code, LOAD, 0, 0, FIRST_ARGUMENT + 2 * Long.BYTES);
-    add(code, JUMP_IF_SET, 0, 3, DiskCalls.WRITABLE);
-    add(code, LOAD, 0, 0, FIRST_ARGUMENT + 3 * Long.BYTES);
-    add(code, JUMP_IF_SET, 0, 1, DiskCalls.SHARED);
-    add(code, RETURN, 0, 0, STOP);
-    add(code, RETURN, 0, 0, ALLOW);
-    returnIfOneOf(code, DiskCalls.CHANGES, STOP);
-    returnIfOneOf(code, DirectoryEntryCalls.CHANGES, STOP);
-    add(code, RETURN, 0, 0, ALLOW);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS + 2 * Long.BYTES);
+    add(code, JUMP_IF_SET, 0, 3, PROT_WRITE);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS + 3 * Long.BYTES);
+    add(code, JUMP_IF_SET, 0, 1, MAP_SHARED);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
+    returnIfOneOf(code, DiskCalls.CHANGES, SECCOMP_RET_TRACE);
+    returnIfOneOf(code, DirectoryEntryCalls.CHANGES, SECCOMP_RET_TRACE);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
   }
 
@@ -245,7 +255,7 @@ final class SeccompFilter {
     code.flip();
     return ByteBuffer.allocate(2 * Long.BYTES + code.limit())
         .order(ByteOrder.LITTLE_ENDIAN)
-        .putLong(code.limit() / INSTRUCTION_BYTES)
+        .putLong(code.limit() / SIZEOF_SOCK_FILTER)
         .putLong(address + 2 * Long.BYTES)
         .put(code)
         .array();

@@ -1,5 +1,20 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Shm.IPC_CREAT;
+import static dev.faultline.harness.linux.abi.Shm.IPC_EXCL;
+import static dev.faultline.harness.linux.abi.Shm.IPC_PRIVATE;
+import static dev.faultline.harness.linux.abi.Shm.IPC_RMID;
+import static dev.faultline.harness.linux.abi.Shm.IPC_STAT;
+import static dev.faultline.harness.linux.abi.Shm.SHM_ATIME;
+import static dev.faultline.harness.linux.abi.Shm.SHM_DEST;
+import static dev.faultline.harness.linux.abi.Shm.SHM_NATTCH;
+import static dev.faultline.harness.linux.abi.Shm.SHM_PERM_MODE;
+import static dev.faultline.harness.linux.abi.Shm.SHM_RDONLY;
+import static dev.faultline.harness.linux.abi.Shm.SHM_SEGSZ;
+import static dev.faultline.harness.linux.abi.Shm.SIZEOF_SHMID_DS;
+import static dev.faultline.harness.linux.abi.Stat.S_IRUSR;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -15,23 +30,6 @@ import java.util.Map;
  */
 final class SharedMemory implements AutoCloseable {
 
-  // sys/ipc.h and sys/shm.h.
-  private static final int FOR_ONE = 0;
-  private static final int CREATE = 01000;
-  private static final int EXCLUSIVE = 02000;
-  private static final int REMOVE = 0;
-  private static final int STATE = 2;
-  private static final int SHM_RDONLY = 010000;
-  private static final int SHM_DEST = 01000;
-  private static final int S_IRUSR = 0400;
-
-  // Of struct shmid_ds.
-  private static final int STATE_BYTES = 112;
-  private static final int MODE = 20;
-  private static final int SIZE = 48;
-  private static final int TIMES = 56;
-  private static final int ATTACHED = 88;
-
   /** A segment by its key, its id on the host, and the address at which this JVM attached it. */
   private record Segment(int key, long kernelNumber, long size, long address) {}
 
@@ -42,21 +40,21 @@ final class SharedMemory implements AutoCloseable {
   /** Finds or makes a part of memory, and returns its number or a negative error. */
   long get(Call call, int key, long size, int flags) {
     for (Map.Entry<Integer, Segment> each : segments.entrySet()) {
-      if (key != FOR_ONE && each.getValue().key == key) {
-        return (flags & CREATE) != 0 && (flags & EXCLUSIVE) != 0
+      if (key != IPC_PRIVATE && each.getValue().key == key) {
+        return (flags & IPC_CREAT) != 0 && (flags & IPC_EXCL) != 0
             ? -Errno.EEXIST
             : size > each.getValue().size ? -Errno.EINVAL : each.getKey();
       }
     }
-    if (key != FOR_ONE && (flags & CREATE) == 0) {
+    if (key != IPC_PRIVATE && (flags & IPC_CREAT) == 0) {
       return -Errno.ENOENT;
     }
-    long number = call.ask(SystemCall.SHMGET, FOR_ONE, size, flags | CREATE | S_IRUSR);
+    long number = call.ask(SystemCall.SHMGET, IPC_PRIVATE, size, flags | IPC_CREAT | S_IRUSR);
     if (number < 0) {
       return number;
     }
     long address = library.call(SystemCall.SHMAT, number, 0, SHM_RDONLY);
-    library.call(SystemCall.SHMCTL, number, REMOVE, 0);
+    library.call(SystemCall.SHMCTL, number, IPC_RMID, 0);
     if (address < 0) {
       return address;
     }
@@ -79,18 +77,18 @@ final class SharedMemory implements AutoCloseable {
       return -Errno.EINVAL;
     }
     long result = call.ask(SystemCall.SHMCTL, segment.kernelNumber, command, at);
-    if (result == 0 && command == REMOVE) {
+    if (result == 0 && command == IPC_RMID) {
       segments.remove(number);
       detach(segment);
-    } else if (result == 0 && command == STATE) {
-      ByteBuffer state = Structs.read(call, at, STATE_BYTES);
+    } else if (result == 0 && command == IPC_STAT) {
+      ByteBuffer state = Structs.read(call, at, SIZEOF_SHMID_DS);
       for (int user = 1; user <= 4; user++) {
         state.putInt(user * Integer.BYTES, FileMetadata.USER);
       }
-      state.putInt(0, segment.key).putLong(SIZE, segment.size);
-      state.putInt(MODE, state.getInt(MODE) & ~SHM_DEST);
-      state.putLong(ATTACHED, state.getLong(ATTACHED) - 1); // Without this JVM.
-      for (int time = TIMES; time < ATTACHED; time += Long.BYTES) {
+      state.putInt(0, segment.key).putLong(SHM_SEGSZ, segment.size);
+      state.putInt(SHM_PERM_MODE, state.getInt(SHM_PERM_MODE) & ~SHM_DEST);
+      state.putLong(SHM_NATTCH, state.getLong(SHM_NATTCH) - 1); // Without this JVM.
+      for (int time = SHM_ATIME; time < SHM_NATTCH; time += Long.BYTES) {
         state.putLong(time, 0); // And who has used it.
       }
       Structs.write(call, at, state);

@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 /** Handles the System V shared memory calls. See {@link SharedMemory} and sysvipc(7). */
 final class SharedMemoryCalls implements SyscallHandler {

@@ -1,14 +1,25 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGNALFD_SIGINFO;
+import static dev.faultline.harness.linux.abi.Signal.SI_CODE;
+import static dev.faultline.harness.linux.abi.Signal.SI_ERRNO;
+import static dev.faultline.harness.linux.abi.Signal.SI_PID;
+import static dev.faultline.harness.linux.abi.Signal.SI_SIGNO;
+import static dev.faultline.harness.linux.abi.Signal.SI_STATUS;
+import static dev.faultline.harness.linux.abi.Signal.SI_UID;
+import static dev.faultline.harness.linux.abi.Signal.SI_VALUE;
+import static dev.faultline.harness.linux.abi.Signal.SSI_INT;
+import static dev.faultline.harness.linux.abi.Signal.SSI_PTR;
+import static dev.faultline.harness.linux.abi.Signal.SSI_STATUS;
+
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 
 /** Signals that a process reads in place of getting them, as from a signalfd. */
 final class SignalFd extends Descriptor {
-
-  /** A {@code struct signalfd_siginfo}. */
-  private static final int ENTRY_BYTES = 128;
 
   private final LinuxProcess process;
 
@@ -29,33 +40,33 @@ final class SignalFd extends Descriptor {
 
   void setWanted(long signals) {
     wanted = signals;
-    changed(IN);
+    changed(POLLIN);
   }
 
   /** A signal has come to the process. */
   void came(int signal) {
     there |= 1L << (signal - 1);
-    changed(IN);
+    changed(POLLIN);
   }
 
   @Override
   protected int events() {
-    return (there & wanted) == 0 ? 0 : IN;
+    return (there & wanted) == 0 ? 0 : POLLIN;
   }
 
   /** Takes signals that the process of {@code reader} has, as many as there is room for. */
   int read(LinuxThread reader, ByteBuffer to) throws BadAddressException {
-    if (to.remaining() < ENTRY_BYTES) {
+    if (to.remaining() < SIZEOF_SIGNALFD_SIGINFO) {
       return -Errno.EINVAL;
     }
     int count = 0;
-    while (to.remaining() >= ENTRY_BYTES) {
+    while (to.remaining() >= SIZEOF_SIGNALFD_SIGINFO) {
       ByteBuffer info = Signals.take(reader, wanted);
       if (info == null) {
         break;
       }
       to.put(entry(info));
-      count += ENTRY_BYTES;
+      count += SIZEOF_SIGNALFD_SIGINFO;
     }
     there = Signals.pending(reader);
     return count == 0 ? -Errno.EAGAIN : count;
@@ -63,14 +74,19 @@ final class SignalFd extends Descriptor {
 
   /** Returns in the form of this file what {@code info}, a {@code struct siginfo}, tells. */
   private static byte[] entry(ByteBuffer info) {
-    int signal = info.getInt(0);
-    ByteBuffer entry = Structs.room(ENTRY_BYTES);
-    entry.putInt(signal).putInt(info.getInt(4)).putInt(info.getInt(8)); // Its error and code.
-    entry.putInt(info.getInt(16)).putInt(info.getInt(20)); // Who has sent it.
-    if (signal == Signals.CHILD) {
-      entry.putInt(40, info.getInt(24)); // How the child has ended.
+    int signal = info.getInt(SI_SIGNO);
+    ByteBuffer entry = Structs.room(SIZEOF_SIGNALFD_SIGINFO);
+    entry
+        .putInt(signal)
+        .putInt(info.getInt(SI_ERRNO))
+        .putInt(info.getInt(SI_CODE)); // Its error and code.
+    entry.putInt(info.getInt(SI_PID)).putInt(info.getInt(SI_UID)); // Who has sent it.
+    if (signal == SIGCHLD) {
+      entry.putInt(SSI_STATUS, info.getInt(SI_STATUS)); // How the child has ended.
     } else {
-      entry.putInt(44, info.getInt(24)).putLong(48, info.getLong(24)); // What came with it.
+      entry
+          .putInt(SSI_INT, info.getInt(SI_VALUE))
+          .putLong(SSI_PTR, info.getLong(SI_VALUE)); // What came with it.
     }
     return Structs.bytes(entry);
   }

@@ -1,6 +1,20 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Signal.SIGALRM;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_NONE;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_NOTIFY;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_NOTIFY_THREAD_ID;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_SIGNO;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_THREAD_ID;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGEVENT;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
+import static dev.faultline.harness.linux.abi.Time.ITIMER_PROF;
+import static dev.faultline.harness.linux.abi.Time.ITIMER_REAL;
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEVAL;
+import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.unmodified.descriptors.Errno;
@@ -11,17 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Timers that send a signal; see setitimer(2) and timer_create(2). */
 final class SignalTimers implements SyscallHandler {
-
-  private static final int REAL = 0;
-  private static final int LAST_KIND = 2;
-  private static final int ABSOLUTE = 1;
-  private static final int NONE = 1;
-  private static final int TO_THREAD = 4;
-
-  /** Of struct itimerval and struct itimerspec: two times, how often it rings and when at first. */
-  private static final int TIME_BYTES = 16;
-
-  private static final int EVENT_BYTES = 64;
 
   /** The number of the one that setitimer(2) sets. */
   private static final int ALARM_CLOCK = -1;
@@ -112,7 +115,7 @@ final class SignalTimers implements SyscallHandler {
   private Timer alarm(Call call) {
     return timers(call)
         .computeIfAbsent(
-            ALARM_CLOCK, _ -> new Timer(call.process(), LinuxClock.MONOTONIC, Signals.ALARM, null));
+            ALARM_CLOCK, _ -> new Timer(call.process(), CLOCK_MONOTONIC, SIGALRM, null));
   }
 
   @Override
@@ -122,24 +125,25 @@ final class SignalTimers implements SyscallHandler {
     return switch (call.kind()) {
       case ALARM -> alarm(call, first);
       case SETITIMER -> {
-        if (first < 0 || first > LAST_KIND) {
+        if (first < 0 || first > ITIMER_PROF) {
           yield -Errno.EINVAL;
         }
-        if (first != REAL) { // They count processor time, of which no more is told than must be.
+        if (first
+            != ITIMER_REAL) { // They count processor time, of which no more is told than must be.
           yield 0;
         }
         long every = second == 0 ? 0 : TimeStructs.readValue(call, second);
-        long in = second == 0 ? 0 : TimeStructs.readValue(call, second + TIME_BYTES);
+        long in = second == 0 ? 0 : TimeStructs.readValue(call, second + SIZEOF_TIMEVAL);
         if (every < 0 || in < 0) {
           yield -Errno.EINVAL;
         }
         Timer alarm = alarm(call);
         tellValue(call, call.argument(2), alarm);
-        alarm.set(in == 0 ? 0 : nowOf(call.process(), LinuxClock.MONOTONIC) + in, every);
+        alarm.set(in == 0 ? 0 : nowOf(call.process(), CLOCK_MONOTONIC) + in, every);
         yield 0;
       }
       case GETITIMER -> {
-        tellValue(call, second, first == REAL ? alarm(call) : null);
+        tellValue(call, second, first == ITIMER_REAL ? alarm(call) : null);
         yield 0;
       }
       case TIMER_CREATE -> create(call, first, second, call.argument(2));
@@ -153,7 +157,7 @@ final class SignalTimers implements SyscallHandler {
   private long alarm(Call call, int seconds) {
     Timer alarm = alarm(call);
     long left = alarm.leftNanos();
-    long now = nowOf(call.process(), LinuxClock.MONOTONIC);
+    long now = nowOf(call.process(), CLOCK_MONOTONIC);
     alarm.set(seconds == 0 ? 0 : now + seconds * 1_000_000_000L, 0);
     return (left + 999_999_999) / 1_000_000_000;
   }
@@ -162,21 +166,24 @@ final class SignalTimers implements SyscallHandler {
       throws BadAddressException {
     if (address != 0) {
       TimeStructs.writeValue(call, address, timer == null ? 0 : timer.everyNanos);
-      TimeStructs.writeValue(call, address + TIME_BYTES, timer == null ? 0 : timer.leftNanos());
+      TimeStructs.writeValue(call, address + SIZEOF_TIMEVAL, timer == null ? 0 : timer.leftNanos());
     }
   }
 
   private long create(Call call, int clock, long eventAt, long numberAt)
       throws BadAddressException {
-    int signal = Signals.ALARM;
+    int signal = SIGALRM;
     LinuxThread thread = null;
     if (eventAt != 0) {
       ByteBuffer event =
-          ByteBuffer.wrap(call.read(eventAt, EVENT_BYTES)).order(ByteOrder.LITTLE_ENDIAN);
-      int way = event.getInt(12);
-      signal = way == NONE ? 0 : event.getInt(8);
-      thread = way == TO_THREAD ? call.process().home().thread(event.getInt(16)) : null;
-      if (signal < 0 || signal > Signals.LAST || (way == TO_THREAD && thread == null)) {
+          ByteBuffer.wrap(call.read(eventAt, SIZEOF_SIGEVENT)).order(ByteOrder.LITTLE_ENDIAN);
+      int way = event.getInt(SIGEV_NOTIFY);
+      signal = way == SIGEV_NONE ? 0 : event.getInt(SIGEV_SIGNO);
+      thread =
+          way == SIGEV_THREAD_ID
+              ? call.process().home().thread(event.getInt(SIGEV_NOTIFY_THREAD_ID))
+              : null;
+      if (signal < 0 || signal > SIGRTMAX || (way == SIGEV_THREAD_ID && thread == null)) {
         return -Errno.EINVAL;
       }
     }
@@ -190,12 +197,12 @@ final class SignalTimers implements SyscallHandler {
     switch (call.kind()) {
       case TIMER_SETTIME -> {
         long every = TimeStructs.readSpec(call, call.argument(2));
-        long when = TimeStructs.readSpec(call, call.argument(2) + TIME_BYTES);
+        long when = TimeStructs.readSpec(call, call.argument(2) + SIZEOF_TIMESPEC);
         if (every < 0 || when < 0) {
           return -Errno.EINVAL;
         }
         tellSpec(call, call.argument(3), timer);
-        boolean isAbsolute = (call.argument(1) & ABSOLUTE) != 0;
+        boolean isAbsolute = (call.argument(1) & TIMER_ABSTIME) != 0;
         long from = isAbsolute ? 0 : nowOf(call.process(), timer.clock);
         timer.set(when == 0 ? 0 : from + when, every);
       }
@@ -214,7 +221,7 @@ final class SignalTimers implements SyscallHandler {
   private static void tellSpec(Call call, long address, Timer timer) throws BadAddressException {
     if (address != 0) {
       TimeStructs.writeSpec(call, address, timer.everyNanos);
-      TimeStructs.writeSpec(call, address + TIME_BYTES, timer.leftNanos());
+      TimeStructs.writeSpec(call, address + SIZEOF_TIMESPEC, timer.leftNanos());
     }
   }
 }

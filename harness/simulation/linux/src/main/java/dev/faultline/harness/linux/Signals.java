@@ -1,5 +1,24 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RCX;
+import static dev.faultline.harness.linux.abi.Ptrace.RDX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
+import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
+import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
+import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
+import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
+import static dev.faultline.harness.linux.abi.Signal.SIGILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGURG;
+import static dev.faultline.harness.linux.abi.Signal.SIGWINCH;
+import static dev.faultline.harness.linux.abi.Signal.SIG_DFL;
+import static dev.faultline.harness.linux.abi.Signal.SIG_IGN;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGACTION;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -16,28 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Signals {
 
-  static final int ILL = 4;
-  static final int KILL = 9;
-  static final int PIPE = 13;
-  static final int ALARM = 14;
-  static final int CHILD = 17;
-  static final int CONTINUE = 18;
-  static final int STOP = 19;
-  static final int TERMINAL_STOP = 20;
-  static final int TERMINAL_OUTPUT = 22;
-  static final int URGENT = 23;
-  static final int WINDOW = 28;
-  static final int LAST = 64;
-
   private static final Set<Integer> IGNORED_BY_DEFAULT =
-      new LinkedHashSet<>(List.of(CHILD, CONTINUE, URGENT, WINDOW));
-
-  // Of struct sigaction, as the kernel has it.
-  private static final int ACTION_BYTES = 32;
-  private static final int INFO_BYTES = 128;
-  private static final long BY_DEFAULT = 0;
-  private static final long IGNORED = 1;
-  private static final long RESTARTS = 0x10000000;
+      new LinkedHashSet<>(List.of(SIGCHLD, SIGCONT, SIGURG, SIGWINCH));
 
   /** What a handler always ends, even if it is one after which calls go on; see signal(7). */
   private static final Set<SystemCall> NEVER_GO_ON =
@@ -130,7 +129,7 @@ final class Signals {
    */
   void changed(LinuxProcess parent) {
     awaken(parent);
-    interruptOne(parent.threads(), CHILD);
+    interruptOne(parent.threads(), SIGCHLD);
   }
 
   static void awaken(LinuxProcess parent) {
@@ -162,13 +161,13 @@ final class Signals {
     if ((pending(thread) & set) == 0) {
       return null;
     }
-    ByteBuffer arguments = ByteBuffer.allocate(INFO_BYTES + 3 * Long.BYTES);
-    arguments.order(ByteOrder.LITTLE_ENDIAN).putLong(INFO_BYTES + 2 * Long.BYTES, set);
+    ByteBuffer arguments = ByteBuffer.allocate(SIZEOF_SIGINFO + 3 * Long.BYTES);
+    arguments.order(ByteOrder.LITTLE_ENDIAN).putLong(SIZEOF_SIGINFO + 2 * Long.BYTES, set);
     long room = thread.room(arguments.capacity());
     thread.write(room, arguments.array());
-    long timeout = room + INFO_BYTES;
+    long timeout = room + SIZEOF_SIGINFO;
     thread.ask(SystemCall.RT_SIGTIMEDWAIT, timeout + 2 * Long.BYTES, room, timeout, Long.BYTES);
-    ByteBuffer info = ByteBuffer.wrap(thread.read(room, INFO_BYTES));
+    ByteBuffer info = ByteBuffer.wrap(thread.read(room, SIZEOF_SIGINFO));
     SignalInfo.correct(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
     return info;
   }
@@ -199,8 +198,8 @@ final class Signals {
   }
 
   private static boolean isIgnored(ByteBuffer action, int signal) {
-    long handler = action.getLong(0);
-    return handler == IGNORED || (handler == BY_DEFAULT && IGNORED_BY_DEFAULT.contains(signal));
+    long handler = action.getLong(SA_HANDLER);
+    return handler == SIG_IGN || (handler == SIG_DFL && IGNORED_BY_DEFAULT.contains(signal));
   }
 
   static boolean isHeldBack(LinuxThread thread, int signal) {
@@ -217,7 +216,7 @@ final class Signals {
     if (isIgnored(action, signal)) {
       return false;
     }
-    boolean goesOn = (action.getLong(Long.BYTES) & RESTARTS) != 0;
+    boolean goesOn = (action.getLong(SA_FLAGS) & SA_RESTART) != 0;
     if (thread.partial() > 0) {
       thread.answer(thread.partial());
     } else if (goesOn && !NEVER_GO_ON.contains(thread.kind()) && !thread.hasDeadline()) {
@@ -231,10 +230,10 @@ final class Signals {
 
   /** Returns what the program does about a signal, as struct sigaction. */
   static ByteBuffer action(LinuxThread thread, int signal) {
-    long room = thread.room(ACTION_BYTES);
+    long room = thread.room(SIZEOF_SIGACTION);
     thread.ask(SystemCall.RT_SIGACTION, signal, 0, room, Long.BYTES);
     try {
-      return ByteBuffer.wrap(thread.read(room, ACTION_BYTES)).order(ByteOrder.LITTLE_ENDIAN);
+      return ByteBuffer.wrap(thread.read(room, SIZEOF_SIGACTION)).order(ByteOrder.LITTLE_ENDIAN);
     } catch (BadAddressException e) {
       throw new IllegalStateException(e);
     }
@@ -246,10 +245,10 @@ final class Signals {
    * A thread was stopped by a signal that it is about to get; returns what it does get, 0 for none.
    */
   int arrived(LinuxThread thread, int signal) {
-    if (signal == ILL && readsCounter(thread)) {
+    if (signal == SIGILL && readsCounter(thread)) {
       return 0;
     }
-    if (signal == STOP || stops.take(thread.process(), signal)) {
+    if (signal == SIGSTOP || stops.take(thread.process(), signal)) {
       return 0; // The end of a loop that has ended by itself, or what was held back until now.
     }
     MemorySegment info = thread.tracee.signal();
@@ -262,17 +261,17 @@ final class Signals {
   private boolean readsCounter(LinuxThread thread) {
     Tracee tracee = thread.tracee;
     tracee.readRegisters();
-    int length = thread.process().counterAt(tracee.get(Tracee.RIP));
+    int length = thread.process().counterAt(tracee.get(RIP));
     if (length == 0) {
       return false;
     }
     long now = world.scheduler().nowNanos();
-    tracee.set(Tracee.RAX, now & 0xffffffffL);
-    tracee.set(Tracee.RDX, now >>> Integer.SIZE);
+    tracee.set(RAX, now & 0xffffffffL);
+    tracee.set(RDX, now >>> Integer.SIZE);
     if (length > 2) { // It also tells which processor that is.
-      tracee.set(Tracee.RCX, 0);
+      tracee.set(RCX, 0);
     }
-    tracee.set(Tracee.RIP, tracee.get(Tracee.RIP) + length);
+    tracee.set(RIP, tracee.get(RIP) + length);
     tracee.writeRegisters();
     return true;
   }

@@ -1,5 +1,15 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Socket.AF_INET;
+import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
+import static dev.faultline.harness.linux.abi.Socket.SIN6_ADDR;
+import static dev.faultline.harness.linux.abi.Socket.SIN_ADDR;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SA_FAMILY;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SOCKADDR_IN;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SOCKADDR_IN6;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SOCKADDR_STORAGE;
+
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,19 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Addresses of sockets as programs have them in their memory. */
 final class SocketAddresses {
 
-  // sys/socket.h.
-  static final int NONE = 0;
-  static final int LOCAL = 1;
-  static final int IPV4 = 2;
-  static final int IPV6 = 10;
-
-  private static final int FAMILY_BYTES = 2;
-  private static final int LONGEST = 128;
-  private static final int IPV4_BYTES = 16;
-  private static final int IPV6_BYTES = 28;
-  private static final int IPV4_AT = 4;
-  private static final int IPV6_AT = 8;
-
   /** What stands before an IPv4 address in the form of an IPv6 one. */
   private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
 
@@ -32,7 +29,9 @@ final class SocketAddresses {
 
   /** Reads an address of any family; null if none can have that length. */
   static byte @Nullable [] read(Call call, long address, int length) throws BadAddressException {
-    return length < FAMILY_BYTES || length > LONGEST ? null : call.read(address, length);
+    return length < SIZEOF_SA_FAMILY || length > SIZEOF_SOCKADDR_STORAGE
+        ? null
+        : call.read(address, length);
   }
 
   static int family(byte[] data) {
@@ -41,17 +40,17 @@ final class SocketAddresses {
 
   /** Tells whether {@code data} is long enough for the address of a socket. */
   static boolean isWhole(byte[] data, boolean isIpv6) {
-    return data.length >= (isIpv6 ? IPV6_BYTES - Integer.BYTES : IPV4_BYTES);
+    return data.length >= (isIpv6 ? SIZEOF_SOCKADDR_IN6 - Integer.BYTES : SIZEOF_SOCKADDR_IN);
   }
 
   /** Returns the host and port that {@code data} is; null if it is too short for its family. */
   static @Nullable InetSocketAddress host(byte[] data) {
-    boolean isIpv4 = family(data) == IPV4;
+    boolean isIpv4 = family(data) == AF_INET;
     if (!isWhole(data, !isIpv4)) {
       return null;
     }
-    int at = isIpv4 ? IPV4_AT : IPV6_AT;
-    int port = Short.toUnsignedInt(ByteBuffer.wrap(data).getShort(FAMILY_BYTES));
+    int at = isIpv4 ? SIN_ADDR : SIN6_ADDR;
+    int port = Short.toUnsignedInt(ByteBuffer.wrap(data).getShort(SIZEOF_SA_FAMILY));
     try {
       return new InetSocketAddress(
           InetAddress.getByAddress(Arrays.copyOfRange(data, at, at + (isIpv4 ? 4 : 16))), port);
@@ -62,23 +61,23 @@ final class SocketAddresses {
 
   /** Returns the path or the name of a local socket; empty for one that has none. */
   static byte[] path(byte[] data) {
-    int end = FAMILY_BYTES;
-    if (data.length > FAMILY_BYTES && data[FAMILY_BYTES] == 0) {
+    int end = SIZEOF_SA_FAMILY;
+    if (data.length > SIZEOF_SA_FAMILY && data[SIZEOF_SA_FAMILY] == 0) {
       end = data.length; // A name that is no file may have zeros.
     }
     while (end < data.length && data[end] != 0) {
       end++;
     }
-    return Arrays.copyOfRange(data, FAMILY_BYTES, end);
+    return Arrays.copyOfRange(data, SIZEOF_SA_FAMILY, end);
   }
 
   /** Returns the structure for a host and port; a socket of IPv6 has all addresses in that form. */
   static byte[] of(InetSocketAddress host, boolean isIpv6) {
     byte[] bytes = host.getAddress().getAddress();
-    ByteBuffer data = Structs.room(isIpv6 ? IPV6_BYTES : IPV4_BYTES);
-    data.putShort((short) (isIpv6 ? IPV6 : IPV4));
+    ByteBuffer data = Structs.room(isIpv6 ? SIZEOF_SOCKADDR_IN6 : SIZEOF_SOCKADDR_IN);
+    data.putShort((short) (isIpv6 ? AF_INET6 : AF_INET));
     data.order(ByteOrder.BIG_ENDIAN).putShort((short) host.getPort());
-    data.position(isIpv6 ? IPV6_AT : IPV4_AT);
+    data.position(isIpv6 ? SIN6_ADDR : SIN_ADDR);
     if (isIpv6 && host.getAddress() instanceof Inet4Address) {
       data.put(host.getAddress().isAnyLocalAddress() ? new byte[MAPPED.length] : MAPPED);
     }
@@ -88,8 +87,8 @@ final class SocketAddresses {
   /** Returns the structure for the path or the name of a local socket. */
   static byte[] ofPath(byte[] path) {
     boolean isFile = path.length > 0 && path[0] != 0;
-    ByteBuffer data = Structs.room(FAMILY_BYTES + path.length + (isFile ? 1 : 0));
-    return Structs.bytes(data.putShort((short) LOCAL).put(path));
+    ByteBuffer data = Structs.room(SIZEOF_SA_FAMILY + path.length + (isFile ? 1 : 0));
+    return Structs.bytes(data.putShort((short) AF_UNIX).put(path));
   }
 
   /**

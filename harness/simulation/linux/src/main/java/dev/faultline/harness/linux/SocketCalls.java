@@ -1,9 +1,22 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.linux.abi.Socket.AF_INET;
+import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
+import static dev.faultline.harness.linux.abi.Socket.AF_NETLINK;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNSPEC;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_UDP;
+import static dev.faultline.harness.linux.abi.Socket.SHUT_RD;
+import static dev.faultline.harness.linux.abi.Socket.SHUT_RDWR;
+import static dev.faultline.harness.linux.abi.Socket.SHUT_WR;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.DatagramPort;
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
@@ -13,16 +26,6 @@ import java.util.Objects;
 
 /** Answers calls by which sockets are made, connected and ended. */
 final class SocketCalls implements SyscallHandler {
-
-  // sys/socket.h.
-  private static final int STREAM = 1;
-  private static final int DATAGRAM = 2;
-  private static final int KIND = 0xf;
-  private static final int TCP = 6;
-  private static final int UDP = 17;
-  private static final int READING = 0;
-  private static final int WRITING = 1;
-  private static final int BOTH = 2;
 
   private final LoopbackNetwork network;
 
@@ -66,25 +69,25 @@ final class SocketCalls implements SyscallHandler {
 
   private long make(Call call) {
     int family = (int) call.argument(0);
-    int kind = (int) call.argument(1) & KIND;
+    int kind = (int) call.argument(1) & SOCK_TYPE_MASK;
     int protocol = (int) call.argument(2);
-    if (family == NetlinkSocket.FAMILY && call.kind() == SOCKET) {
+    if (family == AF_NETLINK && call.kind() == SOCKET) {
       return protocol == 0
           ? OpenDescriptor.open(call, new NetlinkSocket(call.process()), call.argument(1))
           : -Errno.EPROTONOSUPPORT;
     }
-    if (family != SocketAddresses.IPV4 && family != SocketAddresses.IPV6) {
+    if (family != AF_INET && family != AF_INET6) {
       return -Errno.EAFNOSUPPORT;
     }
     if (call.kind() == SOCKETPAIR) {
       return -Errno.EOPNOTSUPP;
     }
-    boolean isIpv6 = family == SocketAddresses.IPV6;
+    boolean isIpv6 = family == AF_INET6;
     LinuxNode owner = call.process().home();
-    if (kind == STREAM && (protocol == 0 || protocol == TCP)) {
+    if (kind == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) {
       return OpenDescriptor.open(call, StreamSocket.make(network, owner, isIpv6), call.argument(1));
     }
-    if (kind == DATAGRAM && (protocol == 0 || protocol == UDP)) {
+    if (kind == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
       return OpenDescriptor.open(call, new DatagramPort(network, owner, isIpv6), call.argument(1));
     }
     return -Errno.EPROTONOSUPPORT;
@@ -112,8 +115,7 @@ final class SocketCalls implements SyscallHandler {
   }
 
   private static boolean isFor(NetworkSocket socket, byte[] name) {
-    return SocketAddresses.family(name)
-        == (socket.isIpv6() ? SocketAddresses.IPV6 : SocketAddresses.IPV4);
+    return SocketAddresses.family(name) == (socket.isIpv6() ? AF_INET6 : AF_INET);
   }
 
   private static long tell(Call call, NetworkSocket socket, InetSocketAddress address)
@@ -136,7 +138,7 @@ final class SocketCalls implements SyscallHandler {
     if (name == null) {
       return -Errno.EINVAL;
     }
-    boolean endsIt = SocketAddresses.family(name) == SocketAddresses.NONE;
+    boolean endsIt = SocketAddresses.family(name) == AF_UNSPEC;
     if (endsIt && socket instanceof DatagramPort datagrams) {
       datagrams.disconnect();
       return 0;
@@ -158,7 +160,7 @@ final class SocketCalls implements SyscallHandler {
     }
     return file.isNonBlocking()
         ? -Errno.EINPROGRESS
-        : file.await(call, Descriptor.OUT, ReadWriteCalls.timeoutNanos(file, /* sends= */ true));
+        : file.await(call, POLLOUT, ReadWriteCalls.timeoutNanos(file, /* sends= */ true));
   }
 
   private static long accept(Call call, OpenDescriptor file, StreamSocket listener)
@@ -170,7 +172,7 @@ final class SocketCalls implements SyscallHandler {
     if (next == null) {
       return file.isNonBlocking() || call.isLate()
           ? -Errno.EAGAIN
-          : file.await(call, Descriptor.IN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
+          : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
     }
     InetSocketAddress remote = next.remote();
     if (remote != null) {
@@ -180,11 +182,11 @@ final class SocketCalls implements SyscallHandler {
   }
 
   private static long shutdown(NetworkSocket socket, int how) {
-    if (how < READING || how > BOTH) {
+    if (how < SHUT_RD || how > SHUT_RDWR) {
       return -Errno.EINVAL;
     }
     return socket instanceof StreamSocket stream
-        ? stream.shutdown(how != WRITING, how != READING)
+        ? stream.shutdown(how != SHUT_WR, how != SHUT_RD)
         : socket.remote() == null ? -Errno.ENOTCONN : 0;
   }
 }

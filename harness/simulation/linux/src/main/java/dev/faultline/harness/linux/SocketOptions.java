@@ -1,5 +1,43 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Socket.AF_INET;
+import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_IP;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_IPV6;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_UDP;
+import static dev.faultline.harness.linux.abi.Socket.IPV6_ADD_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.IPV6_DROP_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.IP_ADD_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.IP_DROP_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_TCP_INFO;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_SEQPACKET;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
+import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
+import static dev.faultline.harness.linux.abi.Socket.SO_ACCEPTCONN;
+import static dev.faultline.harness.linux.abi.Socket.SO_DOMAIN;
+import static dev.faultline.harness.linux.abi.Socket.SO_ERROR;
+import static dev.faultline.harness.linux.abi.Socket.SO_LINGER;
+import static dev.faultline.harness.linux.abi.Socket.SO_PEERCRED;
+import static dev.faultline.harness.linux.abi.Socket.SO_PROTOCOL;
+import static dev.faultline.harness.linux.abi.Socket.SO_RCVBUF;
+import static dev.faultline.harness.linux.abi.Socket.SO_RCVTIMEO;
+import static dev.faultline.harness.linux.abi.Socket.SO_SNDBUF;
+import static dev.faultline.harness.linux.abi.Socket.SO_SNDTIMEO;
+import static dev.faultline.harness.linux.abi.Socket.SO_TYPE;
+import static dev.faultline.harness.linux.abi.Socket.SO_ZEROCOPY;
+import static dev.faultline.harness.linux.abi.Socket.TCP_CA_NAME_MAX;
+import static dev.faultline.harness.linux.abi.Socket.TCP_CLOSE;
+import static dev.faultline.harness.linux.abi.Socket.TCP_CONGESTION;
+import static dev.faultline.harness.linux.abi.Socket.TCP_ESTABLISHED;
+import static dev.faultline.harness.linux.abi.Socket.TCP_FASTOPEN_CONNECT;
+import static dev.faultline.harness.linux.abi.Socket.TCP_INFO;
+import static dev.faultline.harness.linux.abi.Socket.TCP_REPAIR;
+import static dev.faultline.harness.linux.abi.Socket.TCP_ULP;
+
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.DatagramPort;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
@@ -13,33 +51,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Answers what programs ask of sockets and tell them, most of which changes nothing. */
 final class SocketOptions implements SyscallHandler {
-
-  // Names of options; see sys/socket.h, netinet/in.h and netinet/tcp.h.
-  private static final int KIND = 3;
-  private static final int ERROR = 4;
-  private static final int PEER = 17;
-  private static final int RECEIVE_TIMEOUT = 20;
-  private static final int SEND_TIMEOUT = 21;
-  private static final int IS_LISTENING = 30;
-  private static final int PROTOCOL = 38;
-  private static final int FAMILY = 39;
-  private static final int TCP_INFO = 11;
-  private static final int TCP_CONGESTION = 13;
-  private static final int JOIN = 35;
-  private static final int LEAVE = 36;
-  private static final int JOIN_IPV6 = 20;
-  private static final int LEAVE_IPV6 = 21;
-
-  private static final int ZERO_COPY = 60;
-  private static final int REPAIR = 19;
-  private static final int SENDS_AT_ONCE = 30;
-  private static final int ENCRYPTION = 31;
-  private static final int UDP = 17;
-
-  private static final int INFO_BYTES = 232;
-  private static final int CONNECTED = 1;
-  private static final int CLOSED = 7;
-  private static final int NAME_BYTES = 16;
 
   @Override
   public long answer(Call call) throws BadAddressException {
@@ -64,7 +75,7 @@ final class SocketOptions implements SyscallHandler {
           ? -Errno.EINVAL
           : set(socket, level, name, call.read(call.argument(3), Math.min(length, 256)));
     }
-    return level == UDP ? -Errno.ENOPROTOOPT : tell(call, get(socket, level, name));
+    return level == IPPROTO_UDP ? -Errno.ENOPROTOOPT : tell(call, get(socket, level, name));
   }
 
   private static long tell(Call call, byte[] value) throws BadAddressException {
@@ -84,9 +95,9 @@ final class SocketOptions implements SyscallHandler {
    */
   private static boolean isRefused(int level, int name) {
     return switch (level) {
-      case NetworkSocket.SOCKET -> name == ZERO_COPY;
-      case NetworkSocket.TCP -> name == REPAIR || name == SENDS_AT_ONCE || name == ENCRYPTION;
-      case UDP -> true;
+      case SOL_SOCKET -> name == SO_ZEROCOPY;
+      case IPPROTO_TCP -> name == TCP_REPAIR || name == TCP_FASTOPEN_CONNECT || name == TCP_ULP;
+      case IPPROTO_UDP -> true;
       default -> false;
     };
   }
@@ -96,27 +107,27 @@ final class SocketOptions implements SyscallHandler {
   }
 
   private static byte[] get(UnixSocket socket, int level, int name) {
-    if (level != NetworkSocket.SOCKET) {
+    if (level != SOL_SOCKET) {
       return number(0);
     }
     return switch (name) {
-      case KIND ->
+      case SO_TYPE ->
           number(
               switch (socket.kind()) {
-                case STREAM -> 1;
-                case DATAGRAMS -> 2;
-                case PACKETS -> 5;
+                case STREAM -> SOCK_STREAM;
+                case DATAGRAMS -> SOCK_DGRAM;
+                case PACKETS -> SOCK_SEQPACKET;
               });
-      case ERROR -> number(socket.takeError());
-      case IS_LISTENING -> number(socket.isListening() ? 1 : 0);
-      case FAMILY -> number(SocketAddresses.LOCAL);
-      case PEER ->
+      case SO_ERROR -> number(socket.takeError());
+      case SO_ACCEPTCONN -> number(socket.isListening() ? 1 : 0);
+      case SO_DOMAIN -> number(AF_UNIX);
+      case SO_PEERCRED ->
           Structs.room(3 * Integer.BYTES)
               .putInt(socket.other().process())
               .putInt(socket.other().user())
               .putInt(socket.other().group())
               .array();
-      case NetworkSocket.SEND_BUFFER, NetworkSocket.RECEIVE_BUFFER -> number(UnixSocket.MOST_BYTES);
+      case SO_SNDBUF, SO_RCVBUF -> number(UnixSocket.MOST_BYTES);
       default -> number(0);
     };
   }
@@ -124,17 +135,16 @@ final class SocketOptions implements SyscallHandler {
   private static byte[] get(NetworkSocket socket, int level, int name) {
     boolean isStream = socket instanceof StreamSocket;
     int value = socket.get(level, name);
-    if (level == NetworkSocket.SOCKET) {
+    if (level == SOL_SOCKET) {
       return switch (name) {
-        case KIND -> number(isStream ? 1 : 2);
-        case ERROR -> number(socket.takeError());
-        case IS_LISTENING -> number(socket.isListening() ? 1 : 0);
-        case PROTOCOL -> number(isStream ? 6 : 17);
-        case FAMILY -> number(socket.isIpv6() ? SocketAddresses.IPV6 : SocketAddresses.IPV4);
-        case RECEIVE_TIMEOUT, SEND_TIMEOUT ->
-            TimeStructs.value(TimeUnit.MICROSECONDS.toNanos(value));
-        case NetworkSocket.SEND_BUFFER, NetworkSocket.RECEIVE_BUFFER -> number(2 * value);
-        case NetworkSocket.LINGER ->
+        case SO_TYPE -> number(isStream ? SOCK_STREAM : SOCK_DGRAM);
+        case SO_ERROR -> number(socket.takeError());
+        case SO_ACCEPTCONN -> number(socket.isListening() ? 1 : 0);
+        case SO_PROTOCOL -> number(isStream ? IPPROTO_TCP : IPPROTO_UDP);
+        case SO_DOMAIN -> number(socket.isIpv6() ? AF_INET6 : AF_INET);
+        case SO_RCVTIMEO, SO_SNDTIMEO -> TimeStructs.value(TimeUnit.MICROSECONDS.toNanos(value));
+        case SO_SNDBUF, SO_RCVBUF -> number(2 * value);
+        case SO_LINGER ->
             Structs.room(2 * Integer.BYTES)
                 .putInt(value < 0 ? 0 : 1)
                 .putInt(Math.max(value, 0))
@@ -142,50 +152,54 @@ final class SocketOptions implements SyscallHandler {
         default -> number(value);
       };
     }
-    if (level == NetworkSocket.TCP && name == TCP_INFO) {
+    if (level == IPPROTO_TCP && name == TCP_INFO) {
       boolean isConnected = socket instanceof StreamSocket stream && stream.isConnected();
-      return Structs.room(INFO_BYTES).put((byte) (isConnected ? CONNECTED : CLOSED)).array();
+      return Structs.room(SIZEOF_TCP_INFO)
+          .put((byte) (isConnected ? TCP_ESTABLISHED : TCP_CLOSE))
+          .array();
     }
-    if (level == NetworkSocket.TCP && name == TCP_CONGESTION) {
-      return Arrays.copyOf("cubic".getBytes(StandardCharsets.US_ASCII), NAME_BYTES);
+    if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
+      return Arrays.copyOf("cubic".getBytes(StandardCharsets.US_ASCII), TCP_CA_NAME_MAX);
     }
     return number(value);
   }
 
   private static long set(NetworkSocket socket, int level, int name, byte[] data) {
     if (socket instanceof DatagramPort datagrams) {
-      boolean isIpv4 = level == NetworkSocket.IP && (name == JOIN || name == LEAVE);
-      boolean isIpv6 = level == NetworkSocket.IPV6 && (name == JOIN_IPV6 || name == LEAVE_IPV6);
+      boolean isIpv4 =
+          level == IPPROTO_IP && (name == IP_ADD_MEMBERSHIP || name == IP_DROP_MEMBERSHIP);
+      boolean isIpv6 =
+          level == IPPROTO_IPV6 && (name == IPV6_ADD_MEMBERSHIP || name == IPV6_DROP_MEMBERSHIP);
       if (isIpv4 || isIpv6) {
-        boolean joins = name == (isIpv4 ? JOIN : JOIN_IPV6);
+        boolean joins = name == (isIpv4 ? IP_ADD_MEMBERSHIP : IPV6_ADD_MEMBERSHIP);
         int length = isIpv4 ? 4 : 16;
         return data.length < length
             ? -Errno.EINVAL
             : datagrams.join(joins, host(Arrays.copyOf(data, length)), null);
       }
     }
-    if (level == NetworkSocket.TCP && name == TCP_CONGESTION) {
+    if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
       return 0;
     }
     if (isRefused(level, name)) {
       return -Errno.ENOPROTOOPT;
     }
     if (data.length < Integer.BYTES) {
-      return level == NetworkSocket.SOCKET || data.length == 0
+      return level == SOL_SOCKET || data.length == 0
           ? -Errno.EINVAL
           : set(socket, level, name, number(data[0]));
     }
     ByteBuffer value = Structs.of(data);
-    if (level == NetworkSocket.SOCKET) {
+    if (level == SOL_SOCKET) {
       switch (name) {
-        case NetworkSocket.LINGER -> {
+        case SO_LINGER -> {
           if (data.length < 2 * Integer.BYTES) {
             return -Errno.EINVAL;
           }
           socket.set(level, name, value.getInt() == 0 ? -1 : value.getInt());
           return 0;
         }
-        case RECEIVE_TIMEOUT, SEND_TIMEOUT -> {
+        case SO_RCVTIMEO, SO_SNDTIMEO -> {
           if (data.length < 2 * Long.BYTES) {
             return -Errno.EINVAL;
           }

@@ -1,8 +1,11 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.SEEK_CUR;
+import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
+import static dev.faultline.harness.linux.abi.Fcntl.SPLICE_F_NONBLOCK;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.PipeEnd;
 import java.io.IOException;
@@ -13,12 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers calls that move data from one file to another: sendfile, splice, tee and vmsplice. */
 final class SpliceCalls implements SyscallHandler {
-
-  private static final int FROM_BEGIN = 0;
-  private static final int AT_POSITION = 1;
-
-  /** A flag of splice(2). */
-  private static final int DO_NOT_WAIT = 2;
 
   /** What one call moves at most; programs call again for more. */
   private static final int MOST_BYTES = 1 << 14;
@@ -48,13 +45,13 @@ final class SpliceCalls implements SyscallHandler {
     /** Returns where a file of the disk is read or written next, or a negative error. */
     long offset(Call call) throws BadAddressException {
       return offsetAt == 0
-          ? call.ask(LSEEK, number, 0, AT_POSITION)
+          ? call.ask(LSEEK, number, 0, SEEK_CUR)
           : Structs.readLong(call, offsetAt);
     }
 
     void goTo(Call call, long offset) throws BadAddressException {
       if (offsetAt == 0) {
-        call.ask(LSEEK, number, offset, FROM_BEGIN);
+        call.ask(LSEEK, number, offset, SEEK_SET);
       } else {
         Structs.write(call, offsetAt, Structs.room(Long.BYTES).putLong(offset));
       }
@@ -162,7 +159,7 @@ final class SpliceCalls implements SyscallHandler {
     data.flip();
     long moved = there < 0 ? there : put(call, to, data);
     if (moved == -Errno.EAGAIN) {
-      boolean isAtOnce = (flags & DO_NOT_WAIT) != 0 || source.isNonBlocking();
+      boolean isAtOnce = (flags & SPLICE_F_NONBLOCK) != 0 || source.isNonBlocking();
       return isAtOnce ? moved : await(call, source, to);
     }
     if (moved > 0 && call.kind() != TEE) {
@@ -194,7 +191,7 @@ final class SpliceCalls implements SyscallHandler {
     if (!call.hasWaited() && to.madeUp != null) {
       return source.awaitEither(call, to.madeUp.what());
     }
-    return source.await(call, Descriptor.IN, 0);
+    return source.await(call, POLLIN, 0);
   }
 
   /** Tells the disk of what is about to be written; returns 0 or a negative error. */

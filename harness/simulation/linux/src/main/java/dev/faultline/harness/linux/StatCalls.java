@@ -1,6 +1,13 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_EMPTY_PATH;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_SYMLINK_NOFOLLOW;
+import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
+import static dev.faultline.harness.linux.abi.Stat.STATX_ALL;
+import static dev.faultline.harness.linux.abi.Stat.UTIME_NOW;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,14 +15,6 @@ import java.util.function.LongSupplier;
 
 /** Answers what programs ask of real files beside their contents; see {@link FileMetadata}. */
 final class StatCalls implements SyscallHandler {
-
-  // fcntl.h and sys/stat.h.
-  private static final int WORKING_FOLDER = -100;
-  private static final int LINK_ITSELF = 0x100;
-  private static final int FILE_ITSELF = 0x1000;
-  private static final int ALL = 0xfff;
-  private static final int NOW = (1 << 30) - 1;
-  private static final int PATH_BYTES = 4096;
 
   private final LongSupplier now;
 
@@ -32,7 +31,7 @@ final class StatCalls implements SyscallHandler {
   private record Which(long folder, long path, long flags) {
 
     static Which open(long number) {
-      return new Which(number, SharedPage.NOTHING, FILE_ITSELF);
+      return new Which(number, SharedPage.NOTHING, AT_EMPTY_PATH);
     }
   }
 
@@ -41,8 +40,8 @@ final class StatCalls implements SyscallHandler {
     long first = call.argument(0);
     long second = call.argument(1);
     return switch (call.kind()) {
-      case STAT -> tell(call, new Which(WORKING_FOLDER, first, 0), second);
-      case LSTAT -> tell(call, new Which(WORKING_FOLDER, first, LINK_ITSELF), second);
+      case STAT -> tell(call, new Which(AT_FDCWD, first, 0), second);
+      case LSTAT -> tell(call, new Which(AT_FDCWD, first, AT_SYMLINK_NOFOLLOW), second);
       case FSTAT -> tell(call, Which.open(first), second);
       case NEWFSTATAT -> tell(call, new Which(first, second, call.argument(3)), call.argument(2));
       case STATX -> tell(call, new Which(first, second, call.argument(2)), call.argument(4));
@@ -55,21 +54,21 @@ final class StatCalls implements SyscallHandler {
   }
 
   private long tell(Call call, Which file, long to) throws BadAddressException {
-    long room = call.room(FileMetadata.BYTES + PATH_BYTES);
+    long room = call.room(SIZEOF_STATX + PATH_MAX);
     long path = file.path;
     if (path != SharedPage.NOTHING) {
       String named = call.readText(path);
       String inKernel = SystemInfoFiles.inKernel(call, named);
       if (!named.equals(inKernel)) {
-        path = room + FileMetadata.BYTES;
+        path = room + SIZEOF_STATX;
         call.write(path, (inKernel + '\0').getBytes(StandardCharsets.ISO_8859_1));
       }
     }
-    long missing = call.ask(STATX, file.folder, path, file.flags, ALL, room);
+    long missing = call.ask(STATX, file.folder, path, file.flags, STATX_ALL, room);
     if (missing < 0) {
       return missing;
     }
-    ByteBuffer state = Structs.read(call, room, FileMetadata.BYTES);
+    ByteBuffer state = Structs.read(call, room, SIZEOF_STATX);
     if (call.process().home().view().confinement() == Confinement.NAMESPACES) {
       FileMetadata.translateOwner(state);
     }
@@ -79,13 +78,13 @@ final class StatCalls implements SyscallHandler {
       byte[] time = TimeStructs.spec(nanos);
       call.write(room, time);
       call.write(room + time.length, time);
-      boolean isOpen = (file.flags & FILE_ITSELF) != 0;
+      boolean isOpen = (file.flags & AT_EMPTY_PATH) != 0;
       call.ask(
           UTIMENSAT,
           file.folder,
           isOpen ? 0 : file.path,
           room,
-          isOpen ? 0 : file.flags & LINK_ITSELF);
+          isOpen ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
     }
     states.correct(state, nanos);
     Structs.write(call, to, call.kind() == STATX ? state : FileMetadata.plain(state));
@@ -96,19 +95,15 @@ final class StatCalls implements SyscallHandler {
   private static long setTimes(Call call, long folder, long path) throws BadAddressException {
     long times = call.argument(2);
     long flags = call.argument(3);
-    if (times == 0 || Structs.readLong(call, times + 3L * Long.BYTES) == NOW) {
+    if (times == 0 || Structs.readLong(call, times + 3L * Long.BYTES) == UTIME_NOW) {
       return KERNEL;
     }
     long result = call.ask(UTIMENSAT, folder, path, times, flags);
     if (result == 0) {
       Which file = path == 0 ? Which.open(folder) : new Which(folder, path, flags);
-      long room = call.room(FileMetadata.BYTES);
-      if (call.ask(STATX, file.folder, file.path, file.flags, ALL, room) == 0) {
-        call.process()
-            .home()
-            .disk()
-            .states()
-            .noteGiven(Structs.read(call, room, FileMetadata.BYTES));
+      long room = call.room(SIZEOF_STATX);
+      if (call.ask(STATX, file.folder, file.path, file.flags, STATX_ALL, room) == 0) {
+        call.process().home().disk().states().noteGiven(Structs.read(call, room, SIZEOF_STATX));
       }
     }
     return result;

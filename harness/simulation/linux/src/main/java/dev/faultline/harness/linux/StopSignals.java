@@ -1,5 +1,13 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
+import static dev.faultline.harness.linux.abi.Signal.SA_NOCLDSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
+import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGTSTP;
+import static dev.faultline.harness.linux.abi.Signal.SIGTTOU;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,9 +20,6 @@ import java.util.stream.Stream;
  * former: it would tell us of a stop, and not the parent.
  */
 final class StopSignals {
-
-  /** SA_NOCLDSTOP: whether a parent wants signals for the ends of its children only. */
-  private static final long ENDS_ONLY = 1;
 
   private final LinuxWorld world;
   private final Signals signals;
@@ -30,7 +35,7 @@ final class StopSignals {
    * @return whether there is nothing more to the signal
    */
   boolean take(LinuxProcess process, int signal) {
-    if (signal == Signals.CONTINUE) {
+    if (signal == SIGCONT) {
       if (process.stop().isStopped()) {
         for (LinuxThread each : process.stop().end()) {
           each.setReady(false);
@@ -40,7 +45,7 @@ final class StopSignals {
       }
       return false; // The program may do something about it, too.
     }
-    if (signal != Signals.STOP && !isStoppedByTerminal(process, signal)) {
+    if (signal != SIGSTOP && !isStoppedByTerminal(process, signal)) {
       return false;
     }
     if (!process.stop().isStopped()) {
@@ -51,8 +56,8 @@ final class StopSignals {
   }
 
   private static boolean isStoppedByTerminal(LinuxProcess process, int signal) {
-    return signal >= Signals.TERMINAL_STOP
-        && signal <= Signals.TERMINAL_OUTPUT
+    return signal >= SIGTSTP
+        && signal <= SIGTTOU
         && !process.isOfOrphans()
         && process.threads().stream().anyMatch(each -> !Signals.isHeldBack(each, signal))
         && !isHandled(process, signal);
@@ -78,7 +83,7 @@ final class StopSignals {
     }
     for (LinuxThread each : parent.threads()) {
       if (each.isCalling()) { // Else nothing can be asked in its place.
-        if ((Signals.action(each, Signals.CHILD).getLong(Long.BYTES) & ENDS_ONLY) != 0) {
+        if ((Signals.action(each, SIGCHLD).getLong(SA_FLAGS) & SA_NOCLDSTOP) != 0) {
           Signals.awaken(parent);
           return;
         }

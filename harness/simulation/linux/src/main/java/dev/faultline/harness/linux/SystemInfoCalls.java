@@ -1,6 +1,18 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Resource.SIZEOF_RUSAGE;
+import static dev.faultline.harness.linux.abi.Resource.SIZEOF_SYSINFO;
+import static dev.faultline.harness.linux.abi.Resource.SYSINFO_FREERAM;
+import static dev.faultline.harness.linux.abi.Resource.SYSINFO_MEM_UNIT;
+import static dev.faultline.harness.linux.abi.Resource.SYSINFO_PROCS;
+import static dev.faultline.harness.linux.abi.Resource.SYSINFO_TOTALRAM;
+import static dev.faultline.harness.linux.abi.Resource.SYSINFO_UPTIME;
+import static dev.faultline.harness.linux.abi.Resource.UTSNAME_LENGTH;
+import static dev.faultline.harness.linux.abi.Stat.EXT4_SUPER_MAGIC;
+import static dev.faultline.harness.linux.abi.Stat.NAME_MAX;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATFS;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -11,10 +23,8 @@ import java.util.function.LongSupplier;
 /** Answers what programs ask of their machine: the same in each run, wherever that is. */
 final class SystemInfoCalls implements SyscallHandler {
 
-  private static final int NAME_BYTES = 65;
   private static final long MEMORY_BYTES = 4L << 30;
   private static final int MOST_CHANCE_BYTES = 1 << 20;
-  private static final int USAGE_BYTES = 144;
   private static final int RESIDENT_KIB = 50_000;
 
   private final LongSupplier now;
@@ -120,44 +130,44 @@ final class SystemInfoCalls implements SyscallHandler {
    */
   private static byte[] names() {
     String[] names = {"Linux", "localhost", "6.1.0", "#1", "x86_64", "(none)"};
-    ByteBuffer all = Structs.room(names.length * NAME_BYTES);
+    ByteBuffer all = Structs.room(names.length * UTSNAME_LENGTH);
     for (int i = 0; i < names.length; i++) {
-      all.put(i * NAME_BYTES, names[i].getBytes(StandardCharsets.UTF_8));
+      all.put(i * UTSNAME_LENGTH, names[i].getBytes(StandardCharsets.UTF_8));
     }
     return Structs.bytes(all);
   }
 
   /** struct sysinfo. */
   private byte[] memory() {
-    return Structs.room(112)
-        .putLong(0, 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong()))
-        .putLong(32, MEMORY_BYTES)
-        .putLong(40, MEMORY_BYTES / 2)
-        .putShort(80, (short) 50)
-        .putInt(104, 1)
+    return Structs.room(SIZEOF_SYSINFO)
+        .putLong(SYSINFO_UPTIME, 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong()))
+        .putLong(SYSINFO_TOTALRAM, MEMORY_BYTES)
+        .putLong(SYSINFO_FREERAM, MEMORY_BYTES / 2)
+        .putShort(SYSINFO_PROCS, (short) 50)
+        .putInt(SYSINFO_MEM_UNIT, 1)
         .array();
   }
 
   /** struct statfs: a disk of 100 GiB. */
   private static byte[] disk() {
     long blocks = 25L << 20;
-    return Structs.room(120)
-        .putLong(0xef53)
-        .putLong(4096)
+    return Structs.room(SIZEOF_STATFS)
+        .putLong(EXT4_SUPER_MAGIC)
+        .putLong(PAGE_SIZE)
         .putLong(blocks)
         .putLong(blocks / 5 * 4)
         .putLong(blocks / 5 * 4)
         .putLong(1 << 20)
         .putLong(1 << 20)
         .putLong(0)
-        .putLong(255)
-        .putLong(4096)
+        .putLong(NAME_MAX)
+        .putLong(PAGE_SIZE)
         .array();
   }
 
   /** struct rusage. */
   private byte[] usage() {
-    return Structs.room(USAGE_BYTES)
+    return Structs.room(SIZEOF_RUSAGE)
         .put(TimeStructs.value(LinuxClock.processorNanos(now.getAsLong())))
         .put(TimeStructs.value(0))
         .putLong(RESIDENT_KIB)

@@ -1,6 +1,10 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
+import static dev.faultline.harness.linux.abi.Mman.MFD_CLOEXEC;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.io.IOException;
@@ -24,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * time a process has used: the same in each run. All other files are the kernel's.
  */
 final class SystemInfoFiles implements SyscallHandler {
-
-  private static final int WORKING_FOLDER = -100;
-  private static final int CLOSED_AT_EXEC = 0x80000;
-  private static final int CLOSED_AT_EXEC_IN_MEMORY = 1;
 
   /** How much of a text is written at once. */
   private static final int PART = 1 << 14;
@@ -98,7 +98,7 @@ final class SystemInfoFiles implements SyscallHandler {
         ? KERNEL
         : call.ask(
             OPENAT,
-            WORKING_FOLDER,
+            AT_FDCWD,
             text(call, "/proc/" + process.kernelNumber() + ofProcess.group(2)),
             flags,
             0);
@@ -127,16 +127,13 @@ final class SystemInfoFiles implements SyscallHandler {
   /** Opens a file in memory with {@code text}. */
   private static long open(Call call, String text, long flags) throws BadAddressException {
     long number =
-        call.ask(
-            MEMFD_CREATE,
-            text(call, "file"),
-            (flags & CLOSED_AT_EXEC) == 0 ? 0 : CLOSED_AT_EXEC_IN_MEMORY);
+        call.ask(MEMFD_CREATE, text(call, "file"), (flags & O_CLOEXEC) == 0 ? 0 : MFD_CLOEXEC);
     if (number >= 0) {
       for (int from = 0; from < text.length(); from += PART) {
         String part = text.substring(from, Math.min(from + PART, text.length()));
         call.ask(WRITE, number, text(call, part), part.length());
       }
-      call.ask(LSEEK, number, 0, 0);
+      call.ask(LSEEK, number, 0, SEEK_SET);
     }
     return number;
   }

@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +11,6 @@ final class TimeStructs {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long MICRO_NANOS = 1_000;
-  private static final int BYTES = 2 * Long.BYTES;
 
   /** A later time is as good as none; sums with it still fit. */
   private static final long MOST_SECONDS = 1L << 32;
@@ -27,7 +28,8 @@ final class TimeStructs {
   }
 
   private static long read(Call call, long address, long unitNanos) throws BadAddressException {
-    ByteBuffer data = ByteBuffer.wrap(call.read(address, BYTES)).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer data =
+        ByteBuffer.wrap(call.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
     long seconds = data.getLong();
     long part = data.getLong();
     if (seconds < 0 || part < 0 || part >= SECOND_NANOS / unitNanos) {
@@ -53,7 +55,7 @@ final class TimeStructs {
   }
 
   private static byte[] pair(long seconds, long part) {
-    return ByteBuffer.allocate(BYTES)
+    return ByteBuffer.allocate(SIZEOF_TIMESPEC)
         .order(ByteOrder.LITTLE_ENDIAN)
         .putLong(seconds)
         .putLong(part)

@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
@@ -66,7 +68,7 @@ final class TimerFd extends Descriptor {
       return;
     }
     count = 1;
-    changed(IN);
+    changed(POLLIN);
   }
 
   /** Makes up for the times at which it has not rung because it was not asked. */
@@ -95,7 +97,7 @@ final class TimerFd extends Descriptor {
 
   @Override
   protected int events() {
-    return count > 0 ? IN : 0;
+    return count > 0 ? POLLIN : 0;
   }
 
   @Override

@@ -1,9 +1,53 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_CONT;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_CLONE;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_EXEC;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_EXIT;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_FORK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_SECCOMP;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_VFORK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETEVENTMSG;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETREGS;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETSIGINFO;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETSIGMASK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_EXITKILL;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACECLONE;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACEEXEC;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACEEXIT;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACEFORK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACESECCOMP;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACESYSGOOD;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_TRACEVFORK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_PEEKTEXT;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_POKETEXT;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SEIZE;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SETREGS;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SETSIGINFO;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SETSIGMASK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SYSCALL;
+import static dev.faultline.harness.linux.abi.Ptrace.R10;
+import static dev.faultline.harness.linux.abi.Ptrace.R8;
+import static dev.faultline.harness.linux.abi.Ptrace.R9;
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RDI;
+import static dev.faultline.harness.linux.abi.Ptrace.RDX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Ptrace.RSI;
+import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_REGS_STRUCT;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+import static dev.faultline.harness.linux.abi.Wait.WNOHANG;
+import static dev.faultline.harness.linux.abi.Wait.W_STOPPED;
+import static dev.faultline.harness.linux.abi.Wait.__WALL;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -16,22 +60,7 @@ import java.util.Arrays;
  */
 final class Tracee {
 
-  // Places in struct user_regs_struct.
-  static final int R10 = 7;
-  static final int R9 = 8;
-  static final int R8 = 9;
-  static final int RAX = 10;
-  static final int RCX = 11;
-  static final int RDX = 12;
-  static final int RSI = 13;
-  static final int RDI = 14;
-
-  /** The number of the call that the thread is in. */
-  static final int ORIG_RAX = 15;
-
-  static final int RIP = 16;
-  static final int RSP = 19;
-  private static final int REGISTERS = 27;
+  private static final int REGISTERS = SIZEOF_USER_REGS_STRUCT / Long.BYTES;
 
   /** Where a call has its arguments. */
   private static final int[] ARGUMENTS = {RDI, RSI, RDX, R10, R8, R9};
@@ -39,9 +68,9 @@ final class Tracee {
   /** How to go on. */
   enum Until {
     /** Until the filter or a signal stops it. */
-    CALL(7),
+    CALL(PTRACE_CONT),
     /** Until a call begins or ends, too. */
-    END_OF_CALL(24);
+    END_OF_CALL(PTRACE_SYSCALL);
 
     private final int request;
 
@@ -51,33 +80,25 @@ final class Tracee {
   }
 
   // What waitpid says of a stop, without its lowest byte.
-  static final int TRAP = 5;
-  static final int AT_CALL = TRAP | 0x80;
-  static final int FORK = TRAP | 1 << 8;
-  static final int VFORK = TRAP | 2 << 8;
-  static final int CLONE = TRAP | 3 << 8;
-  static final int EXEC = TRAP | 4 << 8;
-  static final int EXIT = TRAP | 6 << 8;
-  static final int FILTER = TRAP | 7 << 8;
+  static final int AT_CALL = SIGTRAP | 0x80;
+  static final int FORK = SIGTRAP | PTRACE_EVENT_FORK << 8;
+  static final int VFORK = SIGTRAP | PTRACE_EVENT_VFORK << 8;
+  static final int CLONE = SIGTRAP | PTRACE_EVENT_CLONE << 8;
+  static final int EXEC = SIGTRAP | PTRACE_EVENT_EXEC << 8;
+  static final int EXIT = SIGTRAP | PTRACE_EVENT_EXIT << 8;
+  static final int FILTER = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
 
   /** PTRACE_O_TRACESYSGOOD, the events above, and PTRACE_O_EXITKILL: no program outlives us. */
   private static final int OPTIONS =
-      1 | 1 << 1 | 1 << 2 | 1 << 3 | 1 << 4 | 1 << 6 | 1 << 7 | 1 << 20;
+      PTRACE_O_TRACESYSGOOD
+          | PTRACE_O_TRACEFORK
+          | PTRACE_O_TRACEVFORK
+          | PTRACE_O_TRACECLONE
+          | PTRACE_O_TRACEEXEC
+          | PTRACE_O_TRACEEXIT
+          | PTRACE_O_TRACESECCOMP
+          | PTRACE_O_EXITKILL;
 
-  private static final int PEEK = 1;
-  private static final int POKE = 4;
-  private static final int GET_REGISTERS = 12;
-  private static final int SET_REGISTERS = 13;
-  private static final int GET_MESSAGE = 0x4201;
-  private static final int GET_SIGNAL = 0x4202;
-  private static final int SET_SIGNAL = 0x4203;
-  private static final int SEIZE = 0x4206;
-  private static final int GET_MASK = 0x420a;
-  private static final int SET_MASK = 0x420b;
-
-  private static final int ALL_KINDS = 0x40000000;
-  private static final int DO_NOT_WAIT = 1;
-  private static final int STOPPED = 0x7f;
   static final int SYSCALL_BYTES = 2;
 
   private final CLibrary library;
@@ -105,7 +126,7 @@ final class Tracee {
     this.library = library;
     this.id = id;
     this.kernelRegisters = library.arena().allocate(REGISTERS * (long) Long.BYTES, Long.BYTES);
-    this.result = library.arena().allocate(128, Long.BYTES);
+    this.result = library.arena().allocate(SIZEOF_SIGINFO, Long.BYTES);
     this.kernelVectors = library.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
   }
 
@@ -133,7 +154,7 @@ final class Tracee {
 
   /** Begins to trace a program that runs; returns the negated error if that is refused. */
   long seize() {
-    return trace(SEIZE, OPTIONS);
+    return trace(PTRACE_SEIZE, OPTIONS);
   }
 
   // Stops.
@@ -154,12 +175,12 @@ final class Tracee {
 
   /** Waits for its next stop; see {@link #go}. */
   int await() {
-    return await(ALL_KINDS);
+    return await(__WALL);
   }
 
   /** Returns its next stop as {@link #go} does; 0 if it runs. */
   int poll() {
-    return await(ALL_KINDS | DO_NOT_WAIT);
+    return await(__WALL | WNOHANG);
   }
 
   private int await(int options) {
@@ -168,7 +189,7 @@ final class Tracee {
       found = library.call(SystemCall.WAIT4, id, result.address(), options, 0, 0, 0);
     } while (found == -Errno.EINTR);
     int status = result.get(JAVA_INT, 0);
-    return found == 0 ? 0 : found == id && (status & 0xff) == STOPPED ? status >>> 8 : -1;
+    return found == 0 ? 0 : found == id && (status & 0xff) == W_STOPPED ? status >>> 8 : -1;
   }
 
   /** Lets it go on to its end. */
@@ -185,36 +206,37 @@ final class Tracee {
 
   /** Returns what the kernel says of the event that stopped it, such as the new thread's number. */
   long message() {
-    demand(GET_MESSAGE, result.address());
+    demand(PTRACE_GETEVENTMSG, result.address());
     return result.get(JAVA_LONG, 0);
   }
 
   /** Returns which signals it holds back, one bit each; signal 1 is the lowest. */
   long blockedSignals() {
-    long error = library.call(SystemCall.PTRACE, GET_MASK, id, Long.BYTES, result.address(), 0, 0);
+    long error =
+        library.call(SystemCall.PTRACE, PTRACE_GETSIGMASK, id, Long.BYTES, result.address(), 0, 0);
     return error < 0 ? 0 : result.get(JAVA_LONG, 0);
   }
 
   /** Returns the signal that stopped it, as struct siginfo; {@link #tellSignal} gives it back. */
   MemorySegment signal() {
-    demand(GET_SIGNAL, result.address());
+    demand(PTRACE_GETSIGINFO, result.address());
     return result;
   }
 
   void tellSignal() {
-    demand(SET_SIGNAL, result.address());
+    demand(PTRACE_SETSIGINFO, result.address());
   }
 
   // Registers.
 
   void readRegisters() {
-    demand(GET_REGISTERS, kernelRegisters.address());
+    demand(PTRACE_GETREGS, kernelRegisters.address());
     MemorySegment.copy(kernelRegisters, JAVA_LONG, 0, registers, 0, REGISTERS);
   }
 
   void writeRegisters() {
     MemorySegment.copy(registers, 0, kernelRegisters, JAVA_LONG, 0, REGISTERS);
-    demand(SET_REGISTERS, kernelRegisters.address());
+    demand(PTRACE_SETREGS, kernelRegisters.address());
   }
 
   long get(int register) {
@@ -269,7 +291,7 @@ final class Tracee {
       if (stop < 0) {
         throw new IllegalStateException("a traced program exited during " + call);
       }
-      signal = stop <= Signals.LAST && stop != Signals.STOP ? stop : 0;
+      signal = stop <= SIGRTMAX && stop != SIGSTOP ? stop : 0;
       if (signal != 0 && !isSilent) {
         blocked = blockedSignals();
         isSilent = true;
@@ -280,7 +302,7 @@ final class Tracee {
 
   private void block(long signals) {
     result.set(JAVA_LONG, 0, signals);
-    library.call(SystemCall.PTRACE, SET_MASK, id, Long.BYTES, result.address(), 0, 0);
+    library.call(SystemCall.PTRACE, PTRACE_SETSIGMASK, id, Long.BYTES, result.address(), 0, 0);
   }
 
   // Memory.
@@ -316,14 +338,15 @@ final class Tracee {
     byte[] whole = Arrays.copyOf(code, (code.length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
     if (whole.length > code.length) { // What follows stays as it is.
       long last = address + whole.length - Long.BYTES;
-      library.call(SystemCall.PTRACE, PEEK, id, last, result.address(), 0, 0);
+      library.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, id, last, result.address(), 0, 0);
       for (int i = code.length; i < whole.length; i++) {
         whole[i] = result.get(JAVA_BYTE, i + Long.BYTES - whole.length);
       }
     }
     ByteBuffer words = ByteBuffer.wrap(whole).order(ByteOrder.LITTLE_ENDIAN);
     for (int i = 0; i < whole.length; i += Long.BYTES) {
-      long error = library.call(SystemCall.PTRACE, POKE, id, address + i, words.getLong(i), 0, 0);
+      long error =
+          library.call(SystemCall.PTRACE, PTRACE_POKETEXT, id, address + i, words.getLong(i), 0, 0);
       if (error < 0) {
         throw new IllegalStateException("cannot patch the code of a program: errno " + -error);
       }

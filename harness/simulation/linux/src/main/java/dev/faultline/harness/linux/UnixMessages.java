@@ -1,6 +1,15 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Socket.MSG_CMSG_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Socket.MSG_CTRUNC;
+import static dev.faultline.harness.linux.abi.Socket.MSG_PEEK;
+import static dev.faultline.harness.linux.abi.Socket.MSG_TRUNC;
+import static dev.faultline.harness.linux.abi.Socket.MSG_WAITALL;
+import static dev.faultline.harness.linux.abi.Socket.SCM_RIGHTS;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_CMSGHDR;
+import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
+
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,16 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** Sends and receives what goes through local sockets, with files that are handed over. */
 final class UnixMessages {
 
-  /** What stands before a list of files: its length, and what it is. */
-  static final int CONTROL_BYTES = 16;
-
-  static final int OF_SOCKET = 1;
-  static final int FILES = 1;
-
-  /** Flags of a message. */
-  private static final int CONTROL_TRUNCATED = 8;
-
-  private static final int CLOSED_AT_EXEC = 0x40000000;
   private static final int MOST_BYTES = 1 << 18;
 
   private final ReadWriteCalls transfers;
@@ -74,12 +73,12 @@ final class UnixMessages {
   private static @Nullable List<OpenFile> files(Call call, MessageHeader header)
       throws BadAddressException {
     List<OpenFile> files = new ArrayList<>();
-    if (header.control() == 0 || header.controlLength() < CONTROL_BYTES) {
+    if (header.control() == 0 || header.controlLength() < SIZEOF_CMSGHDR) {
       return files;
     }
     ByteBuffer control = Structs.read(call, header.control(), (int) header.controlLength());
     int length = (int) Math.min(control.getLong(), control.capacity());
-    if (control.getInt() != OF_SOCKET || control.getInt() != FILES) {
+    if (control.getInt() != SOL_SOCKET || control.getInt() != SCM_RIGHTS) {
       return files;
     }
     while (control.position() + Integer.BYTES <= length) {
@@ -104,23 +103,23 @@ final class UnixMessages {
       int flags,
       MessageHeader.Received received)
       throws BadAddressException {
-    boolean isForAll = (flags & ReadWriteCalls.WAIT_FOR_ALL) != 0;
+    boolean isForAll = (flags & MSG_WAITALL) != 0;
     if (socket.kind() == UnixSocket.Kind.STREAM && (header.control() == 0 || isForAll)) {
       return transfers.read(call, file, header.data(), flags);
     }
-    boolean leaves = (flags & ReadWriteCalls.PEEK) != 0;
+    boolean leaves = (flags & MSG_PEEK) != 0;
     ByteBuffer data = ByteBuffer.allocate((int) Math.min(header.data().size(), MOST_BYTES));
     UnixSocket.Received what = new UnixSocket.Received();
     int count = socket.receive(data, leaves, what);
     if (count == -Errno.EAGAIN && !call.isLate() && !ReadWriteCalls.isAtOnce(file, flags)) {
-      return file.await(call, Descriptor.IN, 0);
+      return file.await(call, POLLIN, 0);
     }
     if (count < 0) {
       return count;
     }
     header.data().scatter(call, 0, data.array(), count);
     boolean isCut = socket.kind() != UnixSocket.Kind.STREAM && count < what.length;
-    received.flags = isCut ? ReadWriteCalls.TRUNCATED : 0;
+    received.flags = isCut ? MSG_TRUNC : 0;
     received.sender =
         socket.isConnection() || what.sender.length == 0
             ? new byte[0]
@@ -128,7 +127,7 @@ final class UnixMessages {
     if (!leaves && !what.files.isEmpty()) {
       handOver(call, header, flags, what.files, received);
     }
-    return isCut && (flags & ReadWriteCalls.TRUNCATED) != 0 ? what.length : count;
+    return isCut && (flags & MSG_TRUNC) != 0 ? what.length : count;
   }
 
   private static void handOver(
@@ -138,14 +137,14 @@ final class UnixMessages {
       List<OpenFile> files,
       MessageHeader.Received received)
       throws BadAddressException {
-    long length = CONTROL_BYTES + (long) Integer.BYTES * files.size();
+    long length = SIZEOF_CMSGHDR + (long) Integer.BYTES * files.size();
     if (header.control() == 0 || header.controlLength() < length) {
-      received.flags |= CONTROL_TRUNCATED;
+      received.flags |= MSG_CTRUNC;
     } else {
       ByteBuffer control =
-          Structs.room((int) length).putLong(length).putInt(OF_SOCKET).putInt(FILES);
+          Structs.room((int) length).putLong(length).putInt(SOL_SOCKET).putInt(SCM_RIGHTS);
       for (OpenFile each : files) {
-        boolean isClosedAtExec = (flags & CLOSED_AT_EXEC) != 0;
+        boolean isClosedAtExec = (flags & MSG_CMSG_CLOEXEC) != 0;
         control.putInt(
             each instanceof InFlightFile sent
                 ? (int) sent.arrive(call, isClosedAtExec)

@@ -1,5 +1,11 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Poll.POLLERR;
+import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
+
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.Owner;
@@ -118,15 +124,15 @@ final class UnixSocket extends Descriptor {
   @Override
   protected int events() {
     if (isListening()) {
-      return pending.isEmpty() ? 0 : IN;
+      return pending.isEmpty() ? 0 : POLLIN;
     }
     boolean isOver = isInputOver && isOutputOver;
     boolean hasRoom = !isConnection() || peer == null || peer.hasRoom();
-    return (isInputOver ? IN | READ_HANG_UP : 0)
-        | (received.isEmpty() ? 0 : IN)
-        | (hasRoom ? OUT : 0)
-        | (isOver || (isConnection() && peer == null) ? HANG_UP : 0)
-        | (error != 0 ? ERROR : 0);
+    return (isInputOver ? POLLIN | POLLRDHUP : 0)
+        | (received.isEmpty() ? 0 : POLLIN)
+        | (hasRoom ? POLLOUT : 0)
+        | (isOver || (isConnection() && peer == null) ? POLLHUP : 0)
+        | (error != 0 ? POLLERR : 0);
   }
 
   private boolean hasRoom() {
@@ -177,7 +183,7 @@ final class UnixSocket extends Descriptor {
     join(this, accepted, to.self);
     accepted.other = who;
     to.pending.add(accepted);
-    to.changed(IN);
+    to.changed(POLLIN);
     return 0;
   }
 
@@ -189,7 +195,7 @@ final class UnixSocket extends Descriptor {
   @Nullable UnixSocket accept() {
     UnixSocket next = pending.poll();
     if (next != null) {
-      changed(OUT); // Who wants to connect may have waited for room.
+      changed(POLLOUT); // Who wants to connect may have waited for room.
     }
     return next;
   }
@@ -229,7 +235,7 @@ final class UnixSocket extends Descriptor {
       files.forEach(OpenFile::hold);
       target.received.add(new Message(data, name, files));
       target.receivedBytes += data.length;
-      target.changed(IN);
+      target.changed(POLLIN);
     }
     return data.length;
   }
@@ -297,11 +303,11 @@ final class UnixSocket extends Descriptor {
     if (first.size() == 0) {
       received.remove();
       if (peer != null) {
-        peer.changed(OUT);
+        peer.changed(POLLOUT);
       }
     }
     if (!hadRoom && hasRoom()) {
-      changed(OUT);
+      changed(POLLOUT);
     }
   }
 

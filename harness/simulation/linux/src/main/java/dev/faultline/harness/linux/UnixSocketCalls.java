@@ -1,22 +1,23 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNSPEC;
+import static dev.faultline.harness.linux.abi.Socket.SHUT_RD;
+import static dev.faultline.harness.linux.abi.Socket.SHUT_RDWR;
+import static dev.faultline.harness.linux.abi.Socket.SHUT_WR;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_SEQPACKET;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the calls by which local sockets are made, connected and asked. */
 final class UnixSocketCalls implements SyscallHandler {
-
-  // sys/socket.h.
-  private static final int STREAM = 1;
-  private static final int DATAGRAMS = 2;
-  private static final int PACKETS = 5;
-  private static final int KIND = 0xf;
-  private static final int WRITING = 1;
-  private static final int BOTH = 2;
 
   private final UnixSocketNames names;
 
@@ -25,10 +26,10 @@ final class UnixSocketCalls implements SyscallHandler {
   }
 
   private static UnixSocket.@Nullable Kind kind(long type) {
-    return switch ((int) type & KIND) {
-      case STREAM -> UnixSocket.Kind.STREAM;
-      case DATAGRAMS -> UnixSocket.Kind.DATAGRAMS;
-      case PACKETS -> UnixSocket.Kind.PACKETS;
+    return switch ((int) type & SOCK_TYPE_MASK) {
+      case SOCK_STREAM -> UnixSocket.Kind.STREAM;
+      case SOCK_DGRAM -> UnixSocket.Kind.DATAGRAMS;
+      case SOCK_SEQPACKET -> UnixSocket.Kind.PACKETS;
       default -> null;
     };
   }
@@ -56,7 +57,9 @@ final class UnixSocketCalls implements SyscallHandler {
       case ACCEPT, ACCEPT4 -> accept(call, file, socket);
       case SHUTDOWN -> {
         int how = (int) call.argument(1);
-        yield how < 0 || how > BOTH ? -Errno.EINVAL : socket.shutdown(how != WRITING, how != 0);
+        yield how < SHUT_RD || how > SHUT_RDWR
+            ? -Errno.EINVAL
+            : socket.shutdown(how != SHUT_WR, how != SHUT_RD);
       }
       case GETSOCKNAME -> tell(call, socket.name());
       case GETPEERNAME ->
@@ -87,7 +90,7 @@ final class UnixSocketCalls implements SyscallHandler {
   /** Reads the name of a local socket; null if it is none. */
   static byte @Nullable [] name(Call call, long address, int length) throws BadAddressException {
     byte[] data = SocketAddresses.read(call, address, length);
-    return data == null || SocketAddresses.family(data) != SocketAddresses.LOCAL
+    return data == null || SocketAddresses.family(data) != AF_UNIX
         ? null
         : SocketAddresses.path(data);
   }
@@ -100,7 +103,7 @@ final class UnixSocketCalls implements SyscallHandler {
   private long connect(Call call, OpenDescriptor file, UnixSocket socket)
       throws BadAddressException {
     byte[] data = SocketAddresses.read(call, call.argument(1), (int) call.argument(2));
-    if (data != null && SocketAddresses.family(data) == SocketAddresses.NONE) {
+    if (data != null && SocketAddresses.family(data) == AF_UNSPEC) {
       socket.disconnect();
       return 0;
     }
@@ -126,9 +129,7 @@ final class UnixSocketCalls implements SyscallHandler {
     }
     UnixSocket next = listener.accept();
     if (next == null) {
-      return file.isNonBlocking() || call.isLate()
-          ? -Errno.EAGAIN
-          : file.await(call, Descriptor.IN, 0);
+      return file.isNonBlocking() || call.isLate() ? -Errno.EAGAIN : file.await(call, POLLIN, 0);
     }
     UnixSocket peer = next.peer();
     tell(call, peer == null ? new byte[0] : peer.name());

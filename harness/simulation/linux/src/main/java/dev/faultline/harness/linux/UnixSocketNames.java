@@ -1,6 +1,9 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
+import static dev.faultline.harness.linux.abi.Stat.S_IFSOCK;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -16,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnixSocketNames {
 
-  private static final int SOCKET_FILE = 0140777;
-  private static final int STAT_BYTES = 144;
+  private static final int SOCKET_FILE = S_IFSOCK | 0777;
 
   /** A file by the numbers that the kernel knows it by, or a name within a node. */
   private record Key(String place, long number) {}
@@ -46,7 +48,7 @@ final class UnixSocketNames {
         call.process()
             .home()
             .writes()
-            .refused(BIND, PathArgument.resolve(call, PathArgument.AT_FDCWD, path, false));
+            .refused(BIND, PathArgument.resolve(call, AT_FDCWD, path, false));
       }
       if (made < 0) {
         return made == -Errno.EEXIST ? -Errno.EADDRINUSE : made;
@@ -69,17 +71,17 @@ final class UnixSocketNames {
 
   /** Returns an address of the program at which it finds {@code name}. */
   private static long path(Call call, byte[] name) throws BadAddressException {
-    long at = call.room(STAT_BYTES + name.length + 1);
-    call.write(at + STAT_BYTES, Arrays.copyOf(name, name.length + 1));
-    return at + STAT_BYTES;
+    long at = call.room(SIZEOF_STAT + name.length + 1);
+    call.write(at + SIZEOF_STAT, Arrays.copyOf(name, name.length + 1));
+    return at + SIZEOF_STAT;
   }
 
   private static @Nullable Key find(Call call, byte[] name) throws BadAddressException {
     long path = path(call, name);
-    if (call.ask(STAT, path, path - STAT_BYTES) < 0) {
+    if (call.ask(STAT, path, path - SIZEOF_STAT) < 0) {
       return null;
     }
-    ByteBuffer state = Structs.read(call, path - STAT_BYTES, STAT_BYTES);
+    ByteBuffer state = Structs.read(call, path - SIZEOF_STAT, SIZEOF_STAT);
     return new Key("device " + state.getLong(), state.getLong());
   }
 

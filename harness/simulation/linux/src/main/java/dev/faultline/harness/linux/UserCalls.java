@@ -1,6 +1,10 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSION_1;
+import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSION_2;
+import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSION_3;
+import static dev.faultline.harness.linux.abi.Capability.SIZEOF_USER_CAP_DATA_STRUCT;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
@@ -12,13 +16,8 @@ import java.util.List;
  */
 final class UserCalls implements SyscallHandler {
 
-  /** The first version of capabilities has one part, later ones have two. */
-  private static final int FIRST_CAPABILITIES = 0x19980330;
-
-  private static final int LAST_CAPABILITIES = 0x20080522;
   private static final List<Integer> VERSIONS =
-      List.of(FIRST_CAPABILITIES, 0x20071026, LAST_CAPABILITIES);
-  private static final int CAPABILITY_BYTES = 12;
+      List.of(LINUX_CAPABILITY_VERSION_1, LINUX_CAPABILITY_VERSION_2, LINUX_CAPABILITY_VERSION_3);
 
   void addTo(SyscallTable table) {
     table.put(
@@ -82,11 +81,14 @@ final class UserCalls implements SyscallHandler {
     int version = Structs.readInt(call, call.argument(0));
     long data = call.argument(1);
     if (!VERSIONS.contains(version)) {
-      Structs.writeInt(call, call.argument(0), LAST_CAPABILITIES);
+      Structs.writeInt(call, call.argument(0), LINUX_CAPABILITY_VERSION_3);
       return data == 0 ? 0 : -Errno.EINVAL;
     }
     ByteBuffer none =
-        Structs.room(version == FIRST_CAPABILITIES ? CAPABILITY_BYTES : 2 * CAPABILITY_BYTES);
+        Structs.room(
+            version == LINUX_CAPABILITY_VERSION_1
+                ? SIZEOF_USER_CAP_DATA_STRUCT
+                : 2 * SIZEOF_USER_CAP_DATA_STRUCT);
     if (call.kind() == CAPSET) {
       return Structs.read(call, data, none.capacity()).equals(none) ? 0 : -Errno.EPERM;
     }

@@ -1,5 +1,16 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Elf.E_SHNUM;
+import static dev.faultline.harness.linux.abi.Elf.E_SHOFF;
+import static dev.faultline.harness.linux.abi.Elf.SHT_DYNSYM;
+import static dev.faultline.harness.linux.abi.Elf.SH_LINK;
+import static dev.faultline.harness.linux.abi.Elf.SH_OFFSET;
+import static dev.faultline.harness.linux.abi.Elf.SH_SIZE;
+import static dev.faultline.harness.linux.abi.Elf.SH_TYPE;
+import static dev.faultline.harness.linux.abi.Elf.SIZEOF_ELF64_SHDR;
+import static dev.faultline.harness.linux.abi.Elf.SIZEOF_ELF64_SYM;
+import static dev.faultline.harness.linux.abi.Elf.ST_VALUE;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -15,26 +26,23 @@ import java.util.Map;
  */
 record Vdso(Map<String, Integer> functions, int callPlace) {
 
-  // Places in ELF's structures.
-  private static final int SECTIONS = 40;
-  private static final int SECTION_COUNT = 60;
-  private static final int SECTION_BYTES = 64;
-  private static final int SYMBOLS = 11;
-  private static final int SYMBOL_BYTES = 24;
-
   /** Reads its image in a program's memory. */
   static Vdso of(byte[] image) {
     ByteBuffer elf = ByteBuffer.wrap(image).order(ByteOrder.LITTLE_ENDIAN);
     Map<String, Integer> functions = new LinkedHashMap<>();
-    int sections = (int) elf.getLong(SECTIONS);
-    for (int i = 0; i < elf.getShort(SECTION_COUNT); i++) {
-      int section = sections + i * SECTION_BYTES;
-      if (elf.getInt(section + 4) == SYMBOLS) {
-        int names = (int) elf.getLong(sections + elf.getInt(section + 40) * SECTION_BYTES + 24);
-        int from = (int) elf.getLong(section + 24);
-        int end = from + (int) elf.getLong(section + 32);
-        for (int symbol = from; symbol < end; symbol += SYMBOL_BYTES) {
-          functions.put(name(image, names + elf.getInt(symbol)), (int) elf.getLong(symbol + 8));
+    int sections = (int) elf.getLong(E_SHOFF);
+    for (int i = 0; i < elf.getShort(E_SHNUM); i++) {
+      int section = sections + i * SIZEOF_ELF64_SHDR;
+      if (elf.getInt(section + SH_TYPE) == SHT_DYNSYM) {
+        int names =
+            (int)
+                elf.getLong(
+                    sections + elf.getInt(section + SH_LINK) * SIZEOF_ELF64_SHDR + SH_OFFSET);
+        int from = (int) elf.getLong(section + SH_OFFSET);
+        int end = from + (int) elf.getLong(section + SH_SIZE);
+        for (int symbol = from; symbol < end; symbol += SIZEOF_ELF64_SYM) {
+          functions.put(
+              name(image, names + elf.getInt(symbol)), (int) elf.getLong(symbol + ST_VALUE));
         }
       }
     }

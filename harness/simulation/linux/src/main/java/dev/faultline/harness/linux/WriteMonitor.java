@@ -1,9 +1,13 @@
 package dev.faultline.harness.linux;
 
-import static dev.faultline.harness.linux.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_REMOVEDIR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFIFO;
+import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.faultline.harness.linux.FileSystemView.Lookup;
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,9 +36,6 @@ final class WriteMonitor {
   /** The errors of a refused write. Calls that set extended attributes always return ENOSYS. */
   private static final List<Integer> ERRORS =
       List.of(Errno.EROFS, Errno.EACCES, Errno.EPERM, Errno.EXDEV, Errno.EBUSY, Errno.ENOSYS);
-
-  private static final int S_IFMT = 0170000;
-  private static final int S_IFIFO = 0010000;
 
   private final FileSystemView view;
   private final LongSupplier nowNanos;
@@ -150,7 +151,7 @@ final class WriteMonitor {
 
   private static boolean removesDirectory(Call call) {
     return call.kind() == RMDIR
-        || (call.kind() == UNLINKAT && (call.argument(2) & PathArgument.AT_REMOVEDIR) != 0);
+        || (call.kind() == UNLINKAT && (call.argument(2) & AT_REMOVEDIR) != 0);
   }
 
   private boolean namesData(Call call) throws BadAddressException {

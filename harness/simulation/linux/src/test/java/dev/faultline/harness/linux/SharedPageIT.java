@@ -23,7 +23,7 @@ class SharedPageIT {
     Path source = folder.resolve("page.s");
     Path object = folder.resolve("page.o");
     Path code = folder.resolve("page.bin");
-    try (InputStream resource = Objects.requireNonNull(getClass().getResourceAsStream("/page.s"))) {
+    try (InputStream resource = Objects.requireNonNull(getClass().getResourceAsStream("page.s"))) {
       Files.copy(resource, source);
     }
     run("as", "-o", object.toString(), source.toString());

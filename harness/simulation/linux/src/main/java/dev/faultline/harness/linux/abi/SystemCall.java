@@ -1,10 +1,10 @@
-package dev.faultline.harness.linux;
+package dev.faultline.harness.linux.abi;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The system calls of Linux on x86-64, in the order of their numbers; some numbers have none. */
-enum SystemCall {
+public enum SystemCall {
   READ,
   WRITE,
   OPEN,
@@ -393,13 +393,14 @@ enum SystemCall {
   private static final SystemCall[] ALL = values();
 
   /** Returns the call that has {@code number}; null if none is known. */
-  static @Nullable SystemCall of(int number) {
+  public static @Nullable SystemCall of(int number) {
     int place = number < GAP ? number : number < GAP_END ? -1 : number - GAP_END + GAP;
     return place < 0 || place >= ALL.length ? null : ALL[place];
   }
 
+  /** Returns the system call number. */
   @SuppressWarnings("EnumOrdinal") // They are in the order of their numbers.
-  int number() {
+  public int number() {
     return ordinal() < GAP ? ordinal() : ordinal() - GAP + GAP_END;
   }
 

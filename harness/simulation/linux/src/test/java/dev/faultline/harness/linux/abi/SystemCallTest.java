@@ -1,4 +1,4 @@
-package dev.faultline.harness.linux;
+package dev.faultline.harness.linux.abi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

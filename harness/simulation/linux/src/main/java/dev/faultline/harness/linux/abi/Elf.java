@@ -1,0 +1,50 @@
+package dev.faultline.harness.linux.abi;
+
+/** The 64-bit ELF format and the auxiliary vector. See elf(5) and getauxval(3). */
+public final class Elf {
+
+  // The first four bytes of a file, read as a little-endian integer.
+  public static final int ELFMAG = 0x464c457f;
+
+  // Member offsets of Elf64_Ehdr.
+  public static final int E_ENTRY = 24;
+  public static final int E_PHOFF = 32;
+  public static final int E_SHOFF = 40;
+  public static final int E_PHENTSIZE = 54;
+  public static final int E_PHNUM = 56;
+  public static final int E_SHNUM = 60;
+
+  // Member offsets of Elf64_Phdr.
+  public static final int P_FLAGS = 4;
+  public static final int P_OFFSET = 8;
+  public static final int P_VADDR = 16;
+  public static final int P_FILESZ = 32;
+
+  // Segment type and flag.
+  public static final int PT_LOAD = 1;
+  public static final int PF_X = 1;
+
+  // Size and member offsets of Elf64_Shdr.
+  public static final int SIZEOF_ELF64_SHDR = 64;
+  public static final int SH_TYPE = 4;
+  public static final int SH_OFFSET = 24;
+  public static final int SH_SIZE = 32;
+  public static final int SH_LINK = 40;
+
+  // Section type.
+  public static final int SHT_DYNSYM = 11;
+
+  // Size and member offsets of Elf64_Sym.
+  public static final int SIZEOF_ELF64_SYM = 24;
+  public static final int ST_VALUE = 8;
+
+  // Entry types of the auxiliary vector.
+  public static final long AT_NULL = 0;
+  public static final long AT_ENTRY = 9;
+  public static final long AT_UID = 11;
+  public static final long AT_EGID = 14;
+  public static final long AT_RANDOM = 25;
+  public static final long AT_SYSINFO_EHDR = 33;
+
+  private Elf() {}
+}

@@ -1,0 +1,38 @@
+package dev.faultline.harness.linux.abi;
+
+/** Constants of futex(2), from {@code <linux/futex.h>}. */
+public final class Futex {
+
+  // Operations.
+  public static final int FUTEX_WAIT = 0;
+  public static final int FUTEX_WAKE = 1;
+  public static final int FUTEX_REQUEUE = 3;
+  public static final int FUTEX_CMP_REQUEUE = 4;
+  public static final int FUTEX_WAKE_OP = 5;
+  public static final int FUTEX_WAIT_BITSET = 9;
+  public static final int FUTEX_WAKE_BITSET = 10;
+
+  // Flags that are combined with an operation.
+  public static final int FUTEX_PRIVATE_FLAG = 128;
+  public static final int FUTEX_CLOCK_REALTIME = 256;
+
+  // The bitset that matches every waiter.
+  public static final int FUTEX_BITSET_MATCH_ANY = -1;
+
+  // Updates of FUTEX_WAKE_OP.
+  public static final int FUTEX_OP_SET = 0;
+  public static final int FUTEX_OP_ADD = 1;
+  public static final int FUTEX_OP_OR = 2;
+  public static final int FUTEX_OP_ANDN = 3;
+  public static final int FUTEX_OP_XOR = 4;
+
+  // Comparisons of FUTEX_WAKE_OP.
+  public static final int FUTEX_OP_CMP_EQ = 0;
+  public static final int FUTEX_OP_CMP_NE = 1;
+  public static final int FUTEX_OP_CMP_LT = 2;
+  public static final int FUTEX_OP_CMP_LE = 3;
+  public static final int FUTEX_OP_CMP_GT = 4;
+  public static final int FUTEX_OP_CMP_GE = 5;
+
+  private Futex() {}
+}

@@ -1,0 +1,31 @@
+package dev.faultline.harness.linux.abi;
+
+/** Readiness notification. See poll(2), epoll_ctl(2) and eventfd(2). */
+public final class Poll {
+
+  // Events. All but POLLNVAL have an EPOLL counterpart with the same value.
+  public static final int POLLIN = 1;
+  public static final int POLLPRI = 2;
+  public static final int POLLOUT = 4;
+  public static final int POLLERR = 8;
+  public static final int POLLHUP = 0x10;
+  public static final int POLLNVAL = 0x20;
+  public static final int POLLRDHUP = 0x2000;
+
+  // Size and member offsets of struct pollfd.
+  public static final int SIZEOF_POLLFD = 8;
+  public static final int POLLFD_EVENTS = 4;
+  public static final int POLLFD_REVENTS = 6;
+
+  // epoll_create1(2) and epoll_ctl(2).
+  public static final int EPOLL_CLOEXEC = 0x80000;
+  public static final int EPOLL_CTL_DEL = 2;
+
+  // Size of struct epoll_event.
+  public static final int SIZEOF_EPOLL_EVENT = 12;
+
+  // eventfd(2).
+  public static final int EFD_SEMAPHORE = 1;
+
+  private Poll() {}
+}

@@ -1,0 +1,32 @@
+package dev.faultline.harness.linux.abi;
+
+/** Clocks and timers. See clock_gettime(2), setitimer(2) and timerfd_create(2). */
+public final class Time {
+
+  // Clock ids.
+  public static final int CLOCK_REALTIME = 0;
+  public static final int CLOCK_MONOTONIC = 1;
+  public static final int CLOCK_PROCESS_CPUTIME_ID = 2;
+  public static final int CLOCK_THREAD_CPUTIME_ID = 3;
+  public static final int CLOCK_REALTIME_COARSE = 5;
+  public static final int CLOCK_BOOTTIME = 7;
+  public static final int CLOCK_REALTIME_ALARM = 8;
+  public static final int CLOCK_BOOTTIME_ALARM = 9;
+  public static final int CLOCK_TAI = 11;
+
+  // Flags that make a timeout absolute.
+  public static final int TIMER_ABSTIME = 1;
+  public static final int TFD_TIMER_ABSTIME = 1;
+
+  // The first and the last timer of setitimer(2).
+  public static final int ITIMER_REAL = 0;
+  public static final int ITIMER_PROF = 2;
+
+  // Size of struct timespec.
+  public static final int SIZEOF_TIMESPEC = 16;
+
+  // Size of struct timeval.
+  public static final int SIZEOF_TIMEVAL = 16;
+
+  private Time() {}
+}
