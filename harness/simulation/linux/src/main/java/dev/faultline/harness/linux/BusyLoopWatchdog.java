@@ -18,29 +18,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class BusyLoopWatchdog implements AutoCloseable {
 
-  private static final long LOOK_EVERY_MILLIS = 200;
+  private static final long CHECK_INTERVAL_MILLIS = 200;
 
   /** The same once a thread has been interrupted: its patience is shorter from then on. */
-  private static final long LOOK_OFTEN_MILLIS = 20;
+  private static final long FAST_CHECK_INTERVAL_MILLIS = 20;
 
   /** The processor time that a thread may take for a slice: programs also compute. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long BUDGET_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** The same on a node where this has happened before. */
-  private static final long SHORTER_PATIENCE_NANOS = Duration.ofMillis(300).toNanos();
+  private static final long REPEAT_BUDGET_NANOS = Duration.ofMillis(300).toNanos();
 
   /** The same for a thread that was interrupted, and has made no call since. */
-  private static final long LEAST_PATIENCE_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long SPINNING_BUDGET_NANOS = Duration.ofMillis(50).toNanos();
 
   /** A thread that runs now. */
-  private record Slice(long number, int process, int thread, long patienceNanos) {}
+  private record Slice(long number, int process, int thread, long budgetNanos) {}
 
   private final CLibrary library = new CLibrary();
   private final Thread watcher = new Thread(this::watch, "loops of programs");
   private volatile @Nullable Slice running;
   private volatile @Nullable Slice interrupted;
   private long slices;
-  private volatile boolean isOver;
+  private volatile boolean isClosed;
 
   BusyLoopWatchdog() {
     watcher.setDaemon(true);
@@ -49,12 +49,11 @@ final class BusyLoopWatchdog implements AutoCloseable {
 
   /** Notes that {@code thread} is about to run; it belongs to {@code process}. */
   void begin(LinuxThread thread) {
-    long patienceNanos =
-        thread.isInLoop()
-            ? LEAST_PATIENCE_NANOS
-            : thread.process().home().hasLoops() ? SHORTER_PATIENCE_NANOS : PATIENCE_NANOS;
-    running =
-        new Slice(++slices, thread.process().kernelNumber(), thread.tracee.id(), patienceNanos);
+    long budgetNanos =
+        thread.isSpinning()
+            ? SPINNING_BUDGET_NANOS
+            : thread.process().node().hasBusyLoops() ? REPEAT_BUDGET_NANOS : BUDGET_NANOS;
+    running = new Slice(++slices, thread.process().hostPid(), thread.tracee.tid(), budgetNanos);
   }
 
   void end() {
@@ -64,29 +63,29 @@ final class BusyLoopWatchdog implements AutoCloseable {
   /** Returns the processor time of the thread that runs now; 0 if none does. */
   long usedNanos() {
     Slice now = running;
-    return now == null ? 0 : processorNanos(now);
+    return now == null ? 0 : cpuNanos(now);
   }
 
   /** Tells whether the signal that has stopped {@code thread} was sent from here. */
   boolean hasInterrupted(LinuxThread thread) {
     Slice last = interrupted;
-    if (last == null || last.thread() != thread.tracee.id()) {
+    if (last == null || last.thread() != thread.tracee.tid()) {
       return false;
     }
     interrupted = null;
     thread.tracee.readRegisters();
-    thread.noteLoop();
-    thread.process().home().hasLoop(Long.toHexString(thread.tracee.get(RIP)));
+    thread.markSpinning();
+    thread.process().node().reportBusyLoop(Long.toHexString(thread.tracee.get(RIP)));
     return true;
   }
 
   private void watch() {
     Slice before = null;
     long usedNanos = 0;
-    long everyMillis = LOOK_EVERY_MILLIS;
-    while (!isOver) {
+    long intervalMillis = CHECK_INTERVAL_MILLIS;
+    while (!isClosed) {
       try {
-        Thread.sleep(everyMillis);
+        Thread.sleep(intervalMillis);
       } catch (InterruptedException _) {
         return;
       }
@@ -100,19 +99,19 @@ final class BusyLoopWatchdog implements AutoCloseable {
         usedNanos = -1;
         continue; // Most slices are over before the next look.
       }
-      long used = processorNanos(now);
+      long used = cpuNanos(now);
       if (usedNanos < 0) {
         usedNanos = used;
-      } else if (used - usedNanos >= now.patienceNanos()) {
+      } else if (used - usedNanos >= now.budgetNanos()) {
         interrupted = now;
-        everyMillis = LOOK_OFTEN_MILLIS;
+        intervalMillis = FAST_CHECK_INTERVAL_MILLIS;
         library.call(SystemCall.TGKILL, now.process(), now.thread(), SIGSTOP);
         before = null;
       }
     }
   }
 
-  private static long processorNanos(Slice slice) {
+  private static long cpuNanos(Slice slice) {
     Path file = Path.of("/proc", "" + slice.process(), "task", "" + slice.thread(), "schedstat");
     try {
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);
@@ -124,7 +123,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
 
   @Override
   public void close() {
-    isOver = true;
+    isClosed = true;
     watcher.interrupt();
   }
 }

@@ -24,7 +24,7 @@ import java.lang.invoke.MethodHandle;
 final class CLibrary {
 
   private static final Linker LINKER = Linker.nativeLinker();
-  private static final Linker.Option KEEPS_ERROR = Linker.Option.captureCallState("errno");
+  private static final Linker.Option CAPTURE_ERRNO = Linker.Option.captureCallState("errno");
 
   private static final FunctionDescriptor SYSCALL =
       FunctionDescriptor.of(
@@ -47,7 +47,7 @@ final class CLibrary {
           "posix_spawn_file_actions_adddup2",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
 
-  private static final MethodHandle SPAWN_SETTINGS =
+  private static final MethodHandle SPAWN_ATTR_INIT =
       function("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
   private static final MethodHandle SPAWN_FLAGS =
@@ -63,7 +63,7 @@ final class CLibrary {
    * POSIX_SPAWN_SETSIGDEF, _SETSIGMASK and _SETSID: signals do what they do by default, and those
    * of the terminal go elsewhere.
    */
-  private static final short OWN_SIGNALS =
+  private static final short SPAWN_ATTR_FLAGS =
       POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID;
 
   /** More than any of the structures of posix_spawn takes. */
@@ -80,7 +80,7 @@ final class CLibrary {
       String name, FunctionDescriptor type, Linker.Option... options) {
     Linker.Option[] all = new Linker.Option[options.length + 1];
     System.arraycopy(options, 0, all, 1, options.length);
-    all[0] = KEEPS_ERROR;
+    all[0] = CAPTURE_ERRNO;
     return LINKER.downcallHandle(
         LINKER.defaultLookup().find(name).orElseThrow(() -> new IllegalStateException(name)),
         type,
@@ -119,42 +119,44 @@ final class CLibrary {
    * @param command its file, and what it is called with
    * @return its number, or a negated error
    */
-  int start(String[] command, String[] environment, int input) {
-    try (Arena own = Arena.ofConfined()) {
-      MemorySegment number = own.allocate(JAVA_INT);
-      MemorySegment actions = own.allocate(STRUCTURE_BYTES, Long.BYTES);
-      MemorySegment settings = own.allocate(STRUCTURE_BYTES, Long.BYTES);
-      MemorySegment noSignals = own.allocate(STRUCTURE_BYTES, Long.BYTES);
+  int spawn(String[] command, String[] environment, int input) {
+    try (Arena temporary = Arena.ofConfined()) {
+      MemorySegment pid = temporary.allocate(JAVA_INT);
+      MemorySegment actions = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
+      MemorySegment attributes = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
+      MemorySegment noSignals = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
       int failed = (int) SPAWN_ACTIONS.invokeExact(error, actions);
       failed |= (int) SPAWN_DUP.invokeExact(error, actions, input, 0);
-      failed |= (int) SPAWN_SETTINGS.invokeExact(error, settings);
-      failed |= (int) SPAWN_FLAGS.invokeExact(error, settings, OWN_SIGNALS);
-      failed |= (int) SPAWN_MASK.invokeExact(error, settings, noSignals);
+      failed |= (int) SPAWN_ATTR_INIT.invokeExact(error, attributes);
+      failed |= (int) SPAWN_FLAGS.invokeExact(error, attributes, SPAWN_ATTR_FLAGS);
+      failed |= (int) SPAWN_MASK.invokeExact(error, attributes, noSignals);
       failed |=
-          (int) SPAWN_DEFAULTS.invokeExact(error, settings, own.allocate(128).fill((byte) -1));
+          (int)
+              SPAWN_DEFAULTS.invokeExact(
+                  error, attributes, temporary.allocate(128).fill((byte) -1));
       if (failed != 0) {
         return -failed;
       }
-      int refused =
+      int spawnError =
           (int)
               SPAWN.invokeExact(
                   error,
-                  number,
-                  own.allocateFrom(command[0]),
+                  pid,
+                  temporary.allocateFrom(command[0]),
                   actions,
-                  settings,
-                  texts(own, command),
-                  texts(own, environment));
-      return refused == 0 ? number.get(JAVA_INT, 0) : -refused;
+                  attributes,
+                  strings(temporary, command),
+                  strings(temporary, environment));
+      return spawnError == 0 ? pid.get(JAVA_INT, 0) : -spawnError;
     } catch (Throwable unexpected) {
       throw new IllegalStateException(unexpected);
     }
   }
 
-  private static MemorySegment texts(Arena own, String[] texts) {
-    MemorySegment all = own.allocate(ADDRESS, texts.length + 1L);
-    for (int i = 0; i < texts.length; i++) {
-      all.setAtIndex(ADDRESS, i, own.allocateFrom(texts[i]));
+  private static MemorySegment strings(Arena temporary, String[] strings) {
+    MemorySegment all = temporary.allocate(ADDRESS, strings.length + 1L);
+    for (int i = 0; i < strings.length; i++) {
+      all.setAtIndex(ADDRESS, i, temporary.allocateFrom(strings[i]));
     }
     return all;
   }

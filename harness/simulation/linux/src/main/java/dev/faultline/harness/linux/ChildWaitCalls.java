@@ -38,17 +38,17 @@ final class ChildWaitCalls implements SyscallHandler {
   private static final int ANY_CHANGE = WEXITED | WSTOPPED | WCONTINUED;
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     LinuxThread parent = (LinuxThread) call;
-    return call.kind() == WAIT4 ? await(parent, (int) call.argument(0)) : await(parent);
+    return call.syscall() == WAIT4 ? wait4(parent, (int) call.argument(0)) : waitid(parent);
   }
 
-  private static boolean isMeant(LinuxProcess parent, LinuxProcess child, int kind, int number) {
+  private static boolean matches(LinuxProcess parent, LinuxProcess child, int idType, int id) {
     return child.isChildOf(parent)
-        && !child.isCollected()
-        && switch (kind) {
-          case P_PID -> child.number() == number;
-          case P_PGID -> child.group() == number;
+        && !child.isReaped()
+        && switch (idType) {
+          case P_PID -> child.pid() == id;
+          case P_PGID -> child.pgid() == id;
           default -> true;
         };
   }
@@ -58,53 +58,56 @@ final class ChildWaitCalls implements SyscallHandler {
    * null if there is none, {@code parent} if there is no child.
    */
   private static @Nullable LinuxProcess findChanged(
-      LinuxThread parent, int kind, int number, int options) {
-    boolean isAny = false;
-    for (LinuxProcess each : parent.process().home().processes()) {
-      if (isMeant(parent.process(), each, kind, number)) {
-        boolean isThere = !each.isGone() || isInKernel(parent, each);
-        boolean isNews = each.isGone() ? (options & WEXITED) != 0 : each.stop().news(options) != 0;
-        if (isThere && isNews) {
+      LinuxThread parent, int idType, int id, int options) {
+    boolean hasChild = false;
+    for (LinuxProcess each : parent.process().node().processes()) {
+      if (matches(parent.process(), each, idType, id)) {
+        boolean exists = !each.hasExited() || isZombie(parent, each);
+        boolean hasChanged =
+            each.hasExited()
+                ? (options & WEXITED) != 0
+                : each.groupStop().unreportedStatus(options) != 0;
+        if (exists && hasChanged) {
           return each;
         }
-        isAny |= isThere;
+        hasChild |= exists;
       }
     }
-    return isAny ? null : parent.process();
+    return hasChild ? null : parent.process();
   }
 
   /** The kernel forgets children at once if their parent ignores their signals. */
-  private static boolean isInKernel(LinuxThread parent, LinuxProcess child) {
-    long room = parent.room(SIZEOF_SIGINFO);
+  private static boolean isZombie(LinuxThread parent, LinuxProcess child) {
+    long scratch = parent.scratch(SIZEOF_SIGINFO);
     long found =
-        parent.ask(
-            WAITID, P_PID, child.kernelNumber(), room, WEXITED | WNOHANG | WNOWAIT | __WALL, 0);
+        parent.inject(
+            WAITID, P_PID, child.hostPid(), scratch, WEXITED | WNOHANG | WNOWAIT | __WALL, 0);
     if (found < 0) {
-      child.collect();
+      child.markReaped();
     }
     return found == 0;
   }
 
   private static int status(LinuxProcess child) {
-    return child.isGone() ? child.status() : child.stop().news(~0);
+    return child.hasExited() ? child.status() : child.groupStop().unreportedStatus(~0);
   }
 
   /** Notes that the parent knows of what has become of a child. */
-  private static void told(LinuxThread parent, LinuxProcess child) {
-    if (child.isGone()) {
-      parent.ask(WAIT4, child.kernelNumber(), 0, WNOHANG | __WALL, 0);
-      child.collect();
+  private static void consumeStatus(LinuxThread parent, LinuxProcess child) {
+    if (child.hasExited()) {
+      parent.inject(WAIT4, child.hostPid(), 0, WNOHANG | __WALL, 0);
+      child.markReaped();
     } else {
-      child.stop().told();
+      child.groupStop().markReported();
     }
   }
 
   /** wait4(2). */
-  private static long await(LinuxThread parent, int which) throws BadAddressException {
-    int kind = which > 0 ? P_PID : which == -1 ? P_ALL : P_PGID;
-    int number = which == 0 ? parent.process().group() : Math.abs(which);
+  private static long wait4(LinuxThread parent, int pid) throws BadAddressException {
+    int idType = pid > 0 ? P_PID : pid == -1 ? P_ALL : P_PGID;
+    int id = pid == 0 ? parent.process().pgid() : Math.abs(pid);
     int options = (int) parent.argument(2);
-    LinuxProcess changed = findChanged(parent, kind, number, options | WEXITED);
+    LinuxProcess changed = findChanged(parent, idType, id, options | WEXITED);
     if (changed == null) {
       return (options & WNOHANG) != 0 ? 0 : WAIT;
     }
@@ -117,18 +120,18 @@ final class ChildWaitCalls implements SyscallHandler {
     if (parent.argument(3) != 0) {
       parent.write(parent.argument(3), new byte[SIZEOF_RUSAGE]);
     }
-    told(parent, changed);
-    return changed.number();
+    consumeStatus(parent, changed);
+    return changed.pid();
   }
 
   /** waitid(2). */
-  private static long await(LinuxThread parent) throws BadAddressException {
-    int kind = (int) parent.argument(0);
+  private static long waitid(LinuxThread parent) throws BadAddressException {
+    int idType = (int) parent.argument(0);
     int options = (int) parent.argument(3);
-    if (kind > P_PGID || (options & ANY_CHANGE) == 0) {
+    if (idType > P_PGID || (options & ANY_CHANGE) == 0) {
       return -Errno.EINVAL;
     }
-    LinuxProcess changed = findChanged(parent, kind, (int) parent.argument(1), options);
+    LinuxProcess changed = findChanged(parent, idType, (int) parent.argument(1), options);
     if (changed == parent.process()) {
       return -Errno.ECHILD;
     }
@@ -136,23 +139,23 @@ final class ChildWaitCalls implements SyscallHandler {
       return WAIT;
     }
     if (parent.argument(2) != 0) {
-      ByteBuffer info = Structs.room(SIZEOF_SIGINFO);
+      ByteBuffer info = Structs.allocate(SIZEOF_SIGINFO);
       if (changed != null) {
-        tell(info, changed.number(), status(changed));
+        fillSiginfo(info, changed.pid(), status(changed));
       }
       Structs.write(parent, parent.argument(2), info);
     }
     if (changed != null && (options & WNOWAIT) == 0) {
-      told(parent, changed);
+      consumeStatus(parent, changed);
     }
     return 0;
   }
 
   /** Fills a {@code struct siginfo} with what wait4(2) tells by one number. */
-  private static void tell(ByteBuffer info, int child, int status) {
+  private static void fillSiginfo(ByteBuffer info, int child, int status) {
     int signal = status & 0x7f;
     int high = status >> Byte.SIZE & 0xff;
-    info.putInt(SI_SIGNO, SIGCHLD).putInt(SI_PID, child).putInt(SI_UID, FileMetadata.USER);
+    info.putInt(SI_SIGNO, SIGCHLD).putInt(SI_PID, child).putInt(SI_UID, FileMetadata.UID);
     if (status == W_CONTINUED) {
       info.putInt(SI_CODE, CLD_CONTINUED).putInt(SI_STATUS, SIGCONT);
     } else if (signal == 0 || signal == W_STOPPED) {

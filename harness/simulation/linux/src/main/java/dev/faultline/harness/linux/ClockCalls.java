@@ -21,7 +21,7 @@ final class ClockCalls implements SyscallHandler {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** A thread that sleeps for no longer, again and again, only looks after others. */
-  private static final long NAP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+  private static final long POLLING_SLEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final LongSupplier now;
 
@@ -30,8 +30,8 @@ final class ClockCalls implements SyscallHandler {
     this.now = now;
   }
 
-  void addTo(SyscallTable table) {
-    table.put(
+  void registerIn(SyscallTable table) {
+    table.register(
         this,
         CLOCK_GETTIME,
         CLOCK_GETRES,
@@ -48,100 +48,124 @@ final class ClockCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     LinuxClock clock = call.process().clock();
     long time = now.getAsLong();
     long first = call.argument(0);
     long second = call.argument(1);
-    int number = (int) first; // Of the clock; those of single threads are below 0.
-    return switch (call.kind()) {
-      case CLOCK_GETTIME -> {
-        if (number > LAST_CLOCK) {
-          yield -Errno.EINVAL;
-        }
-        TimeStructs.writeSpec(call, second, clock.at(number, time));
-        yield YIELD; // Most looks need no call: it may wait in a loop.
-      }
-      case CLOCK_GETRES -> {
-        if (number > LAST_CLOCK) {
-          yield -Errno.EINVAL;
-        }
-        if (second != 0) {
-          TimeStructs.writeSpec(call, second, 1);
-        }
-        yield 0;
-      }
-      case GETTIMEOFDAY -> {
-        if (first != 0) {
-          TimeStructs.writeValue(call, first, clock.wall(time));
-        }
-        yield 0;
-      }
-      case TIME -> {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.wall(time));
-        if (first != 0) {
-          call.write(first, number(seconds));
-        }
-        yield seconds;
-      }
-      case TIMES -> {
-        if (first != 0) {
-          call.write(
-              first,
-              ByteBuffer.allocate(4 * Long.BYTES)
-                  .order(ByteOrder.LITTLE_ENDIAN)
-                  .putLong(LinuxClock.processorNanos(time) / TICK_NANOS)
-                  .array());
-        }
-        yield clock.monotonic(time) / TICK_NANOS;
-      }
-      case NANOSLEEP -> sleep(call, CLOCK_MONOTONIC, false, first, second);
+    int clockId = (int) first; // Of the clock; those of single threads are below 0.
+    return switch (call.syscall()) {
+      case CLOCK_GETTIME -> clockGettime(call, clock, time, clockId, second);
+      case CLOCK_GETRES -> clockGetres(call, clockId, second);
+      case GETTIMEOFDAY -> gettimeofday(call, clock, time, first);
+      case TIME -> time(call, clock, time, first);
+      case TIMES -> times(call, clock, time, first);
+      case NANOSLEEP -> clockNanosleep(call, CLOCK_MONOTONIC, false, first, second);
       case CLOCK_NANOSLEEP ->
-          number > LAST_CLOCK || number == CLOCK_THREAD_CPUTIME_ID
+          clockId > LAST_CLOCK || clockId == CLOCK_THREAD_CPUTIME_ID
               ? -Errno.EINVAL
-              : sleep(
-                  call, number, (second & TIMER_ABSTIME) != 0, call.argument(2), call.argument(3));
+              : clockNanosleep(
+                  call, clockId, (second & TIMER_ABSTIME) != 0, call.argument(2), call.argument(3));
       case SCHED_YIELD -> YIELD;
       default -> -Errno.EPERM; // None may set clocks.
     };
   }
 
-  private static byte[] number(long value) {
+  /** Implements clock_gettime(2) for the calls that {@link SharedPage} does not handle. */
+  private static long clockGettime(
+      Call call, LinuxClock clock, long time, int clockId, long address)
+      throws BadAddressException {
+    if (clockId > LAST_CLOCK) {
+      return -Errno.EINVAL;
+    }
+    TimeStructs.writeTimespec(call, address, clock.read(clockId, time));
+    return YIELD; // Most looks need no call: it may wait in a loop.
+  }
+
+  /** Implements clock_getres(2). Every clock has a resolution of one nanosecond. */
+  private static long clockGetres(Call call, int clockId, long address) throws BadAddressException {
+    if (clockId > LAST_CLOCK) {
+      return -Errno.EINVAL;
+    }
+    if (address != 0) {
+      TimeStructs.writeTimespec(call, address, 1);
+    }
+    return 0;
+  }
+
+  /** Implements gettimeofday(2). The time zone argument is ignored. */
+  private static long gettimeofday(Call call, LinuxClock clock, long time, long address)
+      throws BadAddressException {
+    if (address != 0) {
+      TimeStructs.writeTimeval(call, address, clock.realtime(time));
+    }
+    return 0;
+  }
+
+  /** Implements time(2). */
+  private static long time(Call call, LinuxClock clock, long time, long address)
+      throws BadAddressException {
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.realtime(time));
+    if (address != 0) {
+      call.write(address, littleEndian(seconds));
+    }
+    return seconds;
+  }
+
+  /** Implements times(2). All CPU time is reported as user time of the process itself. */
+  private static long times(Call call, LinuxClock clock, long time, long address)
+      throws BadAddressException {
+    if (address != 0) {
+      call.write(
+          address,
+          ByteBuffer.allocate(4 * Long.BYTES)
+              .order(ByteOrder.LITTLE_ENDIAN)
+              .putLong(LinuxClock.cpuNanos(time) / TICK_NANOS)
+              .array());
+    }
+    return clock.monotonic(time) / TICK_NANOS;
+  }
+
+  private static byte[] littleEndian(long value) {
     return ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(value).array();
   }
 
-  private long sleep(Call call, int number, boolean isAbsolute, long address, long restAt)
+  /** Implements clock_nanosleep(2) and nanosleep(2). */
+  private long clockNanosleep(
+      Call call, int clockId, boolean isAbsolute, long address, long remainAddress)
       throws BadAddressException {
-    if (call.isLate()) {
+    if (call.isTimedOut()) {
       return 0;
     }
-    if (!call.hasWaited()) {
-      long nanos = TimeStructs.readSpec(call, address);
+    if (!call.isRetry()) {
+      long nanos = TimeStructs.readTimespec(call, address);
       if (nanos < 0) {
         return -Errno.EINVAL;
       }
       LinuxClock clock = call.process().clock();
       long time = now.getAsLong();
-      long end = isAbsolute ? clock.when(number, nanos, time) : clock.after(nanos, time);
+      long end =
+          isAbsolute ? clock.deadlineAt(clockId, nanos, time) : clock.deadlineAfter(nanos, time);
       if (end <= time) {
         return 0;
       }
       LinuxThread thread = (LinuxThread) call;
-      call.waitUntil(isAbsolute || nanos > NAP_NANOS ? end : thread.nap(end));
-      if (!isAbsolute && restAt != 0) {
+      call.setDeadline(
+          isAbsolute || nanos > POLLING_SLEEP_NANOS ? end : thread.pollingSleepDeadline(end));
+      if (!isAbsolute && remainAddress != 0) {
         long due = clock.monotonic(time) + nanos;
-        call.atEnd(() -> tellRest(call, restAt, due));
+        call.onCompletion(() -> writeRemaining(call, remainAddress, due));
       }
     }
     return WAIT;
   }
 
   /** Tells a program that a signal has woken how long it wanted to sleep yet. */
-  private void tellRest(Call call, long address, long due) {
-    long rest = due - call.process().clock().monotonic(now.getAsLong());
-    if (!call.isLate() && rest > 0) {
+  private void writeRemaining(Call call, long address, long due) {
+    long remaining = due - call.process().clock().monotonic(now.getAsLong());
+    if (!call.isTimedOut() && remaining > 0) {
       try {
-        TimeStructs.writeSpec(call, address, rest);
+        TimeStructs.writeTimespec(call, address, remaining);
       } catch (BadAddressException _) {
         // The thread has gone, or never had a place for it.
       }

@@ -19,23 +19,23 @@ import java.nio.ByteOrder;
  * What a thread has asked for that makes another thread, or a process.
  *
  * @param flags those of clone(2)
- * @param parentNumberAt where the number of the new thread is written, for who makes it
- * @param childNumberAt where it is written for the new one, or 0 when that ends
+ * @param parentTidAddress where the number of the new thread is written, for who makes it
+ * @param childTidAddress where it is written for the new one, or 0 when that ends
  */
-record CloneArgs(long flags, long parentNumberAt, long childNumberAt) {
+record CloneArgs(long flags, long parentTidAddress, long childTidAddress) {
 
   /** The beginning of struct clone_args: flags, pidfd, child_tid, parent_tid. */
-  private static final int ARGUMENTS = 4;
+  private static final int MEMBERS_READ = 4;
 
   /** Reads the call that {@code thread} has made. */
   static CloneArgs of(LinuxThread thread) throws BadAddressException {
-    return switch (thread.kind()) {
+    return switch (thread.syscall()) {
       case FORK -> new CloneArgs(0, 0, 0);
       case VFORK -> new CloneArgs(CLONE_VM | CLONE_VFORK, 0, 0);
       case CLONE -> new CloneArgs(thread.argument(0), thread.argument(2), thread.argument(3));
       case CLONE3 -> {
         ByteBuffer data =
-            ByteBuffer.wrap(thread.read(thread.argument(0), ARGUMENTS * Long.BYTES))
+            ByteBuffer.wrap(thread.read(thread.argument(0), MEMBERS_READ * Long.BYTES))
                 .order(ByteOrder.LITTLE_ENDIAN);
         yield new CloneArgs(
             data.getLong(CLONE_ARGS_FLAGS),
@@ -43,7 +43,8 @@ record CloneArgs(long flags, long parentNumberAt, long childNumberAt) {
             data.getLong(CLONE_ARGS_CHILD_TID));
       }
       default ->
-          throw new IllegalStateException(thread.kind() + " does not create a thread or a process");
+          throw new IllegalStateException(
+              thread.syscall() + " does not create a thread or a process");
     };
   }
 
@@ -59,28 +60,28 @@ record CloneArgs(long flags, long parentNumberAt, long childNumberAt) {
     return has(CLONE_THREAD);
   }
 
-  boolean hasSameFiles() {
+  boolean sharesFdTable() {
     return has(CLONE_FILES);
   }
 
-  boolean hasSameMemory() {
+  boolean sharesMemory() {
     return has(CLONE_VM);
   }
 
   /** Tells whether the one that asks waits until the new process runs another program, or ends. */
-  boolean isAwaited() {
+  boolean isVfork() {
     return has(CLONE_VFORK);
   }
 
-  boolean isToldToParent() {
+  boolean setsParentTid() {
     return has(CLONE_PARENT_SETTID);
   }
 
-  boolean isToldToChild() {
+  boolean setsChildTid() {
     return has(CLONE_CHILD_SETTID);
   }
 
-  boolean isClearedAtEnd() {
+  boolean clearsChildTid() {
     return has(CLONE_CHILD_CLEARTID);
   }
 }

@@ -36,25 +36,25 @@ import java.util.stream.Stream;
  *
  * @param entry where the program begins, if it lies where its file has it
  * @param isGo whether it is written in Go
- * @param places where the instructions are
+ * @param patches where the instructions are
  */
-record CodePatches(long entry, boolean isGo, List<Place> places) {
+record CodePatches(long entry, boolean isGo, List<Patch> patches) {
 
   /**
    * Instructions at an address of the program's file.
    *
-   * @param function what is called in their place; {@link #COUNTER} if the program stops there
+   * @param function what is called in their place; {@link #RDTSC} if the program stops there
    */
-  record Place(long address, int length, int function) {
+  record Patch(long address, int length, int function) {
 
-    boolean isCounter() {
-      return function == COUNTER;
+    boolean isRdtsc() {
+      return function == RDTSC;
     }
 
     /** Returns what takes their place when they are at {@code at}; nothing if it cannot. */
-    byte[] instead(long at) {
-      if (isCounter()) {
-        return STOP.clone();
+    byte[] replacement(long at) {
+      if (isRdtsc()) {
+        return UD2.clone();
       }
       long distance = SharedPage.CODE + function - (at + CALL_BYTES);
       return (int) distance != distance
@@ -63,32 +63,30 @@ record CodePatches(long entry, boolean isGo, List<Place> places) {
               .order(ByteOrder.LITTLE_ENDIAN)
               .put((byte) 0xe8)
               .putInt((int) distance)
-              .put(NOTHING[length - CALL_BYTES])
+              .put(NOPS[length - CALL_BYTES])
               .array();
     }
   }
 
-  private static final int COUNTER = -1;
+  private static final int RDTSC = -1;
 
   /** The instruction that no processor knows: ud2. */
-  private static final byte[] STOP = {0x0f, 0x0b};
+  private static final byte[] UD2 = {0x0f, 0x0b};
 
   private static final int CALL_BYTES = 5;
 
   /** Instructions of each length that do nothing. */
-  private static final byte[][] NOTHING = {
-    {}, {(byte) 0x90}, {0x66, (byte) 0x90}, {0x0f, 0x1f, 0x00}
-  };
+  private static final byte[][] NOPS = {{}, {(byte) 0x90}, {0x66, (byte) 0x90}, {0x0f, 0x1f, 0x00}};
 
   /** Each with its neighbours, since data may look like it: what stands there, and where it is. */
-  private static final class Form {
+  private static final class Signature {
 
     final byte[] code;
     final int at;
     final int length;
     final int function;
 
-    Form(String code, int at, int length, int function) {
+    Signature(String code, int at, int length, int function) {
       this.code = HexFormat.of().parseHex(code);
       this.at = at;
       this.length = length;
@@ -96,29 +94,30 @@ record CodePatches(long entry, boolean isGo, List<Place> places) {
     }
   }
 
-  private static final List<Form> COUNTERS =
+  private static final List<Signature> RDTSC_SIGNATURES =
       List.of(
-          new Form("0f01f948c1e220", 0, 3, COUNTER), // rdtscp; shl rdx, 32
-          new Form("0f3148c1e220", 0, 2, COUNTER), // rdtsc; shl rdx, 32
-          new Form("0faee80f31", 3, 2, COUNTER), // lfence; rdtsc
-          new Form("0faef00f31", 3, 2, COUNTER)); // mfence; rdtsc
+          new Signature("0f01f948c1e220", 0, 3, RDTSC), // rdtscp; shl rdx, 32
+          new Signature("0f3148c1e220", 0, 2, RDTSC), // rdtsc; shl rdx, 32
+          new Signature("0faee80f31", 3, 2, RDTSC), // lfence; rdtsc
+          new Signature("0faef00f31", 3, 2, RDTSC)); // mfence; rdtsc
 
-  private static final List<Form> CALLS =
+  private static final List<Signature> GO_SYSCALL_SIGNATURES =
       List.of(
-          new Form("0f05483d01f0ffff", 0, 8, SharedPage.GO_CALL), // syscall; cmp rax, -4095
-          new Form("b8190100000f05", 0, 7, SharedPage.GO_EPOLL), // mov eax, 281; syscall
-          new Form("b8ca0000000f05", 0, 7, SharedPage.GO_FUTEX)); // mov eax, 202; syscall
+          new Signature("0f05483d01f0ffff", 0, 8, SharedPage.GO_CALL), // syscall; cmp rax, -4095
+          new Signature("b8190100000f05", 0, 7, SharedPage.GO_EPOLL), // mov eax, 281; syscall
+          new Signature("b8ca0000000f05", 0, 7, SharedPage.GO_FUTEX)); // mov eax, 202; syscall
 
-  private static final List<Form> ALL = Stream.concat(COUNTERS.stream(), CALLS.stream()).toList();
+  private static final List<Signature> ALL =
+      Stream.concat(RDTSC_SIGNATURES.stream(), GO_SYSCALL_SIGNATURES.stream()).toList();
 
   /** What all forms begin with, and more than any has. */
-  private static final byte FIRST = 0x0f;
+  private static final byte TWO_BYTE_OPCODE = 0x0f;
 
-  private static final byte OTHER_FIRST = (byte) 0xb8;
-  private static final int MOST_BYTES = 16;
+  private static final byte MOV_EAX_OPCODE = (byte) 0xb8;
+  private static final int MAX_SIGNATURE_BYTES = 16;
 
   /** The beginning of the note by which Go marks its programs. */
-  private static final byte[] GO = HexFormat.of().parseHex("04000000476f0000");
+  private static final byte[] GO_NOTE = HexFormat.of().parseHex("04000000476f0000");
 
   private static final int HEAD_BYTES = 1 << 14;
 
@@ -130,34 +129,37 @@ record CodePatches(long entry, boolean isGo, List<Place> places) {
       if (elf.getInt(0) != ELFMAG) {
         return new CodePatches(0, false, List.of());
       }
-      List<Place> places = new ArrayList<>();
+      List<Patch> patches = new ArrayList<>();
       byte[] head = new byte[Math.min(HEAD_BYTES, elf.capacity())];
       elf.get(0, head);
-      boolean isGo = indexOf(head, 0, GO) >= 0;
+      boolean isGo = indexOf(head, 0, GO_NOTE) >= 0;
       for (int i = 0; i < elf.getShort(E_PHNUM); i++) {
         int segment = (int) elf.getLong(E_PHOFF) + i * elf.getShort(E_PHENTSIZE);
         if (elf.getInt(segment) == PT_LOAD && (elf.getInt(segment + P_FLAGS) & PF_X) != 0) {
           int from = (int) elf.getLong(segment + P_OFFSET);
           byte[] code = new byte[(int) elf.getLong(segment + P_FILESZ)];
           elf.get(from, code);
-          find(code, isGo ? ALL : COUNTERS, elf.getLong(segment + P_VADDR), places);
+          find(code, isGo ? ALL : RDTSC_SIGNATURES, elf.getLong(segment + P_VADDR), patches);
         }
       }
-      return new CodePatches(elf.getLong(E_ENTRY), isGo, List.copyOf(places));
+      return new CodePatches(elf.getLong(E_ENTRY), isGo, List.copyOf(patches));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Programs have tens of megabytes of code, which are looked through once. */
-  private static void find(byte[] code, List<Form> forms, long address, List<Place> places) {
-    Form[] wanted = forms.toArray(Form[]::new);
-    for (int i = 0; i < code.length - MOST_BYTES; i++) {
+  private static void find(
+      byte[] code, List<Signature> signatures, long address, List<Patch> patches) {
+    Signature[] wanted = signatures.toArray(Signature[]::new);
+    for (int i = 0; i < code.length - MAX_SIGNATURE_BYTES; i++) {
       byte first = code[i];
-      if (first == FIRST || first == OTHER_FIRST) {
-        for (Form form : wanted) {
-          if (Arrays.equals(code, i, i + form.code.length, form.code, 0, form.code.length)) {
-            places.add(new Place(address + i + form.at, form.length, form.function));
+      if (first == TWO_BYTE_OPCODE || first == MOV_EAX_OPCODE) {
+        for (Signature signature : wanted) {
+          if (Arrays.equals(
+              code, i, i + signature.code.length, signature.code, 0, signature.code.length)) {
+            patches.add(
+                new Patch(address + i + signature.at, signature.length, signature.function));
           }
         }
       }

@@ -46,7 +46,7 @@ final class Credentials {
   /** Root maps every id to itself. An ordinary user may map only their own id. */
   private static String idMap(String file, int own) throws IOException {
     if (UID != 0) {
-      return FileMetadata.USER + " " + Integer.toUnsignedString(own) + " 1\n";
+      return FileMetadata.UID + " " + Integer.toUnsignedString(own) + " 1\n";
     }
     return Files.readAllLines(Path.of("/proc/self", file)).stream()
         .map(line -> line.strip().split(" +", -1))
@@ -81,8 +81,8 @@ final class Credentials {
       calls.require("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
     }
     int kept = (int) held & (1 << CAP_DAC_OVERRIDE);
-    ByteBuffer header = Structs.room(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
-    ByteBuffer sets = Structs.room(6 * Integer.BYTES).putInt(kept).putInt(kept).putInt(kept);
+    ByteBuffer header = Structs.allocate(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
+    ByteBuffer sets = Structs.allocate(6 * Integer.BYTES).putInt(kept).putInt(kept).putInt(kept);
     calls.require(kept, CAPSET, calls.struct(header), calls.struct(sets));
     if (kept != 0) {
       calls.require(

@@ -23,10 +23,10 @@ final class DevRandom extends Descriptor {
 
   @Override
   public int read(ByteBuffer to) {
-    byte[] drawn = new byte[to.remaining()];
-    node.chance().nextBytes(drawn);
-    to.put(drawn);
-    return drawn.length;
+    byte[] bytes = new byte[to.remaining()];
+    node.random().nextBytes(bytes);
+    to.put(bytes);
+    return bytes.length;
   }
 
   /** Takes what a program adds to the system's chance, and forgets it. */

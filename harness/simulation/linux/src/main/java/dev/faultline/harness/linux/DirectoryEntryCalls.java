@@ -18,26 +18,26 @@ import java.util.Set;
 /** Notes what programs do to the names of files, which the kernel carries out. */
 final class DirectoryEntryCalls implements SyscallHandler {
 
-  /** The calls that only a {@linkplain LinuxDisk#isWatched watched} disk has. */
+  /** The calls that only a {@linkplain LinuxDisk#tracksWrites watched} disk has. */
   static final Set<SystemCall> CHANGES =
       EnumSet.of(
           OPEN, OPENAT, CREAT, RENAME, RENAMEAT, RENAMEAT2, UNLINK, UNLINKAT, RMDIR, MKDIR, MKDIRAT,
           LINK, LINKAT, SYMLINK, SYMLINKAT);
 
-  void addTo(SyscallTable table) {
-    table.putLast(this, CHANGES.toArray(SystemCall[]::new));
+  void registerIn(SyscallTable table) {
+    table.registerFallback(this, CHANGES.toArray(SystemCall[]::new));
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    if (!disk(call).isWatched()) {
-      return KERNEL;
+  public long handle(Call call) throws BadAddressException {
+    if (!disk(call).tracksWrites()) {
+      return PASS_THROUGH;
     }
     try {
-      return switch (call.kind()) {
+      return switch (call.syscall()) {
         case OPEN, OPENAT, CREAT -> open(call);
         case RENAME, RENAMEAT, RENAMEAT2 -> rename(call);
-        case UNLINK, UNLINKAT, RMDIR -> remove(call);
+        case UNLINK, UNLINKAT, RMDIR -> unlink(call);
         default -> create(call);
       };
     } catch (IOException e) {
@@ -46,72 +46,77 @@ final class DirectoryEntryCalls implements SyscallHandler {
   }
 
   private static LinuxDisk disk(Call call) {
-    return call.process().home().disk();
+    return call.process().node().disk();
   }
 
+  /** Records the creation or truncation of a file by open(2), openat(2) or creat(2). */
   private static long open(Call call) throws BadAddressException, IOException {
-    boolean isAt = call.kind() == OPENAT;
-    long flags = call.kind() == CREAT ? O_CREAT | O_TRUNC : call.argument(isAt ? 2 : 1);
+    boolean isAt = call.syscall() == OPENAT;
+    long flags = call.syscall() == CREAT ? O_CREAT | O_TRUNC : call.argument(isAt ? 2 : 1);
     if ((flags & (O_CREAT | O_TRUNC)) == 0) {
-      return KERNEL;
+      return PASS_THROUGH;
     }
-    Path path = place(call, 0);
+    Path path = resolvePath(call, 0);
     LinuxDisk disk = disk(call);
-    if (!disk.isMine(path)) {
-      return KERNEL;
+    if (!disk.contains(path)) {
+      return PASS_THROUGH;
     }
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       if ((flags & O_TRUNC) != 0 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-        DiskCalls.resizing(disk.file(path), 0);
+        DiskCalls.recordResize(disk.file(path), 0);
       }
-      return KERNEL;
+      return PASS_THROUGH;
     }
-    return (flags & O_CREAT) == 0 ? KERNEL : made(call, path);
+    return (flags & O_CREAT) == 0 ? PASS_THROUGH : runCreate(call, path);
   }
 
+  /** Records the entry that mkdir(2), link(2), symlink(2) or an *at variant creates. */
   private static long create(Call call) throws BadAddressException {
-    Path path = place(call, PathArgument.of(call.kind()).size() - 1);
-    return disk(call).isMine(path) ? made(call, path) : KERNEL;
+    Path path = resolvePath(call, PathArgument.of(call.syscall()).size() - 1);
+    return disk(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;
   }
 
   /** Has the kernel make something new, and notes its name. */
-  private static long made(Call call, Path path) {
-    if (disk(call).refusesToWrite()) {
+  private static long runCreate(Call call, Path path) {
+    if (disk(call).rejectsWrite()) {
       return -ENOSPC;
     }
-    long result = call.ask(call.kind(), DiskCalls.arguments(call));
+    long result = call.inject(call.syscall(), DiskCalls.arguments(call));
     if (result >= 0) {
-      disk(call).names().created(path);
+      disk(call).entries().created(path);
     }
     return result;
   }
 
-  private static long remove(Call call) throws BadAddressException, IOException {
-    boolean isAt = call.kind() == UNLINKAT;
-    Path path = place(call, 0);
-    boolean isOfFolder = call.kind() == RMDIR || (isAt && (call.argument(2) & AT_REMOVEDIR) != 0);
-    boolean isThere =
+  /** Records an unlink(2), unlinkat(2) or rmdir(2). */
+  private static long unlink(Call call) throws BadAddressException, IOException {
+    boolean isAt = call.syscall() == UNLINKAT;
+    Path path = resolvePath(call, 0);
+    boolean removesDirectory =
+        call.syscall() == RMDIR || (isAt && (call.argument(2) & AT_REMOVEDIR) != 0);
+    boolean exists =
         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
-            && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) == isOfFolder;
-    return isThere && disk(call).isMine(path)
-        ? done(call, disk(call).names().removing(path))
-        : KERNEL;
+            && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) == removesDirectory;
+    return exists && disk(call).contains(path)
+        ? runAndRecord(call, disk(call).entries().beforeRemove(path))
+        : PASS_THROUGH;
   }
 
+  /** Records a rename(2) or renameat(2). A renameat2(2) with flags is not recorded. */
   private static long rename(Call call) throws BadAddressException, IOException {
-    Path from = place(call, 0);
-    Path to = place(call, 1);
-    boolean isPlain = call.kind() != RENAMEAT2 || call.argument(4) == 0;
-    boolean isThere = Files.exists(from, LinkOption.NOFOLLOW_LINKS);
-    return isPlain && isThere && disk(call).isMine(from) && disk(call).isMine(to)
-        ? done(call, disk(call).names().renaming(from, to))
-        : KERNEL;
+    Path from = resolvePath(call, 0);
+    Path to = resolvePath(call, 1);
+    boolean isPlain = call.syscall() != RENAMEAT2 || call.argument(4) == 0;
+    boolean exists = Files.exists(from, LinkOption.NOFOLLOW_LINKS);
+    return isPlain && exists && disk(call).contains(from) && disk(call).contains(to)
+        ? runAndRecord(call, disk(call).entries().beforeRename(from, to))
+        : PASS_THROUGH;
   }
 
-  private static long done(Call call, Runnable note) {
-    long result = call.ask(call.kind(), DiskCalls.arguments(call));
+  private static long runAndRecord(Call call, Runnable record) {
+    long result = call.inject(call.syscall(), DiskCalls.arguments(call));
     if (result >= 0) {
-      note.run();
+      record.run();
     }
     return result;
   }
@@ -121,11 +126,11 @@ final class DirectoryEntryCalls implements SyscallHandler {
    * call resolves them. The undo log must never follow a link out of the data directory. If the
    * path cannot be resolved, returns the root directory, which belongs to no node.
    */
-  static Path place(Call call, int index) throws BadAddressException {
+  static Path resolvePath(Call call, int index) throws BadAddressException {
     FileSystemView.Lookup found =
-        PathArgument.of(call.kind())
+        PathArgument.of(call.syscall())
             .get(index)
-            .resolve(call, call.kind(), DiskCalls.arguments(call));
+            .resolve(call, call.syscall(), DiskCalls.arguments(call));
     return found == null ? Path.of("/") : found.path();
   }
 }

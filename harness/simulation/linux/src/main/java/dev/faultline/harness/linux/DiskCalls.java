@@ -33,9 +33,9 @@ final class DiskCalls implements SyscallHandler {
       EnumSet.of(FSYNC, FDATASYNC, SYNC_FILE_RANGE, SYNCFS, SYNC, MSYNC);
 
   /**
-   * The calls that change files, which only a {@linkplain LinuxDisk#isWatched watched} disk has.
+   * The calls that change files, which only a {@linkplain LinuxDisk#tracksWrites watched} disk has.
    */
-  static final Set<SystemCall> CHANGES =
+  static final Set<SystemCall> WRITES =
       EnumSet.of(
           WRITE,
           WRITEV,
@@ -54,26 +54,28 @@ final class DiskCalls implements SyscallHandler {
     this.scheduler = scheduler;
   }
 
-  void addTo(SyscallTable table) {
-    table.put(this, SYNCS.toArray(SystemCall[]::new));
-    table.putLast(this, CHANGES.toArray(SystemCall[]::new));
+  void registerIn(SyscallTable table) {
+    table.register(this, SYNCS.toArray(SystemCall[]::new));
+    table.registerFallback(this, WRITES.toArray(SystemCall[]::new));
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     try {
-      if (SYNCS.contains(call.kind()) || call.kept() instanceof Waiting) {
-        return sync(call);
+      if (SYNCS.contains(call.syscall()) || call.savedState() instanceof PendingSync) {
+        return fsync(call);
       }
-      long refused = disk(call).isWatched() ? change(call) : KERNEL;
-      return refused == KERNEL && call.kind() == FALLOCATE ? extend(call) : refused;
+      long outcome = disk(call).tracksWrites() ? recordChange(call) : PASS_THROUGH;
+      return outcome == PASS_THROUGH && call.syscall() == FALLOCATE
+          ? extendSparsely(call)
+          : outcome;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private static LinuxDisk disk(Call call) {
-    return call.process().home().disk();
+    return call.process().node().disk();
   }
 
   // Syncs.
@@ -83,82 +85,92 @@ final class DiskCalls implements SyscallHandler {
    *
    * @param result what the call returns after it
    */
-  private record Waiting(LinuxDisk.Sync sync, long begunNanos, long result) {}
+  private record PendingSync(LinuxDisk.Sync sync, long startNanos, long result) {}
 
-  private long sync(Call call) throws IOException {
-    if (call.kept() instanceof Waiting waiting) {
-      return wait(call, waiting);
+  /**
+   * Implements fsync(2) and fdatasync(2), which behave alike here. sync(2), syncfs(2) and msync(2)
+   * sync the whole disk, whatever their arguments. sync_file_range(2) does nothing.
+   */
+  private long fsync(Call call) throws IOException {
+    if (call.savedState() instanceof PendingSync pending) {
+      return awaitSync(call, pending);
     }
     LinuxDisk disk = disk(call);
-    if (call.kind() == SYNC || call.kind() == SYNCFS || call.kind() == MSYNC) {
-      return wait(call, disk.syncAll(), 0);
+    if (call.syscall() == SYNC || call.syscall() == SYNCFS || call.syscall() == MSYNC) {
+      return beginSync(call, disk.beginSyncAll(), 0);
     }
-    if (call.kind() == SYNC_FILE_RANGE) {
+    if (call.syscall() == SYNC_FILE_RANGE) {
       return 0; // It promises nothing about what is durable.
     }
-    Path file = file(call, call.argument(0));
-    return Files.exists(file) ? wait(call, disk.sync(file), 0) : -Errno.EBADF;
+    Path file = fdLink(call, call.argument(0));
+    return Files.exists(file) ? beginSync(call, disk.beginSync(file), 0) : -Errno.EBADF;
   }
 
-  private long wait(Call call, LinuxDisk.Sync sync, long result) throws IOException {
-    Waiting waiting = new Waiting(sync, scheduler.nowNanos(), result);
-    call.keep(waiting);
-    return wait(call, waiting);
+  /** Blocks the call until {@code sync} finishes. The call then returns {@code result}, or EIO. */
+  private long beginSync(Call call, LinuxDisk.Sync sync, long result) throws IOException {
+    PendingSync pending = new PendingSync(sync, scheduler.nowNanos(), result);
+    call.saveState(pending);
+    return awaitSync(call, pending);
   }
 
   /** A plan can make the disk slow, or end that, while a sync is under way. */
-  private long wait(Call call, Waiting waiting) throws IOException {
+  private long awaitSync(Call call, PendingSync pending) throws IOException {
     LinuxDisk disk = disk(call);
-    long due = waiting.begunNanos + waiting.sync.nanos() + disk.planned().syncDelay().toNanos();
+    long due = pending.startNanos + pending.sync.nanos() + disk.faults().syncDelay().toNanos();
     if (due <= scheduler.nowNanos()) {
-      return disk.end(waiting.sync) ? waiting.result : -Errno.EIO;
+      return disk.finishSync(pending.sync) ? pending.result : -Errno.EIO;
     }
-    Runnable again = call::again;
-    Scheduler.Timer timer = scheduler.at(due, again);
-    disk.whenPlanned(again);
-    call.atEnd(() -> {
+    Runnable wake = call::wake;
+    Scheduler.Timer timer = scheduler.at(due, wake);
+    disk.addFaultListener(wake);
+    call.onCompletion(() -> {
       timer.cancel();
-      disk.stopWaiting(again);
+      disk.removeFaultListener(wake);
     });
     return WAIT;
   }
 
   // Changes.
 
-  private long change(Call call) throws BadAddressException, IOException {
-    return switch (call.kind()) {
+  private long recordChange(Call call) throws BadAddressException, IOException {
+    return switch (call.syscall()) {
       case WRITE, WRITEV, PWRITE64, PWRITEV, PWRITEV2, COPY_FILE_RANGE -> write(call);
-      case TRUNCATE, FTRUNCATE -> resize(call);
-      case FALLOCATE -> allocate(call);
-      case MMAP -> map(call);
-      default -> KERNEL;
+      case TRUNCATE, FTRUNCATE -> truncate(call);
+      case FALLOCATE -> fallocate(call);
+      case MMAP -> mmap(call);
+      default -> PASS_THROUGH;
     };
   }
 
+  /**
+   * Records a write(2), writev(2), pwrite(2), pwritev(2), pwritev2(2) or copy_file_range(2) in the
+   * undo log. With O_DSYNC (which O_SYNC includes), RWF_DSYNC or RWF_SYNC, it also performs the
+   * write and then blocks for a sync.
+   */
   private long write(Call call) throws BadAddressException, IOException {
-    boolean isCopy = call.kind() == COPY_FILE_RANGE;
-    long number = call.argument(isCopy ? 2 : 0);
+    boolean isCopy = call.syscall() == COPY_FILE_RANGE;
+    long fd = call.argument(isCopy ? 2 : 0);
     long offset =
-        switch (call.kind()) {
+        switch (call.syscall()) {
           case PWRITE64, PWRITEV, PWRITEV2 -> call.argument(3);
           case COPY_FILE_RANGE ->
               call.argument(3) == 0 ? -1 : Structs.readLong(call, call.argument(3));
           default -> -1;
         };
-    Path file = file(call, number);
-    if (!isMine(call, file)) {
-      return KERNEL;
+    Path file = fdLink(call, fd);
+    if (!isOnDisk(call, file)) {
+      return PASS_THROUGH;
     }
-    FdInfo state = FdInfo.of(call.process(), number);
-    long refused = note(disk(call), file, state, offset, length(call));
+    FdInfo state = FdInfo.of(call.process(), fd);
+    long outcome = recordWrite(disk(call), file, state, offset, length(call));
     boolean isSynced =
         state.has(O_DSYNC)
-            || (call.kind() == PWRITEV2 && (call.argument(5) & (RWF_DSYNC | RWF_SYNC)) != 0);
-    if (refused < 0 || !isSynced) {
-      return refused < 0 ? refused : KERNEL;
+            || (call.syscall() == PWRITEV2 && (call.argument(5) & (RWF_DSYNC | RWF_SYNC)) != 0);
+    if (outcome < 0 || !isSynced) {
+      return outcome < 0 ? outcome : PASS_THROUGH;
     }
-    long result = call.ask(call.kind(), arguments(call));
-    return result < 0 ? result : wait(call, disk(call).sync(file), result);
+    long result = call.inject(call.syscall(), arguments(call));
+    return result < 0 ? result : beginSync(call, disk(call).beginSync(file), result);
   }
 
   /**
@@ -167,27 +179,27 @@ final class DiskCalls implements SyscallHandler {
    * @param offset where; -1 for its position
    * @return 0, or a negative error if the disk takes nothing
    */
-  static long writing(Call call, long number, long offset, long length) throws IOException {
-    Path file = file(call, number);
-    return disk(call).isWatched() && isMine(call, file)
-        ? note(disk(call), file, FdInfo.of(call.process(), number), offset, length)
+  static long beforeWrite(Call call, long fd, long offset, long length) throws IOException {
+    Path file = fdLink(call, fd);
+    return disk(call).tracksWrites() && isOnDisk(call, file)
+        ? recordWrite(disk(call), file, FdInfo.of(call.process(), fd), offset, length)
         : 0;
   }
 
-  private static long note(LinuxDisk disk, Path file, FdInfo state, long offset, long length)
+  private static long recordWrite(LinuxDisk disk, Path file, FdInfo state, long offset, long length)
       throws IOException {
-    if (disk.refusesToWrite()) {
+    if (disk.rejectsWrite()) {
       return -ENOSPC;
     }
-    UnsyncedFile known = disk.file(file);
-    known.changing(
-        state.has(O_APPEND) ? known.size() : offset < 0 ? state.position() : offset, length);
-    disk.written();
+    UnsyncedFile unsynced = disk.file(file);
+    unsynced.beforeWrite(
+        state.has(O_APPEND) ? unsynced.size() : offset < 0 ? state.position() : offset, length);
+    disk.countWrite();
     return 0;
   }
 
   private static long length(Call call) throws BadAddressException {
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case WRITE, PWRITE64 -> call.argument(2);
       case COPY_FILE_RANGE -> call.argument(4);
       default -> {
@@ -200,43 +212,48 @@ final class DiskCalls implements SyscallHandler {
     };
   }
 
-  private long resize(Call call) throws BadAddressException, IOException {
+  /** Records a truncate(2) or ftruncate(2) in the undo log. */
+  private long truncate(Call call) throws BadAddressException, IOException {
     Path file =
-        call.kind() == TRUNCATE ? DirectoryEntryCalls.place(call, 0) : file(call, call.argument(0));
-    if (Files.exists(file) && isMine(call, file)) {
-      resizing(disk(call).file(file), call.argument(1));
+        call.syscall() == TRUNCATE
+            ? DirectoryEntryCalls.resolvePath(call, 0)
+            : fdLink(call, call.argument(0));
+    if (Files.exists(file) && isOnDisk(call, file)) {
+      recordResize(disk(call).file(file), call.argument(1));
     }
-    return KERNEL;
+    return PASS_THROUGH;
   }
 
-  static void resizing(UnsyncedFile file, long size) throws IOException {
+  /** Saves the range that changes when a file is truncated or extended to {@code size} bytes. */
+  static void recordResize(UnsyncedFile file, long size) throws IOException {
     long from = Math.min(size, file.size());
-    file.changing(from, Math.max(size, file.size()) - from);
+    file.beforeWrite(from, Math.max(size, file.size()) - from);
   }
 
-  private long allocate(Call call) throws IOException {
-    Path file = file(call, call.argument(0));
-    if (isMine(call, file)) {
-      if (disk(call).refusesToWrite()) {
+  /** Records a fallocate(2) in the undo log, or fails with ENOSPC if the disk is full. */
+  private long fallocate(Call call) throws IOException {
+    Path file = fdLink(call, call.argument(0));
+    if (isOnDisk(call, file)) {
+      if (disk(call).rejectsWrite()) {
         return -ENOSPC;
       }
       long mode = call.argument(1);
-      UnsyncedFile known = disk(call).file(file);
+      UnsyncedFile unsynced = disk(call).file(file);
       if (mode == 0) {
-        resizing(known, Math.max(known.size(), call.argument(2) + call.argument(3)));
+        recordResize(unsynced, Math.max(unsynced.size(), call.argument(2) + call.argument(3)));
       } else if (mode != FALLOC_FL_KEEP_SIZE) { // It makes holes, or moves what is there.
-        known.changing(0, known.size());
+        unsynced.beforeWrite(0, unsynced.size());
       }
     }
-    return KERNEL;
+    return PASS_THROUGH;
   }
 
   /**
    * Makes a file longer without room for what it will have. Servers ask for many megabytes before
    * they write, which a short run never fills, and the kernel would make and clear each page.
    */
-  private static long extend(Call call) throws IOException {
-    Path file = file(call, call.argument(0));
+  private static long extendSparsely(Call call) throws IOException {
+    Path file = fdLink(call, call.argument(0));
     long length = call.argument(3);
     long end = call.argument(2) + length;
     boolean isLonger =
@@ -245,19 +262,20 @@ final class DiskCalls implements SyscallHandler {
             && length > 0
             && Files.isRegularFile(file)
             && end > Files.size(file);
-    return isLonger && call.ask(FTRUNCATE, call.argument(0), end) == 0 ? 0 : KERNEL;
+    return isLonger && call.inject(FTRUNCATE, call.argument(0), end) == 0 ? 0 : PASS_THROUGH;
   }
 
-  private long map(Call call) throws IOException {
-    boolean isWritten =
+  /** Records a shared, writable mmap(2) of a file, whose pages a power loss can revert. */
+  private long mmap(Call call) throws IOException {
+    boolean isSharedWritable =
         (call.argument(2) & PROT_WRITE) != 0
             && (call.argument(3) & MAP_SHARED) != 0
             && (int) call.argument(4) >= 0;
-    Path file = file(call, call.argument(4));
-    if (isWritten && isMine(call, file)) {
-      disk(call).file(file).mapping(call.argument(5), call.argument(1));
+    Path file = fdLink(call, call.argument(4));
+    if (isSharedWritable && isOnDisk(call, file)) {
+      disk(call).file(file).addMapping(call.argument(5), call.argument(1));
     }
-    return KERNEL;
+    return PASS_THROUGH;
   }
 
   // Where files are.
@@ -271,12 +289,13 @@ final class DiskCalls implements SyscallHandler {
   }
 
   /** Returns the way to an open file that the kernel shows to us. */
-  static Path file(Call call, long number) {
-    return FdInfo.folder(call.process(), "fd").resolve(Integer.toString((int) number));
+  static Path fdLink(Call call, long fd) {
+    return FdInfo.procPath(call.process(), "fd").resolve(Integer.toString((int) fd));
   }
 
-  private static boolean isMine(Call call, Path file) throws IOException {
+  /** Returns whether {@code file} is, or links to, a regular file in the node's data directory. */
+  private static boolean isOnDisk(Call call, Path file) throws IOException {
     return Files.isRegularFile(file)
-        && disk(call).isMine(Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file);
+        && disk(call).contains(Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file);
   }
 }

@@ -10,34 +10,34 @@ final class EmulatedFds implements SyscallHandler {
 
   private final SyscallHandler files;
   private final SyscallHandler sockets;
-  private final SyscallHandler localSockets;
+  private final SyscallHandler unixSockets;
   private final SyscallHandler messages;
   private final SyscallHandler options = new SocketOptions();
   private final SyscallHandler pipes = new PipeCalls();
-  private final SyscallHandler waits;
+  private final SyscallHandler polling;
   private final SyscallHandler timers;
   private final SyscallHandler locks;
-  private final SyscallHandler moves;
-  private final SyscallHandler changes;
+  private final SyscallHandler splices;
+  private final SyscallHandler inotify;
 
   EmulatedFds(LoopbackNetwork network) {
     ReadWriteCalls transfers = new ReadWriteCalls();
     this.files = new FdCalls(transfers);
-    this.moves = new SpliceCalls(transfers);
+    this.splices = new SpliceCalls(transfers);
     this.sockets = new SocketCalls(network);
-    this.waits = new PollCalls(network.scheduler()::nowNanos);
-    this.changes = new InotifyCalls(network.scheduler());
+    this.polling = new PollCalls(network.scheduler()::nowNanos);
+    this.inotify = new InotifyCalls(network.scheduler());
     this.locks = new LockCalls(network.scheduler());
     this.timers = new TimerFdCalls(network.scheduler());
     UnixSocketNames names = new UnixSocketNames();
-    this.localSockets = new UnixSocketCalls(names);
+    this.unixSockets = new UnixSocketCalls(names);
     this.messages = new MessageCalls(transfers, new UnixMessages(transfers, names));
   }
 
   /** Has {@code table} ask this also where no made-up file is the first argument. */
-  void addTo(SyscallTable table) {
-    table.put(locks, FLOCK, FCNTL);
-    table.put(
+  void registerIn(SyscallTable table) {
+    table.register(locks, FLOCK, FCNTL);
+    table.register(
         this,
         SOCKET,
         SOCKETPAIR,
@@ -66,9 +66,9 @@ final class EmulatedFds implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    SyscallHandler family =
-        switch (call.kind()) {
+  public long handle(Call call) throws BadAddressException {
+    SyscallHandler handler =
+        switch (call.syscall()) {
           case SOCKET,
               SOCKETPAIR,
               BIND,
@@ -79,7 +79,7 @@ final class EmulatedFds implements SyscallHandler {
               SHUTDOWN,
               GETSOCKNAME,
               GETPEERNAME ->
-              isLocal(call) ? localSockets : sockets;
+              isUnixSocket(call) ? unixSockets : sockets;
           case TIMERFD_CREATE, TIMERFD_SETTIME, TIMERFD_GETTIME -> timers;
           case PIPE, PIPE2, EVENTFD, EVENTFD2, SIGNALFD, SIGNALFD4 -> pipes;
           case SENDTO, SENDMSG, SENDMMSG, RECVFROM, RECVMSG, RECVMMSG -> messages;
@@ -94,19 +94,19 @@ final class EmulatedFds implements SyscallHandler {
               PPOLL,
               SELECT,
               PSELECT6 ->
-              waits;
-          case SENDFILE, SPLICE, TEE, VMSPLICE -> moves;
-          case INOTIFY_INIT, INOTIFY_INIT1, INOTIFY_ADD_WATCH, INOTIFY_RM_WATCH -> changes;
+              polling;
+          case SENDFILE, SPLICE, TEE, VMSPLICE -> splices;
+          case INOTIFY_INIT, INOTIFY_INIT1, INOTIFY_ADD_WATCH, INOTIFY_RM_WATCH -> inotify;
           default -> files;
         };
-    return family.answer(call);
+    return handler.handle(call);
   }
 
-  private static boolean isLocal(Call call) {
-    if (call.kind() == SOCKET || call.kind() == SOCKETPAIR) {
+  private static boolean isUnixSocket(Call call) {
+    if (call.syscall() == SOCKET || call.syscall() == SOCKETPAIR) {
       return (int) call.argument(0) == AF_UNIX;
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    return file != null && file.what() instanceof UnixSocket;
+    return file != null && file.descriptor() instanceof UnixSocket;
   }
 }

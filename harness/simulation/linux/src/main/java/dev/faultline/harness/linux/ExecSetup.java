@@ -45,21 +45,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExecSetup {
 
-  private static final int CHANCE_BYTES = 16;
+  private static final int AT_RANDOM_BYTES = 16;
 
   /** Input, output and errors, which programs most often put other files in the place of. */
-  private static final int STANDARD_FILES = 3;
+  private static final int STANDARD_FDS = 3;
 
-  private static final int MOST_PAGES = 8;
+  private static final int MAX_VDSO_PAGES = 8;
 
   /** Below a program's stack when it begins; it has room for all that calls here need. */
-  private static final int BELOW_STACK = 16 * PAGE_SIZE;
+  private static final int SCRATCH_OFFSET = 16 * PAGE_SIZE;
 
   private final SharedPage page;
   private @Nullable Vdso vdso;
 
   /** By the files of programs that have been started. */
-  private final Map<Path, CodePatches> codes = new LinkedHashMap<>();
+  private final Map<Path, CodePatches> patchCache = new LinkedHashMap<>();
 
   ExecSetup(SharedPage page) {
     this.page = page;
@@ -68,106 +68,108 @@ final class ExecSetup {
   /**
    * Prepares the program that {@code thread} has just begun to run.
    *
-   * @param folder where it works, if it is the first one of a node; others have that of their
+   * @param directory where it works, if it is the first one of a node; others have that of their
    *     parent
    */
-  void prepare(LinuxThread thread, @Nullable Path folder) {
+  void prepare(LinuxThread thread, @Nullable Path directory) {
     try {
       Tracee tracee = thread.tracee;
-      tracee.go(Tracee.Until.END_OF_CALL, 0); // The end of execve.
+      tracee.resume(Tracee.Until.SYSCALL, 0); // The end of execve.
       tracee.readRegisters();
-      long[] told = tellChance(tracee, thread.process().home().chance());
-      long library = told[0];
-      Vdso functions = vdso(tracee, library);
-      Calls calls = new Calls(tracee, library + functions.callPlace());
-      if (folder != null) {
-        calls.make(SystemCall.CHDIR, calls.text(folder.toString()));
-        closeOthers(tracee, calls);
+      long[] addresses = rewriteAuxv(tracee, thread.process().node().random());
+      long vdsoBase = addresses[0];
+      Vdso functions = vdso(tracee, vdsoBase);
+      Calls calls = new Calls(tracee, vdsoBase + functions.syscallOffset());
+      if (directory != null) {
+        calls.inject(SystemCall.CHDIR, calls.copyString(directory.toString()));
+        closeInheritedFds(tracee, calls);
       }
-      shareMemory(tracee, calls, thread.process().home().place());
-      replaceFunctions(tracee, library, functions);
-      changeCode(thread, told[1]);
-      if (folder != null) {
-        long room = calls.room();
-        tracee.write(room, SeccompFilter.at(room, thread.process().home().view().confinement()));
-        calls.make(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, room);
-        if (thread.process().home().disk().isWatched()) {
-          tracee.write(room, SeccompFilter.changes(room));
-          calls.make(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, room);
+      mapSharedPage(tracee, calls, thread.process().node().slot());
+      patchVdso(tracee, vdsoBase, functions);
+      patchProgram(thread, addresses[1]);
+      if (directory != null) {
+        long scratch = calls.scratch();
+        tracee.write(
+            scratch, SeccompFilter.base(scratch, thread.process().node().view().confinement()));
+        calls.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
+        if (thread.process().node().disk().tracksWrites()) {
+          tracee.write(scratch, SeccompFilter.forDiskWrites(scratch));
+          calls.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
         }
       }
-      calls.end();
+      calls.finish();
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot access the initial stack of a new program", e);
     }
   }
 
   /** Closes what a program has got of this JVM's files, beside input, output and errors. */
-  private static void closeOthers(Tracee tracee, Calls calls) {
-    try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.id(), "fd"))) {
+  private static void closeInheritedFds(Tracee tracee, Calls calls) {
+    try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.tid(), "fd"))) {
       open.mapToInt(file -> Integer.parseInt(file.getFileName().toString()))
-          .filter(number -> number >= STANDARD_FILES)
-          .forEach(number -> calls.make(SystemCall.CLOSE, number));
+          .filter(fd -> fd >= STANDARD_FDS)
+          .forEach(fd -> calls.inject(SystemCall.CLOSE, fd));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Has a process stop at calls on numbers that stood for files of the disk, and no longer do. */
-  static void stopAtLowFiles(LinuxThread thread) {
-    boolean isStandard = thread.process().files().endOfLow() <= STANDARD_FILES;
-    int end = isStandard ? STANDARD_FILES : FdTable.FIRST;
-    byte[] filter = SeccompFilter.below(end, thread.room(0));
+  static void traceLowFds(LinuxThread thread) {
+    boolean isStandard = thread.process().fds().lowFdLimit() <= STANDARD_FDS;
+    int end = isStandard ? STANDARD_FDS : FdTable.FIRST_EMULATED;
+    byte[] filter = SeccompFilter.forFdsBelow(end, thread.scratch(0));
     try {
-      thread.write(thread.room(filter.length), filter);
+      thread.write(thread.scratch(filter.length), filter);
     } catch (BadAddressException e) {
       throw new IllegalStateException(e);
     }
-    long refused =
-        thread.ask(
+    long error =
+        thread.inject(
             SystemCall.SECCOMP,
             SECCOMP_SET_MODE_FILTER,
             SECCOMP_FILTER_FLAG_TSYNC,
-            thread.room(filter.length));
-    if (refused != 0) {
-      throw new IllegalStateException("cannot add a seccomp filter: errno " + -refused);
+            thread.scratch(filter.length));
+    if (error != 0) {
+      throw new IllegalStateException("cannot add a seccomp filter: errno " + -error);
     }
-    thread.process().stopBelow(end);
+    thread.process().setTracedFdLimit(end);
   }
 
   /**
    * Replaces the kernel's chance, and returns where the functions of the kernel are, and the
    * program's first instruction.
    */
-  private static long[] tellChance(Tracee tracee, RandomGenerator chance)
+  private static long[] rewriteAuxv(Tracee tracee, RandomGenerator random)
       throws BadAddressException {
     long at = tracee.get(RSP);
-    at += Long.BYTES * (number(tracee, at) + 2); // Arguments, and the zero after them.
-    while (number(tracee, at) != 0) {
+    at += Long.BYTES * (readLong(tracee, at) + 2); // Arguments, and the zero after them.
+    while (readLong(tracee, at) != 0) {
       at += Long.BYTES; // Environment.
     }
     at += Long.BYTES;
-    long library = 0;
+    long vdsoBase = 0;
     long entry = 0;
-    for (long kind = number(tracee, at); kind != AT_NULL; kind = number(tracee, at)) {
-      long value = number(tracee, at + Long.BYTES);
-      if (kind == AT_RANDOM) {
-        byte[] drawn = new byte[CHANCE_BYTES];
-        chance.nextBytes(drawn);
-        tracee.write(value, drawn);
-      } else if (kind >= AT_UID && kind <= AT_EGID) {
-        tracee.write(at + Long.BYTES, Structs.room(Long.BYTES).putLong(FileMetadata.USER).array());
-      } else if (kind == AT_SYSINFO_EHDR) {
-        library = value;
-      } else if (kind == AT_ENTRY) {
+    for (long type = readLong(tracee, at); type != AT_NULL; type = readLong(tracee, at)) {
+      long value = readLong(tracee, at + Long.BYTES);
+      if (type == AT_RANDOM) {
+        byte[] bytes = new byte[AT_RANDOM_BYTES];
+        random.nextBytes(bytes);
+        tracee.write(value, bytes);
+      } else if (type >= AT_UID && type <= AT_EGID) {
+        tracee.write(
+            at + Long.BYTES, Structs.allocate(Long.BYTES).putLong(FileMetadata.UID).array());
+      } else if (type == AT_SYSINFO_EHDR) {
+        vdsoBase = value;
+      } else if (type == AT_ENTRY) {
         entry = value;
       }
       at += 2 * Long.BYTES;
     }
-    return new long[] {library, entry};
+    return new long[] {vdsoBase, entry};
   }
 
-  private static long number(Tracee tracee, long address) throws BadAddressException {
+  private static long readLong(Tracee tracee, long address) throws BadAddressException {
     return ByteBuffer.wrap(tracee.read(address, Long.BYTES))
         .order(ByteOrder.LITTLE_ENDIAN)
         .getLong();
@@ -176,7 +178,7 @@ final class ExecSetup {
   private Vdso vdso(Tracee tracee, long address) {
     Vdso known = vdso;
     if (known == null) {
-      byte[] image = new byte[MOST_PAGES * PAGE_SIZE];
+      byte[] image = new byte[MAX_VDSO_PAGES * PAGE_SIZE];
       int length = 0;
       for (byte[] part = new byte[PAGE_SIZE];
           length < image.length && tracee.readSome(address + length, part) == part.length;
@@ -190,8 +192,8 @@ final class ExecSetup {
   }
 
   /** Puts our code and the node's data into the program's memory. */
-  private void shareMemory(Tracee tracee, Calls calls, int node) throws BadAddressException {
-    calls.make(
+  private void mapSharedPage(Tracee tracee, Calls calls, int slot) throws BadAddressException {
+    calls.inject(
         SystemCall.MMAP,
         SharedPage.CODE,
         SharedPage.CODE_BYTES,
@@ -200,32 +202,33 @@ final class ExecSetup {
         -1,
         0);
     tracee.patch(SharedPage.CODE, SharedPage.functions());
-    long file = calls.make(SystemCall.OPENAT, AT_FDCWD, calls.text(page.file().toString()), O_RDWR);
-    calls.make(
+    long file =
+        calls.inject(SystemCall.OPENAT, AT_FDCWD, calls.copyString(page.file().toString()), O_RDWR);
+    calls.inject(
         SystemCall.MMAP,
         SharedPage.DATA,
         SharedPage.DATA_BYTES,
         PROT_READ | PROT_WRITE,
         MAP_SHARED | MAP_FIXED,
         file,
-        SharedPage.place(node));
-    calls.make(SystemCall.CLOSE, file);
+        SharedPage.offsetOf(slot));
+    calls.inject(SystemCall.CLOSE, file);
   }
 
   /** Changes a program's code: see {@link CodePatches}. */
-  private void changeCode(LinuxThread thread, long entry) {
+  private void patchProgram(LinuxThread thread, long entry) {
     Tracee tracee = thread.tracee;
-    Path file = Path.of("/proc", "" + tracee.id(), "exe");
+    Path file = Path.of("/proc", "" + tracee.tid(), "exe");
     Map<Long, Integer> lengths = new LinkedHashMap<>();
     try {
       CodePatches code =
-          codes.computeIfAbsent(
-              thread.process().home().view().onHost(Files.readSymbolicLink(file)),
+          patchCache.computeIfAbsent(
+              thread.process().node().view().onHost(Files.readSymbolicLink(file)),
               _ -> CodePatches.of(file));
-      for (CodePatches.Place each : code.places()) {
+      for (CodePatches.Patch each : code.patches()) {
         long address = each.address() + entry - code.entry();
-        tracee.patch(address, each.instead(address));
-        if (each.isCounter()) {
+        tracee.patch(address, each.replacement(address));
+        if (each.isRdtsc()) {
           lengths.put(address, each.length());
         }
       }
@@ -236,7 +239,7 @@ final class ExecSetup {
   }
 
   /** Has the kernel's functions jump to ours, make a call that we answer, or refuse. */
-  private static void replaceFunctions(Tracee tracee, long library, Vdso functions) {
+  private static void patchVdso(Tracee tracee, long vdsoBase, Vdso functions) {
     functions
         .functions()
         .forEach((name, place) -> {
@@ -247,10 +250,10 @@ final class ExecSetup {
                 case "__vdso_time" -> jump(SharedPage.TIME);
                 case "__vdso_clock_getres" -> call(SystemCall.CLOCK_GETRES);
                 case "__vdso_getcpu" -> call(SystemCall.GETCPU);
-                case "__vdso_getrandom" -> refuse();
+                case "__vdso_getrandom" -> returnEnosys();
                 default -> new byte[0];
               };
-          tracee.patch(library + place, code);
+          tracee.patch(vdsoBase + place, code);
         });
   }
 
@@ -278,7 +281,7 @@ final class ExecSetup {
   }
 
   /** mov rax, -ENOSYS; ret. */
-  private static byte[] refuse() {
+  private static byte[] returnEnosys() {
     return code(8)
         .put((byte) 0x48)
         .putShort((short) 0xc0c7)
@@ -291,16 +294,16 @@ final class ExecSetup {
   private static final class Calls {
 
     private final Tracee tracee;
-    private final long begin;
+    private final long entryPoint;
 
     Calls(Tracee tracee, long place) {
       this.tracee = tracee;
-      this.begin = tracee.get(RIP);
+      this.entryPoint = tracee.get(RIP);
       tracee.set(RIP, place + Tracee.SYSCALL_BYTES);
     }
 
-    long make(SystemCall call, long... arguments) {
-      long result = tracee.ask(/* isBeforeCall= */ false, call, arguments);
+    long inject(SystemCall call, long... arguments) {
+      long result = tracee.inject(/* isBeforeCall= */ false, call, arguments);
       if (result < 0) {
         throw new IllegalStateException(
             call + " failed while setting up a program: errno " + -result);
@@ -308,17 +311,17 @@ final class ExecSetup {
       return result;
     }
 
-    long room() {
-      return tracee.get(RSP) - BELOW_STACK;
+    long scratch() {
+      return tracee.get(RSP) - SCRATCH_OFFSET;
     }
 
-    long text(String text) throws BadAddressException {
-      tracee.write(room(), (text + '\0').getBytes(StandardCharsets.UTF_8));
-      return room();
+    long copyString(String text) throws BadAddressException {
+      tracee.write(scratch(), (text + '\0').getBytes(StandardCharsets.UTF_8));
+      return scratch();
     }
 
-    void end() {
-      tracee.set(RIP, begin);
+    void finish() {
+      tracee.set(RIP, entryPoint);
       tracee.set(RAX, 0);
       tracee.set(ORIG_RAX, -1);
       tracee.writeRegisters();

@@ -53,7 +53,7 @@ final class FdCalls implements SyscallHandler {
   private static final int DEVICE_MODE = S_IFCHR | 0666;
   private static final int OTHER_MODE = 0600;
 
-  private static final byte[] NOTHING = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
+  private static final byte[] DEV_NULL = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
 
   private final ReadWriteCalls transfers;
 
@@ -62,177 +62,183 @@ final class FdCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    if (call.kind() == CLOSE_RANGE) {
-      return closeMany(call);
+  public long handle(Call call) throws BadAddressException {
+    if (call.syscall() == CLOSE_RANGE) {
+      return closeRange(call);
     }
-    int number = (int) call.argument(0);
+    int fd = (int) call.argument(0);
     OpenDescriptor file = OpenDescriptor.of(call);
     if (file == null) {
-      return number >= FdTable.FIRST
+      return fd >= FdTable.FIRST_EMULATED
           ? -Errno.EBADF
-          : call.kind() == DUP2 || call.kind() == DUP3 ? replace(call) : KERNEL;
+          : call.syscall() == DUP2 || call.syscall() == DUP3 ? dup2RealFile(call) : PASS_THROUGH;
     }
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case READ -> transfers.read(call, file, IoVector.of(call.argument(1), call.argument(2)), 0);
       case WRITE -> transfers.write(call, file, IoVector.of(call.argument(1), call.argument(2)), 0);
-      case READV, WRITEV -> {
-        int count = (int) call.argument(2);
-        if (count < 0 || count > UIO_MAXIOV) {
-          yield -Errno.EINVAL;
-        }
-        IoVector parts = IoVector.list(call, call.argument(1), count);
-        yield call.kind() == READV
-            ? transfers.read(call, file, parts, 0)
-            : transfers.write(call, file, parts, 0);
-      }
-      case CLOSE -> close(call, number);
-      case DUP -> call.process().files().add(file, false, FdTable.FIRST);
-      case DUP2, DUP3 -> copyTo(call, file, number);
-      case FCNTL -> control(call, file, number);
-      case IOCTL -> ask(call, file, number);
-      case FSTAT -> describe(call, file, call.argument(1));
-      case NEWFSTATAT -> describe(call, file, call.argument(2));
-      case LSEEK -> isSeekable(file.what()) ? 0 : -Errno.ESPIPE;
+      case READV, WRITEV -> readvOrWritev(call, file);
+      case CLOSE -> close(call, fd);
+      case DUP -> call.process().fds().add(file, false, FdTable.FIRST_EMULATED);
+      case DUP2, DUP3 -> dup2(call, file, fd);
+      case FCNTL -> fcntl(call, file, fd);
+      case IOCTL -> ioctl(call, file, fd);
+      case FSTAT -> fstat(call, file, call.argument(1));
+      case NEWFSTATAT -> fstat(call, file, call.argument(2));
+      case LSEEK -> isSeekable(file.descriptor()) ? 0 : -Errno.ESPIPE;
       case PREAD64, PWRITE64, PREADV, PWRITEV, PREADV2, PWRITEV2 -> -Errno.ESPIPE;
       case FSYNC, FDATASYNC, FTRUNCATE, SYNC_FILE_RANGE -> -Errno.EINVAL;
       case FLOCK -> 0;
-      case STATX -> describeAll(call, file);
+      case STATX -> statx(call, file);
       default -> -Errno.EINVAL;
     };
   }
 
+  /** Implements readv(2) and writev(2). */
+  private long readvOrWritev(Call call, OpenDescriptor file) throws BadAddressException {
+    int count = (int) call.argument(2);
+    if (count < 0 || count > UIO_MAXIOV) {
+      return -Errno.EINVAL;
+    }
+    IoVector parts = IoVector.read(call, call.argument(1), count);
+    return call.syscall() == READV
+        ? transfers.read(call, file, parts, 0)
+        : transfers.write(call, file, parts, 0);
+  }
+
   /** Fills a {@code struct statx}. */
-  private static long describeAll(Call call, OpenDescriptor file) throws BadAddressException {
-    ByteBuffer state = Structs.room(SIZEOF_STATX);
-    state
-        .putInt(STX_MASK, STATX_BASIC_STATS)
+  private static long statx(Call call, OpenDescriptor file) throws BadAddressException {
+    ByteBuffer stat = Structs.allocate(SIZEOF_STATX);
+    stat.putInt(STX_MASK, STATX_BASIC_STATS)
         .putInt(STX_BLKSIZE, PAGE_SIZE)
         .putInt(STX_NLINK, 1)
         .putShort(STX_MODE, (short) mode(file));
-    Structs.write(call, call.argument(4), state);
+    Structs.write(call, call.argument(4), stat);
     return 0;
   }
 
   /** What is neither a pipe nor a socket takes a new position, and has none. */
-  private static boolean isSeekable(Descriptor what) {
-    return !(what instanceof PipeEnd || isSocket(what));
+  private static boolean isSeekable(Descriptor descriptor) {
+    return !(descriptor instanceof PipeEnd || isSocket(descriptor));
   }
 
-  static boolean isSocket(Descriptor what) {
-    return what instanceof NetworkSocket
-        || what instanceof UnixSocket
-        || what instanceof NetlinkSocket;
+  static boolean isSocket(Descriptor descriptor) {
+    return descriptor instanceof NetworkSocket
+        || descriptor instanceof UnixSocket
+        || descriptor instanceof NetlinkSocket;
   }
 
   // Numbers.
 
-  private static long close(Call call, int number) {
-    call.process().files().close(number);
-    return number < FdTable.FIRST ? KERNEL : 0;
+  /** Implements close(2). A low descriptor also has a placeholder that the kernel must close. */
+  private static long close(Call call, int fd) {
+    call.process().fds().close(fd);
+    return fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
   }
 
   /** Closes all files from one number to another, or has them closed at exec. */
-  private static long closeMany(Call call) {
-    int first = (int) Math.min(call.argument(0) & 0xffffffffL, FdTable.END);
-    int last = (int) Math.min(call.argument(1) & 0xffffffffL, FdTable.END);
-    boolean isLater = (call.argument(2) & CLOSE_RANGE_CLOEXEC) != 0;
+  private static long closeRange(Call call) {
+    int first = (int) Math.min(call.argument(0) & 0xffffffffL, FdTable.LIMIT);
+    int last = (int) Math.min(call.argument(1) & 0xffffffffL, FdTable.LIMIT);
+    boolean isCloexec = (call.argument(2) & CLOSE_RANGE_CLOEXEC) != 0;
     if (first > last) {
       return -Errno.EINVAL;
     }
-    FdTable files = call.process().files();
-    for (int each : files.numbers(first, last)) {
-      if (isLater) {
-        files.closeAtExec(each, true);
+    FdTable files = call.process().fds();
+    for (int each : files.fds(first, last)) {
+      if (isCloexec) {
+        files.setCloseOnExec(each, true);
       } else {
         files.close(each);
       }
     }
-    return first >= FdTable.FIRST ? 0 : KERNEL;
+    return first >= FdTable.FIRST_EMULATED ? 0 : PASS_THROUGH;
   }
 
   /** Has a file of the disk take a number that may have stood for a made-up one. */
-  private static long replace(Call call) {
-    int to = (int) call.argument(1);
-    if (to >= FdTable.FIRST) {
-      call.process().home().lacks("dup2 of a regular file to descriptor " + to);
+  private static long dup2RealFile(Call call) {
+    int newFd = (int) call.argument(1);
+    if (newFd >= FdTable.FIRST_EMULATED) {
+      call.process().node().reportUnsupported("dup2 of a regular file to descriptor " + newFd);
       return -Errno.EBADF;
     }
-    call.process().files().close(to);
-    return KERNEL;
+    call.process().fds().close(newFd);
+    return PASS_THROUGH;
   }
 
   /** Has one more number stand for {@code file}: a low one is taken from the kernel's. */
-  private static long copyTo(Call call, OpenDescriptor file, int number)
-      throws BadAddressException {
-    int to = (int) call.argument(1);
-    long flags = call.kind() == DUP3 ? call.argument(2) : 0;
-    if (to == number) {
-      return call.kind() == DUP2 ? to : -Errno.EINVAL;
+  private static long dup2(Call call, OpenDescriptor file, int fd) throws BadAddressException {
+    int newFd = (int) call.argument(1);
+    long flags = call.syscall() == DUP3 ? call.argument(2) : 0;
+    if (newFd == fd) {
+      return call.syscall() == DUP2 ? newFd : -Errno.EINVAL;
     }
-    if (to < 0 || to >= FdTable.END) {
+    if (newFd < 0 || newFd >= FdTable.LIMIT) {
       return -Errno.EBADF;
     }
-    if (to < FdTable.FIRST) {
-      long name = call.room(NOTHING.length);
-      call.write(name, NOTHING);
-      long nothing = call.ask(OPENAT, AT_FDCWD, name, O_RDWR, 0);
-      if (nothing < 0) {
-        return nothing;
+    if (newFd < FdTable.FIRST_EMULATED) {
+      long name = call.scratch(DEV_NULL.length);
+      call.write(name, DEV_NULL);
+      long devNullFd = call.inject(OPENAT, AT_FDCWD, name, O_RDWR, 0);
+      if (devNullFd < 0) {
+        return devNullFd;
       }
-      if (nothing != to) {
-        call.ask(DUP3, nothing, to, flags & O_CLOEXEC);
-        call.ask(CLOSE, nothing);
+      if (devNullFd != newFd) {
+        call.inject(DUP3, devNullFd, newFd, flags & O_CLOEXEC);
+        call.inject(CLOSE, devNullFd);
       }
     }
-    call.process().files().put(to, file, (flags & O_CLOEXEC) != 0);
-    return to;
+    call.process().fds().put(newFd, file, (flags & O_CLOEXEC) != 0);
+    return newFd;
   }
 
   // What is asked of a file.
 
-  private static long control(Call call, OpenDescriptor file, int number) {
-    FdTable files = call.process().files();
+  /** Implements fcntl(2). Of the status flags, only O_NONBLOCK can be changed. */
+  private static long fcntl(Call call, OpenDescriptor file, int fd) {
+    FdTable files = call.process().fds();
     long argument = call.argument(2);
     int command = (int) call.argument(1);
     return switch (command) {
       case F_DUPFD, F_DUPFD_CLOEXEC ->
-          argument < 0 || argument >= FdTable.END
+          argument < 0 || argument >= FdTable.LIMIT
               ? -Errno.EINVAL
               : files.add(
-                  file, command == F_DUPFD_CLOEXEC, Math.max((int) argument, FdTable.FIRST));
-      case F_GETFD -> files.isClosedAtExec(number) ? FD_CLOEXEC : 0;
+                  file,
+                  command == F_DUPFD_CLOEXEC,
+                  Math.max((int) argument, FdTable.FIRST_EMULATED));
+      case F_GETFD -> files.isCloseOnExec(fd) ? FD_CLOEXEC : 0;
       case F_SETFD -> {
-        files.closeAtExec(number, (argument & FD_CLOEXEC) != 0);
-        yield number < FdTable.FIRST ? KERNEL : 0;
+        files.setCloseOnExec(fd, (argument & FD_CLOEXEC) != 0);
+        yield fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
       }
-      case F_GETFL -> (file.isNonBlocking() ? O_NONBLOCK : 0) | access(file.what());
+      case F_GETFL -> (file.isNonBlocking() ? O_NONBLOCK : 0) | accessMode(file.descriptor());
       case F_SETFL -> {
         file.setNonBlocking((argument & O_NONBLOCK) != 0);
         yield 0;
       }
       case F_SETOWN -> 0;
       case F_GETPIPE_SZ, F_SETPIPE_SZ ->
-          file.what() instanceof PipeEnd ? PipeEnd.MOST_BYTES : -Errno.EBADF;
+          file.descriptor() instanceof PipeEnd ? PipeEnd.MOST_BYTES : -Errno.EBADF;
       default -> -Errno.EINVAL;
     };
   }
 
-  private static int access(Descriptor what) {
-    return what instanceof PipeEnd pipe ? (pipe.isToRead() ? O_RDONLY : O_WRONLY) : O_RDWR;
+  private static int accessMode(Descriptor descriptor) {
+    return descriptor instanceof PipeEnd pipe ? (pipe.isToRead() ? O_RDONLY : O_WRONLY) : O_RDWR;
   }
 
-  private static long ask(Call call, OpenDescriptor file, int number) throws BadAddressException {
-    long at = call.argument(2);
+  /** Implements ioctl(2). TIOCOUTQ always reports an empty send queue. */
+  private static long ioctl(Call call, OpenDescriptor file, int fd) throws BadAddressException {
+    long address = call.argument(2);
     switch ((int) call.argument(1)) {
-      case FIONREAD -> Structs.writeInt(call, at, file.what().available());
-      case TIOCOUTQ -> Structs.writeInt(call, at, 0);
-      case FIONBIO -> file.setNonBlocking(Structs.readInt(call, at) != 0);
-      case FIOCLEX -> call.process().files().closeAtExec(number, true);
-      case FIONCLEX -> call.process().files().closeAtExec(number, false);
+      case FIONREAD -> Structs.writeInt(call, address, file.descriptor().available());
+      case TIOCOUTQ -> Structs.writeInt(call, address, 0);
+      case FIONBIO -> file.setNonBlocking(Structs.readInt(call, address) != 0);
+      case FIOCLEX -> call.process().fds().setCloseOnExec(fd, true);
+      case FIONCLEX -> call.process().fds().setCloseOnExec(fd, false);
       default -> {
-        return isSocket(file.what())
-            ? NetworkInterfaces.ask(call, (int) call.argument(1), at)
+        return isSocket(file.descriptor())
+            ? NetworkInterfaces.ioctl(call, (int) call.argument(1), address)
             : -Errno.ENOTTY;
       }
     }
@@ -240,20 +246,21 @@ final class FdCalls implements SyscallHandler {
   }
 
   private static int mode(OpenDescriptor file) {
-    if (file.what() instanceof DevRandom) {
+    if (file.descriptor() instanceof DevRandom) {
       return DEVICE_MODE;
     }
-    return isSocket(file.what())
+    return isSocket(file.descriptor())
         ? SOCKET_MODE
-        : file.what() instanceof PipeEnd ? PIPE_MODE : OTHER_MODE;
+        : file.descriptor() instanceof PipeEnd ? PIPE_MODE : OTHER_MODE;
   }
 
-  private static long describe(Call call, OpenDescriptor file, long to) throws BadAddressException {
-    ByteBuffer state = Structs.room(SIZEOF_STAT);
-    state.putLong(ST_NLINK, 1);
-    state.putInt(ST_MODE, mode(file));
-    state.putLong(ST_BLKSIZE, PAGE_SIZE);
-    Structs.write(call, to, state);
+  /** Implements fstat(2). Only the link count, mode and block size are filled in. */
+  private static long fstat(Call call, OpenDescriptor file, long to) throws BadAddressException {
+    ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
+    stat.putLong(ST_NLINK, 1);
+    stat.putInt(ST_MODE, mode(file));
+    stat.putLong(ST_BLKSIZE, PAGE_SIZE);
+    Structs.write(call, to, stat);
     return 0;
   }
 }

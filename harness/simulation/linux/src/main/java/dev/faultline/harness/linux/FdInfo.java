@@ -12,11 +12,11 @@ import java.nio.file.Path;
  */
 record FdInfo(long position, int flags) {
 
-  static FdInfo of(LinuxProcess process, long number) throws IOException {
+  static FdInfo of(LinuxProcess process, long fd) throws IOException {
     long position = 0;
     int flags = 0;
-    Path place = folder(process, "fdinfo").resolve(Integer.toString((int) number));
-    for (String line : Files.readAllLines(place)) {
+    Path file = procPath(process, "fdinfo").resolve(Integer.toString((int) fd));
+    for (String line : Files.readAllLines(file)) {
       if (line.startsWith("pos:")) {
         position = Long.parseLong(line.substring(4).strip());
       } else if (line.startsWith("flags:")) {
@@ -27,8 +27,8 @@ record FdInfo(long position, int flags) {
   }
 
   /** Returns what the kernel has of a process under {@code name}. */
-  static Path folder(LinuxProcess process, String name) {
-    return Path.of("/proc", Integer.toString(process.kernelNumber()), name);
+  static Path procPath(LinuxProcess process, String name) {
+    return Path.of("/proc", Integer.toString(process.hostPid()), name);
   }
 
   boolean has(int flag) {

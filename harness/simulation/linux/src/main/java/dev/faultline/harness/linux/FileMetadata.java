@@ -47,40 +47,42 @@ import java.util.stream.Stream;
 final class FileMetadata {
 
   /** The user and the group that programs have, whoever has started them. */
-  static final int USER = 1000;
+  static final int UID = 1000;
 
-  private static final int BLOCKS_OF_PAGE = 8;
+  private static final int BLOCKS_PER_PAGE = 8;
 
   /** No node has such a late time by itself, and the real time is later. */
-  private static final long REAL_NANOS = nanos(Instant.parse("2026-01-01T00:00:00Z"));
+  private static final long HOST_TIME_THRESHOLD_NANOS =
+      nanos(Instant.parse("2026-01-01T00:00:00Z"));
 
   /** The major number of a disk. */
-  private static final int DISK = 8;
+  private static final int DISK_MAJOR = 8;
 
   /** A file as the kernel knows it. */
-  private record Key(long device, long number) {}
+  private record Key(long device, long inode) {}
 
   /** What programs know a file by, and when one of them has seen it first. */
-  private record Seen(long number, long nanos) {}
+  private record Seen(long inode, long nanos) {}
 
-  private final long bornNanos;
+  private final long createdNanos;
   private final int owner;
 
   /** The folders that it is in, which may have been made at the same moment. */
-  private final Set<Key> around = new LinkedHashSet<>();
+  private final Set<Key> ancestors = new LinkedHashSet<>();
 
   private final Map<Key, Seen> seen = new LinkedHashMap<>();
   private final Map<Long, Integer> devices = new LinkedHashMap<>();
 
   /** Late times that programs have given to files themselves. */
-  private final Map<Key, Long> given = new LinkedHashMap<>();
+  private final Map<Key, Long> explicitMtimes = new LinkedHashMap<>();
 
   /** Makes one for the machine whose programs write to {@code folder}. */
-  FileMetadata(Path folder) throws IOException {
-    this.bornNanos = nanos(((FileTime) Files.getAttribute(folder, "creationTime")).toInstant());
-    this.owner = (int) Files.getAttribute(folder, "unix:uid");
-    for (Path each = folder.getParent(); each != null; each = each.getParent()) {
-      around.add(
+  FileMetadata(Path directory) throws IOException {
+    this.createdNanos =
+        nanos(((FileTime) Files.getAttribute(directory, "creationTime")).toInstant());
+    this.owner = (int) Files.getAttribute(directory, "unix:uid");
+    for (Path each = directory.getParent(); each != null; each = each.getParent()) {
+      ancestors.add(
           new Key(
               (long) Files.getAttribute(each, "unix:dev"),
               (long) Files.getAttribute(each, "unix:ino")));
@@ -88,8 +90,8 @@ final class FileMetadata {
   }
 
   /** Gives what is in {@code folder} the permissions that most users give what they make. */
-  static void permitAsUsual(Path folder) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
+  static void normalizePermissions(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
       for (Path each : (Iterable<Path>) all::iterator) {
         if (!Files.isSymbolicLink(each)) {
           String permissions = Files.isExecutable(each) ? "rwxr-xr-x" : "rw-r--r--";
@@ -100,48 +102,50 @@ final class FileMetadata {
   }
 
   /** Replaces the owner and the group in a statx from a user namespace with the host's ids. */
-  static void translateOwner(ByteBuffer state) {
-    state.putInt(STX_UID, Credentials.hostUid(state.getInt(STX_UID)));
-    state.putInt(STX_GID, Credentials.hostGid(state.getInt(STX_GID)));
+  static void translateOwner(ByteBuffer statx) {
+    statx.putInt(STX_UID, Credentials.hostUid(statx.getInt(STX_UID)));
+    statx.putInt(STX_GID, Credentials.hostGid(statx.getInt(STX_GID)));
   }
 
   private static long nanos(Instant time) {
     return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
   }
 
-  private static long nanos(ByteBuffer state, int at) {
-    return TimeUnit.SECONDS.toNanos(state.getLong(at)) + state.getInt(at + Long.BYTES);
+  private static long nanos(ByteBuffer statx, int offset) {
+    return TimeUnit.SECONDS.toNanos(statx.getLong(offset)) + statx.getInt(offset + Long.BYTES);
   }
 
   /** Returns in one number, as struct stat has it, the major and minor one at {@code at}. */
-  private static long device(ByteBuffer state, int at) {
-    long minor = state.getInt(at + Integer.BYTES);
-    return (minor & 0xff) | ((long) state.getInt(at) << 8) | ((minor & ~0xffL) << 12);
+  private static long device(ByteBuffer statx, int offset) {
+    long minor = statx.getInt(offset + Integer.BYTES);
+    return (minor & 0xff) | ((long) statx.getInt(offset) << 8) | ((minor & ~0xffL) << 12);
   }
 
-  private static Key key(ByteBuffer state) {
-    return new Key(device(state, STX_DEV_MAJOR), state.getLong(STX_INO));
+  private static Key key(ByteBuffer statx) {
+    return new Key(device(statx, STX_DEV_MAJOR), statx.getLong(STX_INO));
   }
 
   /** Tells whether a program of this machine has made the file; {@code state} is its statx. */
-  private boolean isOwn(ByteBuffer state) {
-    return nanos(state, STX_BTIME) >= bornNanos && !around.contains(key(state));
+  private boolean isCreatedByNode(ByteBuffer statx) {
+    return nanos(statx, STX_BTIME) >= createdNanos && !ancestors.contains(key(statx));
   }
 
   /** Tells whether the file was written to since a program looked at it. */
-  boolean isWritten(ByteBuffer state) {
-    long nanos = nanos(state, STX_MTIME);
-    return isOwn(state) && nanos >= REAL_NANOS && given.getOrDefault(key(state), 0L) != nanos;
+  boolean hasHostMtime(ByteBuffer statx) {
+    long nanos = nanos(statx, STX_MTIME);
+    return isCreatedByNode(statx)
+        && nanos >= HOST_TIME_THRESHOLD_NANOS
+        && explicitMtimes.getOrDefault(key(statx), 0L) != nanos;
   }
 
   /** Notes that a program has given the file its time itself. */
-  void noteGiven(ByteBuffer state) {
-    given.put(key(state), nanos(state, STX_MTIME));
+  void recordExplicitMtime(ByteBuffer statx) {
+    explicitMtimes.put(key(statx), nanos(statx, STX_MTIME));
   }
 
   /** Returns the number that programs know a file by. */
-  long number(long onDevice, long number, long nowNanos) {
-    return seen(new Key(onDevice, number), nowNanos).number;
+  long virtualInode(long onDevice, long inode, long nowNanos) {
+    return seen(new Key(onDevice, inode), nowNanos).inode;
   }
 
   private Seen seen(Key key, long nowNanos) {
@@ -153,55 +157,59 @@ final class FileMetadata {
    *
    * @param nowNanos the time of the node
    */
-  void correct(ByteBuffer state, long nowNanos) {
-    boolean isOwn = isOwn(state);
-    long nanos = isWritten(state) ? nowNanos : nanos(state, STX_MTIME);
-    int kind = state.getShort(STX_MODE) & S_IFMT;
-    if (!isOwn && (kind != S_IFREG || nanos >= bornNanos)) {
+  void virtualize(ByteBuffer statx, long nowNanos) {
+    boolean isCreatedByNode = isCreatedByNode(statx);
+    long nanos = hasHostMtime(statx) ? nowNanos : nanos(statx, STX_MTIME);
+    int type = statx.getShort(STX_MODE) & S_IFMT;
+    if (!isCreatedByNode && (type != S_IFREG || nanos >= createdNanos)) {
       nanos = 0; // Others write there, too, or the kernel.
     }
-    Seen known = seen(key(state), nanos);
-    int place = devices.computeIfAbsent(device(state, STX_DEV_MAJOR), _ -> devices.size() + 1);
-    if (isOwn || (owner != 0 && state.getInt(STX_UID) == owner)) {
-      state.putInt(STX_UID, USER).putInt(STX_GID, USER);
+    Seen known = seen(key(statx), nanos);
+    int minor = devices.computeIfAbsent(device(statx, STX_DEV_MAJOR), _ -> devices.size() + 1);
+    if (isCreatedByNode || (owner != 0 && statx.getInt(STX_UID) == owner)) {
+      statx.putInt(STX_UID, UID).putInt(STX_GID, UID);
     }
-    if (kind == S_IFDIR) {
-      state.putLong(STX_SIZE, PAGE_SIZE).putInt(STX_NLINK, isOwn ? state.getInt(STX_NLINK) : 2);
+    if (type == S_IFDIR) {
+      statx
+          .putLong(STX_SIZE, PAGE_SIZE)
+          .putInt(STX_NLINK, isCreatedByNode ? statx.getInt(STX_NLINK) : 2);
     }
-    if (kind == S_IFDIR || isOwn) { // How much a file takes depends on the disk, and on the moment.
-      state.putLong(STX_BLOCKS, Math.ceilDiv(state.getLong(STX_SIZE), PAGE_SIZE) * BLOCKS_OF_PAGE);
+    if (type == S_IFDIR
+        || isCreatedByNode) { // How much a file takes depends on the disk, and on the moment.
+      statx.putLong(STX_BLOCKS, Math.ceilDiv(statx.getLong(STX_SIZE), PAGE_SIZE) * BLOCKS_PER_PAGE);
     }
-    state.putLong(STX_INO, known.number).putInt(STX_DEV_MAJOR, DISK).putInt(STX_DEV_MINOR, place);
-    state.putLong(STX_MNT_ID, place);
-    for (int at : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
-      put(state, at, nanos);
+    statx
+        .putLong(STX_INO, known.inode)
+        .putInt(STX_DEV_MAJOR, DISK_MAJOR)
+        .putInt(STX_DEV_MINOR, minor);
+    statx.putLong(STX_MNT_ID, minor);
+    for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
+      putTimestamp(statx, offset, nanos);
     }
-    put(state, STX_BTIME, Math.min(known.nanos, nanos));
+    putTimestamp(statx, STX_BTIME, Math.min(known.nanos, nanos));
   }
 
-  private static void put(ByteBuffer state, int at, long nanos) {
+  private static void putTimestamp(ByteBuffer statx, int offset, long nanos) {
     long second = TimeUnit.SECONDS.toNanos(1);
-    state.putLong(at, Math.floorDiv(nanos, second));
-    state.putInt(at + Long.BYTES, (int) Math.floorMod(nanos, second));
+    statx.putLong(offset, Math.floorDiv(nanos, second));
+    statx.putInt(offset + Long.BYTES, (int) Math.floorMod(nanos, second));
   }
 
   /** Returns as struct stat what {@code state} tells as struct statx. */
-  static ByteBuffer plain(ByteBuffer state) {
-    ByteBuffer plain = Structs.room(SIZEOF_STAT);
-    plain
-        .putLong(device(state, STX_DEV_MAJOR))
-        .putLong(state.getLong(STX_INO))
-        .putLong(state.getInt(STX_NLINK));
-    plain.putInt(Short.toUnsignedInt(state.getShort(STX_MODE)));
-    plain.putInt(state.getInt(STX_UID)).putInt(state.getInt(STX_GID)).putInt(0);
-    plain.putLong(device(state, STX_RDEV_MAJOR));
-    plain
-        .putLong(state.getLong(STX_SIZE))
-        .putLong(state.getInt(STX_BLKSIZE))
-        .putLong(state.getLong(STX_BLOCKS));
-    for (int at : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
-      plain.putLong(state.getLong(at)).putLong(state.getInt(at + Long.BYTES));
+  static ByteBuffer toStat(ByteBuffer statx) {
+    ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
+    stat.putLong(device(statx, STX_DEV_MAJOR))
+        .putLong(statx.getLong(STX_INO))
+        .putLong(statx.getInt(STX_NLINK));
+    stat.putInt(Short.toUnsignedInt(statx.getShort(STX_MODE)));
+    stat.putInt(statx.getInt(STX_UID)).putInt(statx.getInt(STX_GID)).putInt(0);
+    stat.putLong(device(statx, STX_RDEV_MAJOR));
+    stat.putLong(statx.getLong(STX_SIZE))
+        .putLong(statx.getInt(STX_BLKSIZE))
+        .putLong(statx.getLong(STX_BLOCKS));
+    for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
+      stat.putLong(statx.getLong(offset)).putLong(statx.getInt(offset + Long.BYTES));
     }
-    return plain;
+    return stat;
   }
 }

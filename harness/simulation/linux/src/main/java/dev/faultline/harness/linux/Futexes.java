@@ -44,44 +44,44 @@ import org.jspecify.annotations.Nullable;
 final class Futexes implements SyscallHandler {
 
   /** How late the end of a timeout may come that nothing depends on. */
-  private static final long LATE_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long TIMER_SLACK_NANOS = Duration.ofMillis(50).toNanos();
 
   /** Where a word is: in the memory of a process, or in what the processes of a node share. */
-  private record Place(LinuxNode node, int memory, long address) {
+  private record Key(LinuxNode node, int addressSpace, long address) {
 
     /** As the compiler has it, but for a JVM that does not optimize much: it is asked each time. */
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Place place
-          && address == place.address
-          && memory == place.memory
-          && node == place.node; // Test commands have a node each, and one place in common.
+      return other instanceof Key key
+          && address == key.address
+          && addressSpace == key.addressSpace
+          && node == key.node; // Test commands have a node each, and one place in common.
     }
 
     @Override
     public int hashCode() {
-      return 31 * (31 * node.place() + memory) + Long.hashCode(address);
+      return 31 * (31 * node.slot() + addressSpace) + Long.hashCode(address);
     }
   }
 
   private static final class Waiter {
 
     final Call call;
-    final int mask;
-    Place place;
+    final int bitset;
+    Key key;
     boolean isWoken;
 
-    Waiter(Call call, int mask, Place place) {
+    Waiter(Call call, int bitset, Key key) {
       this.call = call;
-      this.mask = mask;
-      this.place = place;
+      this.bitset = bitset;
+      this.key = key;
     }
   }
 
   private final LongSupplier now;
 
   /** In the order in which they came. */
-  private final Map<Place, List<Waiter>> waiters = new LinkedHashMap<>();
+  private final Map<Key, List<Waiter>> waiters = new LinkedHashMap<>();
 
   /** Makes one without waiters; {@code now} tells the time of the world. */
   Futexes(LongSupplier now) {
@@ -89,95 +89,101 @@ final class Futexes implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     int operation = (int) call.argument(1);
     boolean isPrivate = (operation & FUTEX_PRIVATE_FLAG) != 0;
-    Place place = place(call.process(), call.argument(0), isPrivate);
-    int most = (int) call.argument(2);
+    Key key = key(call.process(), call.argument(0), isPrivate);
+    int maxWoken = (int) call.argument(2);
     if ((call.argument(0) & 3) != 0) {
       return -Errno.EINVAL;
     }
     return switch (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) {
-      case FUTEX_WAIT -> await(call, place, FUTEX_BITSET_MATCH_ANY, operation);
-      case FUTEX_WAIT_BITSET -> await(call, place, (int) call.argument(5), operation);
-      case FUTEX_WAKE -> wake(place, most, FUTEX_BITSET_MATCH_ANY);
+      case FUTEX_WAIT -> futexWait(call, key, FUTEX_BITSET_MATCH_ANY, operation);
+      case FUTEX_WAIT_BITSET -> futexWait(call, key, (int) call.argument(5), operation);
+      case FUTEX_WAKE -> futexWake(key, maxWoken, FUTEX_BITSET_MATCH_ANY);
       case FUTEX_WAKE_BITSET -> {
-        int mask = (int) call.argument(5);
-        yield mask == 0 ? -Errno.EINVAL : wake(place, most, mask);
+        int bitset = (int) call.argument(5);
+        yield bitset == 0 ? -Errno.EINVAL : futexWake(key, maxWoken, bitset);
       }
-      case FUTEX_REQUEUE -> move(call, place, isPrivate);
+      case FUTEX_REQUEUE -> futexRequeue(call, key, isPrivate);
       case FUTEX_CMP_REQUEUE ->
-          word(call, call.argument(0)) == (int) call.argument(5)
-              ? move(call, place, isPrivate)
+          readWord(call, call.argument(0)) == (int) call.argument(5)
+              ? futexRequeue(call, key, isPrivate)
               : -Errno.EAGAIN;
-      case FUTEX_WAKE_OP -> changeAndWake(call, place, isPrivate);
+      case FUTEX_WAKE_OP -> futexWakeOp(call, key, isPrivate);
       default -> -Errno.ENOSYS;
     };
   }
 
-  private static Place place(LinuxProcess process, long address, boolean isPrivate) {
-    return new Place(process.home(), isPrivate ? process.memory() : 0, address);
+  private static Key key(LinuxProcess process, long address, boolean isPrivate) {
+    return new Key(process.node(), isPrivate ? process.addressSpace() : 0, address);
   }
 
-  private static int word(Call call, long address) throws BadAddressException {
+  private static int readWord(Call call, long address) throws BadAddressException {
     return ByteBuffer.wrap(call.read(address, Integer.BYTES))
         .order(ByteOrder.LITTLE_ENDIAN)
         .getInt();
   }
 
-  private long await(Call call, Place place, int mask, int operation) throws BadAddressException {
-    if (call.kept() instanceof Waiter waiter) {
-      return waiter.isWoken ? 0 : call.isLate() ? -Errno.ETIMEDOUT : WAIT;
+  /**
+   * Implements FUTEX_WAIT, whose timeout is relative, and FUTEX_WAIT_BITSET, whose timeout is
+   * absolute. Fails with EAGAIN unless the futex word equals {@code val}.
+   */
+  private long futexWait(Call call, Key key, int bitset, int operation) throws BadAddressException {
+    if (call.savedState() instanceof Waiter waiter) {
+      return waiter.isWoken ? 0 : call.isTimedOut() ? -Errno.ETIMEDOUT : WAIT;
     }
-    if (mask == 0) {
+    if (bitset == 0) {
       return -Errno.EINVAL;
     }
-    long limit = call.argument(3);
-    if (limit != 0) {
-      long nanos = TimeStructs.readSpec(call, limit);
+    long timeoutAddress = call.argument(3);
+    if (timeoutAddress != 0) {
+      long nanos = TimeStructs.readTimespec(call, timeoutAddress);
       if (nanos < 0) {
         return -Errno.EINVAL;
       }
       LinuxClock clock = call.process().clock();
       boolean isAbsolute =
           (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) == FUTEX_WAIT_BITSET;
-      int number = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+      int clockId = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
       long time = now.getAsLong();
-      if (word(call, call.argument(0)) != (int) call.argument(2)) {
+      if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
         return -Errno.EAGAIN;
       }
-      long end = isAbsolute ? clock.when(number, nanos, time) : clock.after(nanos, time);
-      call.waitUntil(((LinuxThread) call).late(end, LATE_NANOS));
-    } else if (word(call, call.argument(0)) != (int) call.argument(2)) {
+      long end =
+          isAbsolute ? clock.deadlineAt(clockId, nanos, time) : clock.deadlineAfter(nanos, time);
+      call.setDeadline(((LinuxThread) call).withSlack(end, TIMER_SLACK_NANOS));
+    } else if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
       return -Errno.EAGAIN;
     }
-    Waiter waiter = new Waiter(call, mask, place);
-    waiters.computeIfAbsent(place, _ -> new ArrayList<>()).add(waiter);
-    call.keep(waiter);
-    call.atEnd(() -> leave(waiter));
+    Waiter waiter = new Waiter(call, bitset, key);
+    waiters.computeIfAbsent(key, _ -> new ArrayList<>()).add(waiter);
+    call.saveState(waiter);
+    call.onCompletion(() -> dequeue(waiter));
     return WAIT;
   }
 
-  private void leave(Waiter waiter) {
-    List<Waiter> there = waiters.get(waiter.place);
-    if (there != null) {
-      there.remove(waiter);
-      if (there.isEmpty()) {
-        waiters.remove(waiter.place);
+  private void dequeue(Waiter waiter) {
+    List<Waiter> queue = waiters.get(waiter.key);
+    if (queue != null) {
+      queue.remove(waiter);
+      if (queue.isEmpty()) {
+        waiters.remove(waiter.key);
       }
     }
   }
 
-  private int wake(Place place, int most, int mask) {
+  /** Implements FUTEX_WAKE and FUTEX_WAKE_BITSET. Returns the number of waiters woken. */
+  private int futexWake(Key key, int maxWoken, int bitset) {
     int woken = 0;
-    for (Waiter each : List.copyOf(waiters.getOrDefault(place, List.of()))) {
-      if (woken >= Math.max(most, 1)) { // The kernel wakes one, too, if it is told none.
+    for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
+      if (woken >= Math.max(maxWoken, 1)) { // The kernel wakes one, too, if it is told none.
         break;
       }
-      if ((each.mask & mask) != 0) {
-        leave(each);
+      if ((each.bitset & bitset) != 0) {
+        dequeue(each);
         each.isWoken = true;
-        each.call.again();
+        each.call.wake();
         woken++;
       }
     }
@@ -186,78 +192,79 @@ final class Futexes implements SyscallHandler {
 
   /** Wakes all that wait at an address of a process, because a thread of it has ended. */
   void wakeAll(LinuxProcess process, long address) {
-    wake(place(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
-    wake(
-        place(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
+    futexWake(
+        key(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
+    futexWake(
+        key(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
   }
 
   /** Wakes up to {@code most} threads of a process that wait at an address of its own memory. */
-  void wakePrivate(LinuxProcess process, long address, int most) {
-    wake(place(process, address, /* isPrivate= */ true), most, FUTEX_BITSET_MATCH_ANY);
+  void wakePrivate(LinuxProcess process, long address, int maxWoken) {
+    futexWake(key(process, address, /* isPrivate= */ true), maxWoken, FUTEX_BITSET_MATCH_ANY);
   }
 
   /** Wakes some, and has others wait at the second address. */
-  private long move(Call call, Place place, boolean isPrivate) {
-    int most = (int) call.argument(2);
-    int mostMoved = (int) call.argument(3);
-    if (most < 0 || mostMoved < 0) {
+  private long futexRequeue(Call call, Key key, boolean isPrivate) {
+    int maxWoken = (int) call.argument(2);
+    int maxRequeued = (int) call.argument(3);
+    if (maxWoken < 0 || maxRequeued < 0) {
       return -Errno.EINVAL;
     }
-    int woken = most == 0 ? 0 : wake(place, most, FUTEX_BITSET_MATCH_ANY);
-    Place to = place(call.process(), call.argument(4), isPrivate);
-    int moved = 0;
-    for (Waiter each : List.copyOf(waiters.getOrDefault(place, List.of()))) {
-      if (moved == mostMoved) {
+    int woken = maxWoken == 0 ? 0 : futexWake(key, maxWoken, FUTEX_BITSET_MATCH_ANY);
+    Key to = key(call.process(), call.argument(4), isPrivate);
+    int requeued = 0;
+    for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
+      if (requeued == maxRequeued) {
         break;
       }
-      leave(each);
-      each.place = to;
+      dequeue(each);
+      each.key = to;
       waiters.computeIfAbsent(to, _ -> new ArrayList<>()).add(each);
-      moved++;
+      requeued++;
     }
-    return (long) woken + moved;
+    return (long) woken + requeued;
   }
 
   /** Changes the second word, and wakes there too if what it was compares as told. */
-  private long changeAndWake(Call call, Place place, boolean isPrivate) throws BadAddressException {
-    int told = (int) call.argument(5);
-    int operand = told << 8 >> 20;
-    int compared = told << 20 >> 20;
-    int change = told >>> 28 & 7;
-    if (told < 0) {
-      operand = 1 << (operand & 31);
+  private long futexWakeOp(Call call, Key key, boolean isPrivate) throws BadAddressException {
+    int encoded = (int) call.argument(5);
+    int oparg = encoded << 8 >> 20;
+    int cmparg = encoded << 20 >> 20;
+    int op = encoded >>> 28 & 7;
+    if (encoded < 0) {
+      oparg = 1 << (oparg & 31);
     }
-    int old = word(call, call.argument(4));
-    int changed =
-        switch (change) {
-          case FUTEX_OP_SET -> operand;
-          case FUTEX_OP_ADD -> old + operand;
-          case FUTEX_OP_OR -> old | operand;
-          case FUTEX_OP_ANDN -> old & ~operand;
-          case FUTEX_OP_XOR -> old ^ operand;
+    int old = readWord(call, call.argument(4));
+    int updated =
+        switch (op) {
+          case FUTEX_OP_SET -> oparg;
+          case FUTEX_OP_ADD -> old + oparg;
+          case FUTEX_OP_OR -> old | oparg;
+          case FUTEX_OP_ANDN -> old & ~oparg;
+          case FUTEX_OP_XOR -> old ^ oparg;
           default -> old;
         };
-    if (change > FUTEX_OP_XOR) {
+    if (op > FUTEX_OP_XOR) {
       return -Errno.ENOSYS;
     }
     call.write(
         call.argument(4),
-        ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(changed).array());
+        ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(updated).array());
     boolean holds =
-        switch (told >>> 24 & 15) {
-          case FUTEX_OP_CMP_EQ -> old == compared;
-          case FUTEX_OP_CMP_NE -> old != compared;
-          case FUTEX_OP_CMP_LT -> old < compared;
-          case FUTEX_OP_CMP_LE -> old <= compared;
-          case FUTEX_OP_CMP_GT -> old > compared;
-          case FUTEX_OP_CMP_GE -> old >= compared;
+        switch (encoded >>> 24 & 15) {
+          case FUTEX_OP_CMP_EQ -> old == cmparg;
+          case FUTEX_OP_CMP_NE -> old != cmparg;
+          case FUTEX_OP_CMP_LT -> old < cmparg;
+          case FUTEX_OP_CMP_LE -> old <= cmparg;
+          case FUTEX_OP_CMP_GT -> old > cmparg;
+          case FUTEX_OP_CMP_GE -> old >= cmparg;
           default -> false;
         };
-    int woken = wake(place, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
+    int woken = futexWake(key, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
     return holds
         ? (long) woken
-            + wake(
-                place(call.process(), call.argument(4), isPrivate),
+            + futexWake(
+                key(call.process(), call.argument(4), isPrivate),
                 (int) call.argument(3),
                 FUTEX_BITSET_MATCH_ANY)
         : woken;

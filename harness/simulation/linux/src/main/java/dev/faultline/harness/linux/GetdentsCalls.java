@@ -27,12 +27,12 @@ import java.util.function.LongSupplier;
  */
 final class GetdentsCalls implements SyscallHandler {
 
-  private static final int PART_BYTES = 1 << 14;
+  private static final int CHUNK_BYTES = 1 << 14;
 
-  private static final Path PROCESSES = Path.of("/proc");
+  private static final Path PROC = Path.of("/proc");
 
   /** An entry of a folder. */
-  record Entry(String name, long number, byte kind) {
+  record Entry(String name, long inode, byte type) {
 
     int length() {
       return Math.ceilDiv(D_NAME + name.length() + 1, Long.BYTES) * Long.BYTES;
@@ -57,59 +57,59 @@ final class GetdentsCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    int folder = (int) call.argument(0);
-    long position = call.ask(LSEEK, folder, 0, SEEK_CUR);
-    List<Entry> entries = call.process().listings().get(folder);
+  public long handle(Call call) throws BadAddressException {
+    int fd = (int) call.argument(0);
+    long position = call.inject(LSEEK, fd, 0, SEEK_CUR);
+    List<Entry> entries = call.process().listings().get(fd);
     if (position <= 0 || entries == null) {
       List<Entry> found = new ArrayList<>();
-      long error = position < 0 ? position : read(call, folder, found);
+      long error = position < 0 ? position : readAll(call, fd, found);
       if (error < 0) {
         return error;
       }
       entries = found;
-      call.process().listings().put(folder, entries);
+      call.process().listings().put(fd, entries);
     }
-    ByteBuffer told = Structs.room((int) Math.min(call.argument(2), PART_BYTES));
+    ByteBuffer output = Structs.allocate((int) Math.min(call.argument(2), CHUNK_BYTES));
     int next = (int) Math.min(position, entries.size());
-    while (next < entries.size() && entries.get(next).length() <= told.remaining()) {
+    while (next < entries.size() && entries.get(next).length() <= output.remaining()) {
       Entry entry = entries.get(next);
       next++;
-      int begin = told.position();
-      told.putLong(entry.number).putLong(next).putShort((short) entry.length()).put(entry.kind);
-      told.put(entry.name.getBytes(ISO_8859_1)).position(begin + entry.length());
+      int begin = output.position();
+      output.putLong(entry.inode).putLong(next).putShort((short) entry.length()).put(entry.type);
+      output.put(entry.name.getBytes(ISO_8859_1)).position(begin + entry.length());
     }
-    if (told.position() == 0 && next < entries.size()) {
+    if (output.position() == 0 && next < entries.size()) {
       return -Errno.EINVAL;
     }
-    byte[] data = new byte[told.position()];
-    told.get(0, data);
+    byte[] data = new byte[output.position()];
+    output.get(0, data);
     call.write(call.argument(1), data);
-    call.ask(LSEEK, folder, next, SEEK_SET);
+    call.inject(LSEEK, fd, next, SEEK_SET);
     return data.length;
   }
 
   /** Reads all entries; returns a negative error if that is refused. */
-  private long read(Call call, int folder, List<Entry> entries) throws BadAddressException {
-    long room = call.room(PART_BYTES);
-    long length = call.ask(GETDENTS64, folder, room, PART_BYTES);
+  private long readAll(Call call, int fd, List<Entry> entries) throws BadAddressException {
+    long scratch = call.scratch(CHUNK_BYTES);
+    long length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);
     while (length > 0) {
-      ByteBuffer data = Structs.read(call, room, (int) length);
+      ByteBuffer data = Structs.read(call, scratch, (int) length);
       for (int at = 0; at < length; at += data.getShort(at + D_RECLEN)) {
         entries.add(Entry.at(data, at));
       }
-      length = call.ask(GETDENTS64, folder, room, PART_BYTES);
+      length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);
     }
     if (length < 0) {
       return length;
     }
-    Path place = DiskCalls.file(call, folder);
+    Path link = DiskCalls.fdLink(call, fd);
     try {
-      Path directory = Files.readSymbolicLink(place);
-      if (directory.equals(PROCESSES)) {
-        showOwnProcesses(call.process().home(), entries);
+      Path directory = Files.readSymbolicLink(link);
+      if (directory.equals(PROC)) {
+        showOwnProcesses(call.process().node(), entries);
       }
-      for (Path hidden : call.process().home().view().passedThrough()) {
+      for (Path hidden : call.process().node().view().passedThrough()) {
         if (directory.equals(hidden.getParent())) {
           String name =
               new String(String.valueOf(hidden.getFileName()).getBytes(UTF_8), ISO_8859_1);
@@ -117,11 +117,11 @@ final class GetdentsCalls implements SyscallHandler {
         }
       }
       entries.sort(Comparator.comparing(Entry::name));
-      long device = (long) Files.getAttribute(place, "unix:dev");
-      long nanos = call.process().clock().wall(now.getAsLong());
-      FileMetadata states = call.process().home().disk().states();
-      entries.replaceAll(
-          entry -> new Entry(entry.name, states.number(device, entry.number, nanos), entry.kind));
+      long device = (long) Files.getAttribute(link, "unix:dev");
+      long nanos = call.process().clock().realtime(now.getAsLong());
+      FileMetadata metadata = call.process().node().disk().metadata();
+      entries.replaceAll(entry ->
+          new Entry(entry.name, metadata.virtualInode(device, entry.inode, nanos), entry.type));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -131,8 +131,8 @@ final class GetdentsCalls implements SyscallHandler {
   private static void showOwnProcesses(LinuxNode node, List<Entry> entries) {
     entries.removeIf(entry -> Character.isDigit(entry.name.charAt(0)));
     for (LinuxProcess each : node.processes()) {
-      if (!each.isGone()) {
-        entries.add(new Entry(Integer.toString(each.number()), each.number(), DT_DIR));
+      if (!each.hasExited()) {
+        entries.add(new Entry(Integer.toString(each.pid()), each.pid(), DT_DIR));
       }
     }
   }

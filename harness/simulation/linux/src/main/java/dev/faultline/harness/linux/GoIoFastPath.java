@@ -23,7 +23,7 @@ import java.util.List;
  */
 final class GoIoFastPath {
 
-  private static final int MOST = 16;
+  private static final int MAX_FDS = 16;
 
   // Where the page has them; see page.s.
   private static final int QUEUED = 96;
@@ -36,7 +36,7 @@ final class GoIoFastPath {
   // What the page says of a file: its number, how much there is to read, and these.
   private static final int LENGTH = 1;
   private static final int STATE = 2;
-  private static final int TAKES_WRITES = 3;
+  private static final int ACCEPTS_WRITES = 3;
   private static final int ENTRY = 4;
   private static final int HAS_DATA = 0;
   private static final int IS_EMPTY = 1;
@@ -44,8 +44,8 @@ final class GoIoFastPath {
   private static final int IS_UNKNOWN = 3;
 
   private static final int NONE = -1;
-  private static final int[] NO_FILES = new int[MOST * ENTRY];
-  private static final int OVER = POLLRDHUP | POLLHUP | POLLERR;
+  private static final int[] NO_FILES = new int[MAX_FDS * ENTRY];
+  private static final int CLOSED_EVENTS = POLLRDHUP | POLLHUP | POLLERR;
 
   static {
     Arrays.fill(NO_FILES, NONE);
@@ -53,7 +53,7 @@ final class GoIoFastPath {
 
   /** Hears of what was written. */
   interface Writes {
-    void written(int number, byte[] data);
+    void written(int fd, byte[] data);
   }
 
   /** A file by one of its numbers. */
@@ -62,77 +62,77 @@ final class GoIoFastPath {
   private final FdTable files;
 
   /** The one that was used last at the end. */
-  private final List<Used> used = new ArrayList<>(MOST + 1);
+  private final List<Used> used = new ArrayList<>(MAX_FDS + 1);
 
   /** The state of {@link #files} when it was looked last whether numbers mean what they did. */
-  private int seen;
+  private int seenVersion;
 
   /**
    * What the page says of all files. It is copied as a whole: each access to memory that is not the
    * JVM's costs about as much.
    */
-  private final int[] table = new int[MOST * ENTRY];
+  private final int[] table = new int[MAX_FDS * ENTRY];
 
   GoIoFastPath(FdTable files) {
     this.files = files;
   }
 
   /** Notes that the program uses a file, and will most likely do so again. */
-  void use(int number) {
+  void use(int fd) {
     int last = used.size() - 1;
-    if (last >= 0 && used.get(last).number == number && seen == files.changes()) {
+    if (last >= 0 && used.get(last).number == fd && seenVersion == files.version()) {
       return;
     }
     for (int i = 0; i <= last; i++) {
-      if (used.get(i).number == number) {
+      if (used.get(i).number == fd) {
         used.remove(i);
         break;
       }
     }
-    if (files.get(number) instanceof OpenDescriptor file && file.isNonBlocking()) {
-      used.add(new Used(number, file));
-      if (used.size() > MOST) {
+    if (files.get(fd) instanceof OpenDescriptor file && file.isNonBlocking()) {
+      used.add(new Used(fd, file));
+      if (used.size() > MAX_FDS) {
         used.removeFirst();
       }
     }
   }
 
   /** Tells {@code page} what is known when the program goes on. */
-  void tell(MemorySegment page) {
-    if (seen != files.changes()) {
-      seen = files.changes();
+  void publish(MemorySegment page) {
+    if (seenVersion != files.version()) {
+      seenVersion = files.version();
       used.removeIf(each -> files.get(each.number) != each.file);
     }
     System.arraycopy(NO_FILES, 0, table, 0, table.length);
-    for (int place = 0; place < used.size(); ) {
-      Used each = used.get(place);
+    for (int index = 0; index < used.size(); ) {
+      Used each = used.get(index);
       if (each.file.isNonBlocking()) {
-        Descriptor file = each.file.what();
-        int entry = place * ENTRY;
+        Descriptor file = each.file.descriptor();
+        int entry = index * ENTRY;
         table[entry] = each.number;
-        table[entry + STATE] = state(page, place, file);
-        boolean takesWrites = file instanceof StreamSocket socket && socket.takes(QUEUE_BYTES);
-        table[entry + TAKES_WRITES] = takesWrites ? 1 : 0;
-        place++;
+        table[entry + STATE] = state(page, index, file);
+        boolean acceptsWrites = file instanceof StreamSocket socket && socket.takes(QUEUE_BYTES);
+        table[entry + ACCEPTS_WRITES] = acceptsWrites ? 1 : 0;
+        index++;
       } else {
-        used.remove(place);
+        used.remove(index);
       }
     }
     MemorySegment.copy(table, 0, page, JAVA_INT, FILES, table.length);
   }
 
-  private int state(MemorySegment page, int place, Descriptor file) {
+  private int state(MemorySegment page, int index, Descriptor file) {
     int ready = file.ready();
-    if ((ready & (POLLIN | OVER)) == 0) {
+    if ((ready & (POLLIN | CLOSED_EVENTS)) == 0) {
       return IS_EMPTY;
     }
     int length = file.available();
     boolean isKnown = file instanceof StreamSocket || file instanceof PipeEnd;
-    if (!isKnown || (ready & OVER) != 0 || length == 0 || length > INPUT_BYTES) {
+    if (!isKnown || (ready & CLOSED_EVENTS) != 0 || length == 0 || length > INPUT_BYTES) {
       return IS_UNKNOWN;
     }
-    file.peek(page.asSlice(INPUT + (long) place * INPUT_BYTES, length).asByteBuffer());
-    table[place * ENTRY + LENGTH] = length;
+    file.peek(page.asSlice(INPUT + (long) index * INPUT_BYTES, length).asByteBuffer());
+    table[index * ENTRY + LENGTH] = length;
     return HAS_DATA;
   }
 
@@ -142,7 +142,7 @@ final class GoIoFastPath {
   }
 
   /** Does what the program has done without a stop. */
-  void settle(MemorySegment page, Writes writes) {
+  void apply(MemorySegment page, Writes writes) {
     MemorySegment.copy(page, JAVA_INT, FILES, table, 0, table.length);
     for (int entry = 0; entry < table.length; entry += ENTRY) {
       if (table[entry] != NONE && table[entry + STATE] == WAS_READ) {
@@ -156,22 +156,22 @@ final class GoIoFastPath {
     }
     page.set(JAVA_INT, QUEUED, 0);
     for (int at = 0; at < end; ) {
-      int number = page.get(JAVA_INT, QUEUE + at);
+      int fd = page.get(JAVA_INT, QUEUE + at);
       int length = page.get(JAVA_INT, QUEUE + at + Integer.BYTES);
       byte[] data = page.asSlice(QUEUE + at + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
-      file(number).write(ByteBuffer.wrap(data));
-      writes.written(number, data);
+      file(fd).write(ByteBuffer.wrap(data));
+      writes.written(fd, data);
       at += (2 * Integer.BYTES + length + Long.BYTES - 1) & -Long.BYTES;
     }
   }
 
-  private Descriptor file(int number) {
+  private Descriptor file(int fd) {
     for (Used each : used) {
-      if (each.number == number) {
-        return each.file.what();
+      if (each.number == fd) {
+        return each.file.descriptor();
       }
     }
     throw new IllegalStateException(
-        "file descriptor " + number + " is not among the cached ones: " + used);
+        "file descriptor " + fd + " is not among the cached ones: " + used);
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class GroupStop {
 
-  private final List<LinuxThread> held = new ArrayList<>();
+  private final List<LinuxThread> parked = new ArrayList<>();
   private boolean isStopped;
   private int status;
 
@@ -23,8 +23,8 @@ final class GroupStop {
   }
 
   /** Keeps a thread that could go on until the process does. */
-  void hold(LinuxThread thread) {
-    held.add(thread);
+  void park(LinuxThread thread) {
+    parked.add(thread);
   }
 
   void begin(int signal) {
@@ -36,21 +36,21 @@ final class GroupStop {
   List<LinuxThread> end() {
     isStopped = false;
     status = W_CONTINUED;
-    List<LinuxThread> free = List.copyOf(held);
-    held.clear();
-    return free;
+    List<LinuxThread> runnable = List.copyOf(parked);
+    parked.clear();
+    return runnable;
   }
 
   // What the parent hears.
 
   /** Returns what a parent that waits with {@code options} is told of it; 0 for nothing. */
-  int news(int options) {
-    int asked = status == W_CONTINUED ? WCONTINUED : WSTOPPED;
-    return (options & asked) != 0 ? status : 0;
+  int unreportedStatus(int options) {
+    int option = status == W_CONTINUED ? WCONTINUED : WSTOPPED;
+    return (options & option) != 0 ? status : 0;
   }
 
   /** Notes that the parent knows. */
-  void told() {
+  void markReported() {
     status = 0;
   }
 }

@@ -90,7 +90,7 @@ final class HostCheck {
       FileSystemView view = new FileSystemView(tried, directories, List.of(scratch), List.of());
       new ProgramLauncher(new CLibrary())
           .start(List.of("/bin/true"), List.of(), scratch.resolve("log"), view, List.of())
-          .letEnd();
+          .runToExit();
     } finally {
       FileTree.delete(scratch);
     }

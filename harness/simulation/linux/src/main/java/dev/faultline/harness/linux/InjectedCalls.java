@@ -26,12 +26,12 @@ final class InjectedCalls {
 
   /** Returns the host's id of the process. */
   int pid() {
-    return tracee.id();
+    return tracee.tid();
   }
 
   /** Makes a call, and returns its result or a negated errno. */
   long attempt(SystemCall call, long... arguments) {
-    long result = tracee.ask(/* isBeforeCall= */ false, call, arguments);
+    long result = tracee.inject(/* isBeforeCall= */ false, call, arguments);
     used = 0;
     return result;
   }

@@ -20,33 +20,33 @@ import java.time.Duration;
  */
 final class Inotify extends Descriptor {
 
-  private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
-  private static final int MOST_BYTES = 1 << 16;
+  private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(1).toNanos();
+  private static final int MAX_READ_BYTES = 1 << 16;
 
   private final CLibrary library = new CLibrary();
   private final Scheduler scheduler;
-  private final int number;
-  private int known;
-  private boolean isLookedAt;
+  private final int hostFd;
+  private int reportedBytes;
+  private boolean isPolling;
 
   /** Makes one that watches nothing yet. */
   Inotify(LinuxNode owner, Scheduler scheduler) {
     super(owner);
     this.scheduler = scheduler;
-    this.number = (int) library.call(SystemCall.INOTIFY_INIT1, OpenDescriptor.FLAGS, 0, 0);
-    if (number < 0) {
+    this.hostFd = (int) library.call(SystemCall.INOTIFY_INIT1, OpenDescriptor.CREATION_FLAGS, 0, 0);
+    if (hostFd < 0) {
       throw new IllegalStateException(
           "inotify_init1 failed with errno "
-              + -number
+              + -hostFd
               + "; raise the sysctl fs.inotify.max_user_instances");
     }
   }
 
   /** Watches a file or folder. Returns the number that events have, or a negative error. */
-  long add(LinuxThread thread, String path, int events) {
-    String place = "/proc/" + thread.tracee.id() + (path.startsWith("/") ? "/root" : "/cwd/");
-    byte[] name = (place + path + '\0').getBytes(StandardCharsets.ISO_8859_1);
-    FileSystemView view = thread.process().home().view();
+  long inotifyAddWatch(LinuxThread thread, String path, int mask) {
+    String prefix = "/proc/" + thread.tracee.tid() + (path.startsWith("/") ? "/root" : "/cwd/");
+    byte[] name = (prefix + path + '\0').getBytes(StandardCharsets.ISO_8859_1);
+    FileSystemView view = thread.process().node().view();
     if (view.confinement() == Confinement.LANDLOCK) {
       FileSystemView.Lookup found = PathArgument.resolve(thread, AT_FDCWD, path, false);
       if (found != null && found.crossesPrivate()) {
@@ -54,33 +54,34 @@ final class Inotify extends Descriptor {
       }
     }
     MemorySegment text = library.buffer(name.length).copyFrom(MemorySegment.ofArray(name));
-    long added = library.call(SystemCall.INOTIFY_ADD_WATCH, number, text.address(), events);
-    if (added >= 0 && !isLookedAt) {
-      isLookedAt = true;
-      look();
+    long added = library.call(SystemCall.INOTIFY_ADD_WATCH, hostFd, text.address(), mask);
+    if (added >= 0 && !isPolling) {
+      isPolling = true;
+      poll();
     }
     return added;
   }
 
-  long remove(int watched) {
-    return library.call(SystemCall.INOTIFY_RM_WATCH, number, watched, 0);
+  /** Implements inotify_rm_watch(2). */
+  long inotifyRmWatch(int wd) {
+    return library.call(SystemCall.INOTIFY_RM_WATCH, hostFd, wd, 0);
   }
 
-  private void look() {
+  private void poll() {
     if (!isClosed()) {
-      int there = available();
-      if (there > known) {
-        known = there;
+      int queuedBytes = available();
+      if (queuedBytes > reportedBytes) {
+        reportedBytes = queuedBytes;
         changed(POLLIN);
       }
-      scheduler.after(LOOK_NANOS, this::look);
+      scheduler.after(POLL_INTERVAL_NANOS, this::poll);
     }
   }
 
   @Override
   public int available() {
     MemorySegment length = library.buffer(Integer.BYTES);
-    library.call(SystemCall.IOCTL, number, FIONREAD, length.address());
+    library.call(SystemCall.IOCTL, hostFd, FIONREAD, length.address());
     return length.get(JAVA_INT, 0);
   }
 
@@ -91,18 +92,18 @@ final class Inotify extends Descriptor {
 
   @Override
   public int read(ByteBuffer to) {
-    int most = Math.min(to.remaining(), MOST_BYTES);
-    MemorySegment data = library.buffer(most);
-    int count = (int) library.call(SystemCall.READ, number, data.address(), most);
+    int maxBytes = Math.min(to.remaining(), MAX_READ_BYTES);
+    MemorySegment data = library.buffer(maxBytes);
+    int count = (int) library.call(SystemCall.READ, hostFd, data.address(), maxBytes);
     if (count > 0) {
       to.put(data.asSlice(0, count).asByteBuffer());
     }
-    known = available();
+    reportedBytes = available();
     return count == 0 ? -Errno.EINVAL : count;
   }
 
   @Override
   protected void closing() {
-    library.call(SystemCall.CLOSE, number, 0, 0);
+    library.call(SystemCall.CLOSE, hostFd, 0, 0);
   }
 }

@@ -15,19 +15,20 @@ final class InotifyCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    if (call.kind() == INOTIFY_INIT || call.kind() == INOTIFY_INIT1) {
-      long flags = call.kind() == INOTIFY_INIT ? 0 : call.argument(0);
-      return (flags & ~OpenDescriptor.FLAGS) != 0
+  public long handle(Call call) throws BadAddressException {
+    if (call.syscall() == INOTIFY_INIT || call.syscall() == INOTIFY_INIT1) {
+      long flags = call.syscall() == INOTIFY_INIT ? 0 : call.argument(0);
+      return (flags & ~OpenDescriptor.CREATION_FLAGS) != 0
           ? -Errno.EINVAL
-          : OpenDescriptor.open(call, new Inotify(call.process().home(), scheduler), flags);
+          : OpenDescriptor.open(call, new Inotify(call.process().node(), scheduler), flags);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file == null || !(file.what() instanceof Inotify changes)) {
+    if (file == null || !(file.descriptor() instanceof Inotify inotify)) {
       return file == null ? -Errno.EBADF : -Errno.EINVAL;
     }
-    return call.kind() == INOTIFY_ADD_WATCH
-        ? changes.add((LinuxThread) call, call.readText(call.argument(1)), (int) call.argument(2))
-        : changes.remove((int) call.argument(1));
+    return call.syscall() == INOTIFY_ADD_WATCH
+        ? inotify.inotifyAddWatch(
+            (LinuxThread) call, call.readString(call.argument(1)), (int) call.argument(2))
+        : inotify.inotifyRmWatch((int) call.argument(1));
   }
 }

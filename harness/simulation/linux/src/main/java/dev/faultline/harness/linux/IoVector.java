@@ -18,7 +18,7 @@ record IoVector(List<Part> parts) {
   }
 
   /** Reads a list of {@code struct iovec}. */
-  static IoVector list(Call call, long address, int count) throws BadAddressException {
+  static IoVector read(Call call, long address, int count) throws BadAddressException {
     ByteBuffer data = Structs.read(call, address, count * SIZEOF_IOVEC);
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -32,14 +32,14 @@ record IoVector(List<Part> parts) {
   }
 
   /** Reads up to {@code most} bytes, after the first {@code skipped}. */
-  byte[] gather(Call call, long skipped, int most) throws BadAddressException {
+  byte[] gather(Call call, long skip, int maxBytes) throws BadAddressException {
     if (parts.size() == 1) {
       Part only = parts.getFirst();
-      return call.read(only.address + skipped, (int) Math.min(only.length - skipped, most));
+      return call.read(only.address + skip, (int) Math.min(only.length - skip, maxBytes));
     }
-    byte[] data = new byte[(int) Math.min(size() - skipped, most)];
+    byte[] data = new byte[(int) Math.min(size() - skip, maxBytes)];
     int done = 0;
-    long left = skipped;
+    long left = skip;
     for (Part part : parts) {
       long from = Math.min(left, part.length);
       left -= from;
@@ -53,9 +53,9 @@ record IoVector(List<Part> parts) {
   }
 
   /** Writes the first {@code count} bytes of {@code data}, after the first {@code skipped}. */
-  void scatter(Call call, long skipped, byte[] data, int count) throws BadAddressException {
+  void scatter(Call call, long skip, byte[] data, int count) throws BadAddressException {
     int done = 0;
-    long left = skipped;
+    long left = skip;
     for (Part part : parts) {
       long from = Math.min(left, part.length);
       left -= from;

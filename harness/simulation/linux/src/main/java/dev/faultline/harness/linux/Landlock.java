@@ -52,7 +52,7 @@ final class Landlock {
             | LANDLOCK_ACCESS_FS_TRUNCATE
             | (ABI >= IOCTL_DEV_ABI ? LANDLOCK_ACCESS_FS_IOCTL_DEV : 0);
     long allAccess = fileAccess | DIRECTORY_ACCESS;
-    long attributes = calls.struct(Structs.room(Long.BYTES).putLong(allAccess));
+    long attributes = calls.struct(Structs.allocate(Long.BYTES).putLong(allAccess));
     long ruleset = calls.require("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
     allow(calls, ruleset, view.writable(), allAccess);
     allow(calls, ruleset, view.directories().mounts().values(), allAccess);
@@ -65,7 +65,8 @@ final class Landlock {
       throws IOException {
     for (Path path : paths) {
       long fd = calls.require(path, OPENAT, AT_FDCWD, calls.string(path), O_PATH | O_CLOEXEC, 0);
-      ByteBuffer rule = Structs.room(Long.BYTES + Integer.BYTES).putLong(access).putInt((int) fd);
+      ByteBuffer rule =
+          Structs.allocate(Long.BYTES + Integer.BYTES).putLong(access).putInt((int) fd);
       calls.require(
           path, LANDLOCK_ADD_RULE, ruleset, LANDLOCK_RULE_PATH_BENEATH, calls.struct(rule), 0);
     }

@@ -16,66 +16,66 @@ import java.util.concurrent.TimeUnit;
 final class LinuxClock {
 
   /** For how long a machine has run when a simulation begins; programs expect some time. */
-  private static final long BOOTED_NANOS = Duration.ofSeconds(1000).toNanos();
+  private static final long INITIAL_UPTIME_NANOS = Duration.ofSeconds(1000).toNanos();
 
   private static final long EPOCH_NANOS =
       TimeUnit.SECONDS.toNanos(UnmodifiedServers.EPOCH.getEpochSecond());
 
   /** Programs are said to use an eighth of the time; how much it is must not be told. */
-  private static final int SHARE_OF_PROCESSOR = 8;
+  private static final int CPU_TIME_DIVISOR = 8;
 
   private final SimulatedClock clock;
 
   /** The latest time that a program was shown. */
-  private long shownNanos;
+  private long lastObservedNanos;
 
   LinuxClock(SimulatedClock clock) {
     this.clock = clock;
   }
 
-  static boolean isWall(int number) {
-    return number == CLOCK_REALTIME
-        || number == CLOCK_REALTIME_COARSE
-        || number == CLOCK_REALTIME_ALARM
-        || number == CLOCK_TAI;
+  static boolean isRealtime(int clockId) {
+    return clockId == CLOCK_REALTIME
+        || clockId == CLOCK_REALTIME_COARSE
+        || clockId == CLOCK_REALTIME_ALARM
+        || clockId == CLOCK_TAI;
   }
 
   /** Returns what the monotonic clock shows at a time of the world. */
   long monotonic(long worldNanos) {
-    return Math.max(clock.at(worldNanos) + BOOTED_NANOS, shownNanos);
+    return Math.max(clock.at(worldNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
   }
 
   /** Returns what the clock on the wall shows. */
-  long wall(long worldNanos) {
+  long realtime(long worldNanos) {
     return clock.wallAt(worldNanos) + EPOCH_NANOS;
   }
 
   /** Notes what a program has seen. */
-  void shown(long monotonicNanos) {
-    shownNanos = monotonicNanos;
+  void markObserved(long monotonicNanos) {
+    lastObservedNanos = monotonicNanos;
   }
 
   /** Returns what the clock with {@code number} shows at a time of the world. */
-  long at(int number, long worldNanos) {
-    return isWall(number)
-        ? wall(worldNanos)
-        : number == CLOCK_PROCESS_CPUTIME_ID || number == CLOCK_THREAD_CPUTIME_ID || number < 0
-            ? processorNanos(worldNanos)
+  long read(int clockId, long worldNanos) {
+    return isRealtime(clockId)
+        ? realtime(worldNanos)
+        : clockId == CLOCK_PROCESS_CPUTIME_ID || clockId == CLOCK_THREAD_CPUTIME_ID || clockId < 0
+            ? cpuNanos(worldNanos)
             : monotonic(worldNanos);
   }
 
   /** Returns how much processor time a program has used; as much in each run of a seed. */
-  static long processorNanos(long worldNanos) {
-    return worldNanos / SHARE_OF_PROCESSOR;
+  static long cpuNanos(long worldNanos) {
+    return worldNanos / CPU_TIME_DIVISOR;
   }
 
   /** Returns the time of the world at which {@code nanos} have passed on the monotonic clock. */
-  long after(long nanos, long worldNanos) {
+  long deadlineAfter(long nanos, long worldNanos) {
     return Math.max(worldNanos, clock.whenItShows(clock.at(worldNanos) + Math.max(nanos, 0)));
   }
 
   /** Returns when the clock with {@code number} shows {@code timeNanos}, if it goes on so. */
-  long when(int number, long timeNanos, long worldNanos) {
-    return after(timeNanos - at(number, worldNanos), worldNanos);
+  long deadlineAt(int clockId, long timeNanos, long worldNanos) {
+    return deadlineAfter(timeNanos - read(clockId, worldNanos), worldNanos);
   }
 }

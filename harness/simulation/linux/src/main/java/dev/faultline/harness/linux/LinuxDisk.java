@@ -33,121 +33,122 @@ final class LinuxDisk {
   private static final int OUTAGES_ONE_IN = 4;
 
   /** After how many writes without a sync the power may fail at the next write, too. */
-  private static final int MOST_UNSYNCED = 16;
+  private static final int MAX_UNSYNCED_WRITES = 16;
 
-  private static final String NUMBER = "unix:ino";
+  private static final String INODE = "unix:ino";
 
-  private final Path folder;
+  private final Path directory;
   private final RandomGenerator random;
-  private final Runnable powerFails;
-  private final boolean isWatched;
+  private final Runnable onPowerLoss;
+  private final boolean tracksWrites;
   private final Map<Object, UnsyncedFile> files = new LinkedHashMap<>();
-  private final UnsyncedDirectoryEntries names;
-  private final FileMetadata states;
-  private final SharedMemory memory = new SharedMemory();
+  private final UnsyncedDirectoryEntries entries;
+  private final FileMetadata metadata;
+  private final SharedMemory sharedMemory = new SharedMemory();
 
   /** What hears that the disk has changed: syncs that wait. */
-  private final List<Runnable> waiting = new ArrayList<>();
+  private final List<Runnable> faultListeners = new ArrayList<>();
 
   private WorldSettings world;
-  private DiskState planned = DiskState.GOOD;
+  private DiskState faults = DiskState.GOOD;
   private int writesSinceSync;
-  private boolean hasRefused;
+  private boolean hasReturnedError;
 
   /**
    * Makes one.
    *
-   * @param folder where the machine keeps its files; it is there
-   * @param isWatched whether the disk is told of writes, which takes time: only then it can take
+   * @param directory where the machine keeps its files; it is there
+   * @param tracksWrites whether the disk is told of writes, which takes time: only then it can take
    *     them back, or refuse them
-   * @param powerFails called when the power is about to fail by chance
+   * @param onPowerLoss called when the power is about to fail by chance
    */
   LinuxDisk(
-      Path folder,
+      Path directory,
       RandomGenerator random,
       WorldSettings world,
-      boolean isWatched,
-      Runnable powerFails)
+      boolean tracksWrites,
+      Runnable onPowerLoss)
       throws IOException {
-    this.folder = folder.toRealPath();
+    this.directory = directory.toRealPath();
     this.random = random;
     this.world = world;
-    this.isWatched = isWatched;
-    this.powerFails = powerFails;
-    this.states = new FileMetadata(this.folder);
-    this.names =
-        new UnsyncedDirectoryEntries(this.folder.resolveSibling(folder.getFileName() + ".attic"));
+    this.tracksWrites = tracksWrites;
+    this.onPowerLoss = onPowerLoss;
+    this.metadata = new FileMetadata(this.directory);
+    this.entries =
+        new UnsyncedDirectoryEntries(
+            this.directory.resolveSibling(directory.getFileName() + ".attic"));
   }
 
   /** Tells whether it has to be told of what is written. */
-  boolean isWatched() {
-    return isWatched;
+  boolean tracksWrites() {
+    return tracksWrites;
   }
 
-  boolean isMine(Path path) {
-    return path.startsWith(folder);
+  boolean contains(Path path) {
+    return path.startsWith(directory);
   }
 
   /** Returns what is told of files beside their contents. */
-  FileMetadata states() {
-    return states;
+  FileMetadata metadata() {
+    return metadata;
   }
 
   /** Returns what programs of the machine share in memory, which it keeps as long as its power. */
-  SharedMemory memory() {
-    return memory;
+  SharedMemory sharedMemory() {
+    return sharedMemory;
   }
 
-  UnsyncedDirectoryEntries names() {
-    return names;
+  UnsyncedDirectoryEntries entries() {
+    return entries;
   }
 
   /** Makes the disk as bad as {@code settings} say. What was written by now is durable. */
-  void become(WorldSettings settings) throws IOException {
+  void applySettings(WorldSettings settings) throws IOException {
     world = settings;
     for (UnsyncedFile file : files.values()) {
-      file.synced(file.mark());
+      file.markDurable(file.mark());
     }
-    names.synced(names.mark());
+    entries.markDurable(entries.mark());
     closeClean();
   }
 
   /** Makes the disk as bad as a plan has it, beside what goes wrong by itself. */
-  void become(DiskState state) {
-    planned = state;
-    List<Runnable> all = List.copyOf(waiting);
-    waiting.clear();
+  void setFaults(DiskState state) {
+    faults = state;
+    List<Runnable> all = List.copyOf(faultListeners);
+    faultListeners.clear();
     all.forEach(Runnable::run);
   }
 
-  DiskState planned() {
-    return planned;
+  DiskState faults() {
+    return faults;
   }
 
   /** Tells whether it takes nothing more; the program is refused what it is about to write. */
-  boolean refusesToWrite() {
-    hasRefused |= planned.full();
-    return planned.full();
+  boolean rejectsWrite() {
+    hasReturnedError |= faults.full();
+    return faults.full();
   }
 
   // What is changed.
 
   /** Returns what is known of the file that {@code path} leads to; it is in the folder. */
   UnsyncedFile file(Path path) throws IOException {
-    Object number = Files.getAttribute(path, NUMBER);
-    UnsyncedFile known = files.get(number);
+    Object inode = Files.getAttribute(path, INODE);
+    UnsyncedFile known = files.get(inode);
     if (known == null) {
       known = new UnsyncedFile(path);
-      files.put(number, known);
+      files.put(inode, known);
     }
     return known;
   }
 
   /** Takes notice of a write that is not synced. */
-  void written() {
+  void countWrite() {
     writesSinceSync++;
-    if (writesSinceSync > MOST_UNSYNCED && world.brings(WorldFault.FLICKER, random)) {
-      powerFails.run();
+    if (writesSinceSync > MAX_UNSYNCED_WRITES && world.brings(WorldFault.FLICKER, random)) {
+      onPowerLoss.run();
     }
   }
 
@@ -158,39 +159,39 @@ final class LinuxDisk {
    *
    * @param nanos how long it takes if the plan does not make the disk slow
    * @param marks what is durable at its end, of each file
-   * @param names what is durable of names
+   * @param entries what is durable of names
    */
-  record Sync(long nanos, Map<UnsyncedFile, Long> marks, long names) {}
+  record Sync(long nanos, Map<UnsyncedFile, Long> marks, long entries) {}
 
   /** Begins to sync the file or folder that {@code path} leads to; power may fail meanwhile. */
-  Sync sync(Path path) throws IOException {
+  Sync beginSync(Path path) throws IOException {
     Map<UnsyncedFile, Long> marks = new LinkedHashMap<>();
-    if (!isWatched) {
-      return sync(marks, 0);
+    if (!tracksWrites) {
+      return beginSync(marks, 0);
     }
     UnsyncedFile file =
-        Files.isRegularFile(path) ? files.get(Files.getAttribute(path, NUMBER)) : null;
+        Files.isRegularFile(path) ? files.get(Files.getAttribute(path, INODE)) : null;
     if (file != null) {
       marks.put(file, file.mark());
     }
     Path name = Files.isSymbolicLink(path) ? Files.readSymbolicLink(path) : path;
-    return sync(marks, names.mark(name));
+    return beginSync(marks, entries.mark(name));
   }
 
   /** Begins to sync all that there is. */
-  Sync syncAll() {
+  Sync beginSyncAll() {
     Map<UnsyncedFile, Long> marks = new LinkedHashMap<>();
     files.values().forEach(file -> marks.put(file, file.mark()));
-    return sync(marks, names.mark());
+    return beginSync(marks, entries.mark());
   }
 
-  private Sync sync(Map<UnsyncedFile, Long> marks, long ofNames) {
+  private Sync beginSync(Map<UnsyncedFile, Long> marks, long entriesMark) {
     writesSinceSync = 0;
     long stallNanos = world.brings(WorldFault.STALL, random) ? stallNanos() : 0;
-    if (isWatched && world.brings(WorldFault.FLICKER, random)) {
-      powerFails.run();
+    if (tracksWrites && world.brings(WorldFault.FLICKER, random)) {
+      onPowerLoss.run();
     }
-    return new Sync(random.nextLong(world.syncNanos()) + 1 + stallNanos, marks, ofNames);
+    return new Sync(random.nextLong(world.syncNanos()) + 1 + stallNanos, marks, entriesMark);
   }
 
   private long stallNanos() {
@@ -199,27 +200,27 @@ final class LinuxDisk {
   }
 
   /** Has {@code again} run once when the plan has changed what is wrong with the disk. */
-  void whenPlanned(Runnable again) {
-    waiting.add(again);
+  void addFaultListener(Runnable listener) {
+    faultListeners.add(listener);
   }
 
-  void stopWaiting(Runnable again) {
-    waiting.remove(again);
+  void removeFaultListener(Runnable listener) {
+    faultListeners.remove(listener);
   }
 
   /** Ends a sync; returns false if it has failed. */
-  boolean end(Sync sync) throws IOException {
-    if (planned.failing()) {
-      hasRefused = true;
+  boolean finishSync(Sync sync) throws IOException {
+    if (faults.failing()) {
+      hasReturnedError = true;
       for (UnsyncedFile file : sync.marks.keySet()) {
-        file.failed();
+        file.onSyncFailure();
       }
       return false;
     }
     for (Map.Entry<UnsyncedFile, Long> each : sync.marks.entrySet()) {
-      each.getKey().synced(each.getValue());
+      each.getKey().markDurable(each.getValue());
     }
-    names.synced(sync.names);
+    entries.markDurable(sync.entries);
     closeClean();
     return true;
   }
@@ -235,22 +236,22 @@ final class LinuxDisk {
 
   // The end of a life.
 
-  void programBegins() {
-    hasRefused = false;
+  void onProgramStart() {
+    hasReturnedError = false;
   }
 
   /** Tells whether it has refused anything to the program since that began. */
-  boolean hasRefused() {
-    return hasRefused;
+  boolean hasReturnedError() {
+    return hasReturnedError;
   }
 
   /** Notes that the program has exited. Returns whether a planned power loss followed. */
-  boolean programHasEnded() throws IOException {
-    waiting.clear();
-    if (planned.forgetful()) {
+  boolean onProgramExit() throws IOException {
+    faultListeners.clear();
+    if (faults.forgetful()) {
       losePower();
     }
-    return planned.forgetful();
+    return faults.forgetful();
   }
 
   /**
@@ -258,19 +259,19 @@ final class LinuxDisk {
    * it.
    */
   void losePower() throws IOException {
-    memory.close();
-    boolean losesAll = planned.forgetful() && random.nextBoolean();
+    sharedMemory.close();
+    boolean losesAll = faults.forgetful() && random.nextBoolean();
     for (UnsyncedFile file : files.values()) {
       file.losePower(random, losesAll);
       file.close();
     }
     files.clear();
-    names.losePower(random, losesAll);
+    entries.losePower(random, losesAll);
   }
 
   /** Lets go of all files, and of what is in memory. */
   void close() throws IOException {
-    memory.close();
+    sharedMemory.close();
     for (UnsyncedFile file : files.values()) {
       file.close();
     }

@@ -20,50 +20,50 @@ final class LinuxMachine implements NodeMachine {
   }
 
   private final Setup setup;
-  private final Surroundings around;
+  private final Surroundings surroundings;
   private final LoopbackNetwork network;
-  private final int place;
+  private final int slot;
   private final ProgramFile program;
   private final Worlds worlds;
   private final LinuxClock clock;
   private final LinuxDisk disk;
   private final FileSystemView view;
-  private int lives;
+  private int incarnations;
   private @Nullable LinuxNode node;
   private @Nullable String missed;
 
   /**
    * Makes one.
    *
-   * @param place its number among the machines of the world
-   * @param lives how many others of its name had before
+   * @param slot its number among the machines of the world
+   * @param incarnations how many others of its name had before
    */
   LinuxMachine(
       Setup setup,
-      Surroundings around,
+      Surroundings surroundings,
       LoopbackNetwork network,
-      int place,
-      int lives,
+      int slot,
+      int incarnations,
       ProgramFile program,
       FileSystemView view,
       Worlds worlds)
       throws IOException {
     this.setup = setup;
-    this.around = around;
+    this.surroundings = surroundings;
     this.network = network;
-    this.place = place;
-    this.lives = lives;
+    this.slot = slot;
+    this.incarnations = incarnations;
     this.program = program;
     this.view = view;
     this.worlds = worlds;
     this.clock = new LinuxClock(setup.clock());
-    FileMetadata.permitAsUsual(setup.folder());
+    FileMetadata.normalizePermissions(setup.folder());
     this.disk =
         new LinuxDisk(
             setup.folder(),
-            around.seed().fork("disk of " + setup.node()).random(),
-            around.settings().calm(),
-            around.breaksDisks() || around.settings().share(WorldFault.FLICKER) > 0,
+            surroundings.seed().fork("disk of " + setup.node()).random(),
+            surroundings.settings().calm(),
+            surroundings.breaksDisks() || surroundings.settings().share(WorldFault.FLICKER) > 0,
             setup.powerFails());
   }
 
@@ -75,30 +75,33 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void start() throws IOException {
     LinuxWorld world = worlds.world();
-    lives++;
-    int life = lives;
-    LinuxNode begun =
+    incarnations++;
+    int incarnation = incarnations;
+    LinuxNode started =
         new LinuxNode(
             setup.node(),
-            place,
-            life,
+            slot,
+            incarnation,
             clock,
-            around.seed().fork("chance of " + setup.node() + ", life " + life).random(),
+            surroundings
+                .seed()
+                .fork("chance of " + setup.node() + ", life " + incarnation)
+                .random(),
             disk,
             view,
-            around.scheduler()::nowNanos,
+            surroundings.scheduler()::nowNanos,
             setup.log(),
-            status -> around.scheduler().post(() -> exited(life, status)));
-    node = begun;
+            status -> surroundings.scheduler().post(() -> exited(incarnation, status)));
+    node = started;
     missed = null;
-    disk.programBegins();
+    disk.onProgramStart();
     try {
-      world.trace(() -> {
+      world.onTracerThread(() -> {
         try {
           world
-              .lives()
+              .lifecycle()
               .start(
-                  begun,
+                  started,
                   program.command(),
                   program.environment(view.directories().home()),
                   setup.folder());
@@ -112,8 +115,8 @@ final class LinuxMachine implements NodeMachine {
   }
 
   /** Tells of the end of a program, unless it was killed meanwhile. */
-  private void exited(int life, int status) {
-    if (node != null && life == lives) {
+  private void exited(int incarnation, int status) {
+    if (node != null && incarnation == incarnations) {
       int signal = status & 0x7f;
       setup.exited().accept(signal == 0 ? status >> Byte.SIZE & 0xff : 128 + signal);
     }
@@ -125,9 +128,9 @@ final class LinuxMachine implements NodeMachine {
     if (last != null) {
       node = null;
       LinuxWorld world = worlds.world();
-      world.trace(() -> world.lives().killAll(last));
-      programHasEnded();
-      missed = last.missed();
+      world.onTracerThread(() -> world.lifecycle().killAll(last));
+      onProgramExit();
+      missed = last.lastUnsupported();
     }
   }
 
@@ -141,8 +144,8 @@ final class LinuxMachine implements NodeMachine {
     view.directories().losePower();
   }
 
-  private void programHasEnded() throws IOException {
-    if (disk.programHasEnded()) {
+  private void onProgramExit() throws IOException {
+    if (disk.onProgramExit()) {
       view.directories().losePower();
     }
   }
@@ -173,7 +176,7 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void become(WorldSettings settings) {
     try {
-      disk.become(settings);
+      disk.applySettings(settings);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -181,10 +184,10 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public void setDisk(DiskState state) {
-    disk.become(state);
+    disk.setFaults(state);
     if (node == null) { // It may have been killed before its power fails.
       try {
-        programHasEnded();
+        onProgramExit();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -193,12 +196,12 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public DiskState disk() {
-    return disk.planned();
+    return disk.faults();
   }
 
   @Override
   public boolean hasDiskRefused() {
-    return disk.hasRefused();
+    return disk.hasReturnedError();
   }
 
   @Override

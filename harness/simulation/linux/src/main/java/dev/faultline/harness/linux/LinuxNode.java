@@ -22,57 +22,58 @@ import org.jspecify.annotations.Nullable;
 final class LinuxNode implements Owner {
 
   /** Programs take low numbers for those of the system. */
-  private static final int FIRST_NUMBER = 100;
+  private static final int FIRST_PID = 100;
 
   private final String name;
-  private final int place;
+  private final int slot;
   private final LinuxClock clock;
-  private final RandomGenerator chance;
+  private final RandomGenerator random;
   private final LinuxDisk disk;
   private final FileSystemView view;
-  private final WriteMonitor writes;
+  private final WriteMonitor writeMonitor;
   private final Path log;
   private final IntConsumer exited;
   private final List<LinuxProcess> processes = new ArrayList<>();
-  private final List<LinuxThread> held = new ArrayList<>();
-  private final Set<String> missed = new LinkedHashSet<>();
-  private int numbers;
-  private int memories;
-  private boolean hasLoops;
+  private final List<LinuxThread> parked = new ArrayList<>();
+  private final Set<String> unsupported = new LinkedHashSet<>();
+  private int lastPid;
+  private int lastAddressSpace;
+  private boolean hasBusyLoops;
   private boolean isPaused;
-  private boolean isOver;
+  private boolean isTerminating;
 
   /**
    * Makes a node without processes.
    *
-   * @param place its number among the nodes of the world
-   * @param life which of its lives this is, from 1: numbers of processes are not used again soon
-   * @param chance what its programs get when they ask for chance
+   * @param slot its number among the nodes of the world
+   * @param incarnation which of its lives this is, from 1: numbers of processes are not used again
+   *     soon
+   * @param random what its programs get when they ask for chance
    * @param nowNanos returns the virtual time
    * @param log the file that takes what they print
    * @param exited told of the first program's exit code if it ends by itself
    */
   LinuxNode(
       String name,
-      int place,
-      int life,
+      int slot,
+      int incarnation,
       LinuxClock clock,
-      RandomGenerator chance,
+      RandomGenerator random,
       LinuxDisk disk,
       FileSystemView view,
       LongSupplier nowNanos,
       Path log,
       IntConsumer exited) {
     this.name = name;
-    this.place = place;
+    this.slot = slot;
     this.clock = clock;
-    this.chance = chance;
+    this.random = random;
     this.disk = disk;
     this.view = view;
     this.log = log;
-    this.writes = new WriteMonitor(view, nowNanos, this::tell);
+    this.writeMonitor = new WriteMonitor(view, nowNanos, this::appendToLog);
     this.exited = exited;
-    this.numbers = FIRST_NUMBER + 1000 * (life - 1);
+    this.lastPid = FIRST_PID + 1000 * (incarnation - 1);
   }
 
   @Override
@@ -80,16 +81,16 @@ final class LinuxNode implements Owner {
     return name;
   }
 
-  int place() {
-    return place;
+  int slot() {
+    return slot;
   }
 
   LinuxClock clock() {
     return clock;
   }
 
-  RandomGenerator chance() {
-    return chance;
+  RandomGenerator random() {
+    return random;
   }
 
   LinuxDisk disk() {
@@ -100,8 +101,8 @@ final class LinuxNode implements Owner {
     return view;
   }
 
-  WriteMonitor writes() {
-    return writes;
+  WriteMonitor writeMonitor() {
+    return writeMonitor;
   }
 
   Path log() {
@@ -109,12 +110,12 @@ final class LinuxNode implements Owner {
   }
 
   /** Returns a number that no process or thread had before. */
-  int newNumber() {
-    return ++numbers;
+  int newPid() {
+    return ++lastPid;
   }
 
-  int newMemory() {
-    return ++memories;
+  int newAddressSpace() {
+    return ++lastAddressSpace;
   }
 
   /** Returns the processes that have not been forgotten, in the order of their births. */
@@ -123,9 +124,9 @@ final class LinuxNode implements Owner {
   }
 
   /** Returns the process that programs know by {@code number}; null if it has ended. */
-  @Nullable LinuxProcess process(int number) {
+  @Nullable LinuxProcess process(int id) {
     for (LinuxProcess each : processes) {
-      if (each.number() == number && !each.isGone()) {
+      if (each.pid() == id && !each.hasExited()) {
         return each;
       }
     }
@@ -133,10 +134,10 @@ final class LinuxNode implements Owner {
   }
 
   /** Returns the thread that programs know by {@code number}; null if it has ended. */
-  @Nullable LinuxThread thread(int number) {
+  @Nullable LinuxThread thread(int id) {
     for (LinuxProcess process : processes) {
       for (LinuxThread each : process.threads()) {
-        if (each.number() == number) {
+        if (each.tid() == id) {
           return each;
         }
       }
@@ -145,27 +146,27 @@ final class LinuxNode implements Owner {
   }
 
   /** Tells whether a process is the one that the node was started with. */
-  boolean isFirst(LinuxProcess process) {
+  boolean isMainProcess(LinuxProcess process) {
     return processes.getFirst() == process;
   }
 
   /** Returns how programs know what the kernel knows by {@code kernelNumber}; 0 for nothing. */
-  int numberOf(int kernelNumber) {
+  int virtualPid(int hostPid) {
     for (LinuxProcess each : processes) {
-      if (each.kernelNumber() == kernelNumber) {
-        return each.number();
+      if (each.hostPid() == hostPid) {
+        return each.pid();
       }
     }
     return 0;
   }
 
   /** Tells whether all of it ends: processes hear nothing of one another any more. */
-  boolean isOver() {
-    return isOver;
+  boolean isTerminating() {
+    return isTerminating;
   }
 
-  void end() {
-    isOver = true;
+  void markTerminating() {
+    isTerminating = true;
   }
 
   void exited(int code) {
@@ -179,8 +180,8 @@ final class LinuxNode implements Owner {
   }
 
   /** Keeps a thread that could go on until the pause ends. */
-  void hold(LinuxThread thread) {
-    held.add(thread);
+  void park(LinuxThread thread) {
+    parked.add(thread);
   }
 
   void pause() {
@@ -190,21 +191,21 @@ final class LinuxNode implements Owner {
   /** Ends the pause; returns the threads that can go on. */
   List<LinuxThread> resume() {
     isPaused = false;
-    List<LinuxThread> free = List.copyOf(held);
-    held.clear();
-    return free;
+    List<LinuxThread> runnable = List.copyOf(parked);
+    parked.clear();
+    return runnable;
   }
 
   // What it misses.
 
   /** Writes into the log what a program wanted and cannot have, once for each thing. */
-  void lacks(String what) {
-    if (missed.add(what)) {
-      tell("the simulator does not provide " + what);
+  void reportUnsupported(String what) {
+    if (unsupported.add(what)) {
+      appendToLog("the simulator does not provide " + what);
     }
   }
 
-  private void tell(String what) {
+  private void appendToLog(String what) {
     try {
       Files.writeString(
           log,
@@ -218,15 +219,15 @@ final class LinuxNode implements Owner {
   }
 
   /** Tells whether a thread has waited for another one in a loop without a call. */
-  boolean hasLoops() {
-    return hasLoops;
+  boolean hasBusyLoops() {
+    return hasBusyLoops;
   }
 
   /** Notes such a loop by its address, and writes the first one into the log. */
-  void hasLoop(String address) {
-    if (!hasLoops) {
-      hasLoops = true;
-      tell(
+  void reportBusyLoop(String address) {
+    if (!hasBusyLoops) {
+      hasBusyLoops = true;
+      appendToLog(
           "preempted a thread that was busy-waiting at address 0x"
               + address
               + "; this run may not be reproducible from its seed");
@@ -234,8 +235,8 @@ final class LinuxNode implements Owner {
   }
 
   /** Returns what programs wanted last and could not have; null if they got all. */
-  @Nullable String missed() {
-    String refusal = writes.recentRefusal();
-    return refusal != null || missed.isEmpty() ? refusal : List.copyOf(missed).getLast();
+  @Nullable String lastUnsupported() {
+    String refusal = writeMonitor.recentRefusal();
+    return refusal != null || unsupported.isEmpty() ? refusal : List.copyOf(unsupported).getLast();
   }
 }

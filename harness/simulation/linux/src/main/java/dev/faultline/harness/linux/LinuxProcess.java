@@ -13,88 +13,88 @@ import org.jspecify.annotations.Nullable;
 /** A process of a node: what its threads have in common. */
 final class LinuxProcess {
 
-  private final LinuxNode home;
-  private final int number;
+  private final LinuxNode node;
+  private final int pid;
   private final @Nullable LinuxProcess parent;
-  private final FdTable files;
+  private final FdTable fds;
 
   /** The number of its memory in its node; it may share that with the process that started it. */
-  private int memory;
+  private int addressSpace;
 
   private final List<LinuxThread> threads = new ArrayList<>();
-  private final List<SignalFd> signalFiles = new ArrayList<>();
+  private final List<SignalFd> signalFds = new ArrayList<>();
   private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
-  private final List<SignalInfo> sent = new ArrayList<>();
-  private int group;
-  private int session;
-  private @Nullable Tracee first;
-  private Map<Long, Integer> counters;
-  private @Nullable EventChoice asked;
-  private int askedNumber;
-  private final GoIoFastPath quickFiles;
+  private final List<SignalInfo> sentSignals = new ArrayList<>();
+  private int pgid;
+  private int sid;
+  private @Nullable Tracee leader;
+  private Map<Long, Integer> rdtscLengths;
+  private @Nullable EventChoice lastEpoll;
+  private int lastEpollFd;
+  private final GoIoFastPath goFastPath;
   private boolean isGo;
-  private int kernelNumber;
+  private int hostPid;
   private final ResourceLimits limits;
-  private final GroupStop stop = new GroupStop();
+  private final GroupStop groupStop = new GroupStop();
   private final Map<Integer, List<GetdentsCalls.Entry>> listings = new LinkedHashMap<>();
-  private int stopsBelow;
-  private boolean isGone;
+  private int tracedFdLimit;
+  private boolean hasExited;
   private int status;
-  private boolean isCollected;
+  private boolean isReaped;
 
   private LinuxProcess(
-      LinuxNode home, int number, @Nullable LinuxProcess parent, FdTable files, int memory) {
-    this.home = home;
-    this.number = number;
+      LinuxNode node, int pid, @Nullable LinuxProcess parent, FdTable fds, int addressSpace) {
+    this.node = node;
+    this.pid = pid;
     this.parent = parent;
-    this.files = files;
-    this.quickFiles = new GoIoFastPath(files);
-    this.memory = memory;
-    this.counters = parent == null ? Map.of() : parent.counters;
+    this.fds = fds;
+    this.goFastPath = new GoIoFastPath(fds);
+    this.addressSpace = addressSpace;
+    this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
     this.isGo = parent != null && parent.isGo;
-    this.group = parent == null ? number : parent.group;
-    this.session = parent == null ? number : parent.session;
-    this.stopsBelow = parent == null ? 0 : parent.stopsBelow;
+    this.pgid = parent == null ? pid : parent.pgid;
+    this.sid = parent == null ? pid : parent.sid;
+    this.tracedFdLimit = parent == null ? 0 : parent.tracedFdLimit;
     this.limits = parent == null ? new ResourceLimits() : new ResourceLimits(parent.limits);
   }
 
   /** Makes the first process of a node. */
-  static LinuxProcess first(LinuxNode home) {
-    return new LinuxProcess(home, home.newNumber(), null, new FdTable(), home.newMemory());
+  static LinuxProcess createMain(LinuxNode node) {
+    return new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpace());
   }
 
   /** Makes a process that this one has started. */
-  LinuxProcess child(boolean hasSameFiles, boolean hasSameMemory) {
+  LinuxProcess child(boolean sharesFdTable, boolean sharesMemory) {
     return new LinuxProcess(
-        home,
-        home.newNumber(),
+        node,
+        node.newPid(),
         this,
-        hasSameFiles ? files.share() : files.fork(),
-        hasSameMemory ? memory : home.newMemory());
+        sharesFdTable ? fds.share() : fds.fork(),
+        sharesMemory ? addressSpace : node.newAddressSpace());
   }
 
   /** Returns the name of the node that it runs on. */
-  String node() {
-    return home.name();
+  String nodeName() {
+    return node.name();
   }
 
-  LinuxNode home() {
-    return home;
+  LinuxNode node() {
+    return node;
   }
 
   /** Returns how the programs of its node know it. */
-  int number() {
-    return number;
+  int pid() {
+    return pid;
   }
 
   /** Returns the clocks of its node. */
   LinuxClock clock() {
-    return home.clock();
+    return node.clock();
   }
 
   /** Returns the made-up files that it has open. */
-  FdTable files() {
-    return files;
+  FdTable fds() {
+    return fds;
   }
 
   /** Returns how much it may use. */
@@ -108,28 +108,28 @@ final class LinuxProcess {
   }
 
   /** Returns below which number calls on files of the disk stop it, too. */
-  int stopsBelow() {
-    return stopsBelow;
+  int tracedFdLimit() {
+    return tracedFdLimit;
   }
 
-  void stopBelow(int end) {
-    stopsBelow = end;
+  void setTracedFdLimit(int end) {
+    tracedFdLimit = end;
   }
 
-  int memory() {
-    return memory;
+  int addressSpace() {
+    return addressSpace;
   }
 
   /** Notes that it runs another program. */
   void exec() {
-    memory = home.newMemory();
-    files.exec();
+    addressSpace = node.newAddressSpace();
+    fds.exec();
     listings.clear();
   }
 
   /** Returns the process that started it; null if that has ended, or is not of this node. */
   @Nullable LinuxProcess parent() {
-    return parent == null || parent.isGone ? null : parent;
+    return parent == null || parent.hasExited ? null : parent;
   }
 
   boolean isChildOf(LinuxProcess other) {
@@ -142,39 +142,39 @@ final class LinuxProcess {
   }
 
   /** Returns the files that tell it of signals. */
-  List<SignalFd> signalFiles() {
-    return signalFiles;
+  List<SignalFd> signalFds() {
+    return signalFds;
   }
 
   /** Returns the number by which the kernel knows it, which is that of its first thread. */
-  int kernelNumber() {
-    return kernelNumber;
+  int hostPid() {
+    return hostPid;
   }
 
   /** Notes what the kernel has of it. */
-  void began(Tracee firstThread) {
-    first = firstThread;
-    kernelNumber = firstThread.id();
+  void setLeader(Tracee firstThread) {
+    leader = firstThread;
+    hostPid = firstThread.tid();
   }
 
   /** Returns its first thread, as the kernel has it until the process has ended. */
-  Tracee first() {
-    return Objects.requireNonNull(first);
+  Tracee leader() {
+    return Objects.requireNonNull(leader);
   }
 
   /** Notes a signal that is on its way; the kernel keeps only one of most. */
-  void noteSent(SignalInfo signal) {
-    if (!signal.isKeptWithOthers()) {
+  void recordSent(SignalInfo signal) {
+    if (!signal.isRealTime()) {
       takeSent(signal.signal());
     }
-    sent.add(signal);
+    sentSignals.add(signal);
   }
 
   /** Returns what is known of a signal that arrives; null if the kernel knows all. */
   @Nullable SignalInfo takeSent(int signal) {
-    for (SignalInfo each : sent) {
+    for (SignalInfo each : sentSignals) {
       if (each.signal() == signal) {
-        sent.remove(each);
+        sentSignals.remove(each);
         return each;
       }
     }
@@ -187,19 +187,19 @@ final class LinuxProcess {
   }
 
   /** Notes the epoll that it has asked last. */
-  void hasAsked(int number, EventChoice choice) {
-    asked = choice;
-    askedNumber = number;
+  void setLastEpoll(int fd, EventChoice epoll) {
+    lastEpoll = epoll;
+    lastEpollFd = fd;
   }
 
   /** Returns the number of the epoll that it has asked last if that has nothing new; else -1. */
-  int quietChoice() {
-    return asked == null || asked.isClosed() || asked.ready() != 0 ? -1 : askedNumber;
+  int idleEpollFd() {
+    return lastEpoll == null || lastEpoll.isClosed() || lastEpoll.ready() != 0 ? -1 : lastEpollFd;
   }
 
   /** Returns the files that it has used last. */
-  GoIoFastPath quickFiles() {
-    return quickFiles;
+  GoIoFastPath goFastPath() {
+    return goFastPath;
   }
 
   /**
@@ -210,7 +210,7 @@ final class LinuxProcess {
    * @param isGo whether it is written in Go
    */
   void setProgram(Map<Long, Integer> lengths, boolean isGo) {
-    this.counters = lengths;
+    this.rdtscLengths = lengths;
     this.isGo = isGo;
   }
 
@@ -219,23 +219,23 @@ final class LinuxProcess {
   }
 
   /** Returns the length of the instruction at an address that reads the counter; 0 if none does. */
-  int counterAt(long address) {
-    return counters.getOrDefault(address, 0);
+  int rdtscLengthAt(long address) {
+    return rdtscLengths.getOrDefault(address, 0);
   }
 
   // Stops and pauses.
 
   /** Returns whether a signal has stopped it. */
-  GroupStop stop() {
-    return stop;
+  GroupStop groupStop() {
+    return groupStop;
   }
 
   /** Keeps a thread that could go on if this process is stopped, or its node paused; else false. */
-  boolean holds(LinuxThread thread) {
-    if (stop.isStopped()) {
-      stop.hold(thread);
-    } else if (home.isPaused()) {
-      home.hold(thread);
+  boolean parkIfStopped(LinuxThread thread) {
+    if (groupStop.isStopped()) {
+      groupStop.park(thread);
+    } else if (node.isPaused()) {
+      node.park(thread);
     } else {
       return false;
     }
@@ -244,30 +244,31 @@ final class LinuxProcess {
 
   // Groups that get signals together.
 
-  int group() {
-    return group;
+  int pgid() {
+    return pgid;
   }
 
-  void setGroup(int group) {
-    this.counters = parent == null ? Map.of() : parent.counters;
-    this.group = group;
+  void setPgid(int pgid) {
+    this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
+    this.pgid = pgid;
   }
 
-  int session() {
-    return session;
+  int sid() {
+    return sid;
   }
 
-  void beginSession() {
-    session = number;
-    group = number;
+  void startSession() {
+    sid = pid;
+    pgid = pid;
   }
 
   /** Tells whether no process outside of its group could let that go on: no terminal stops it. */
-  boolean isOfOrphans() {
-    for (LinuxProcess each : home.processes()) {
-      LinuxProcess above = each.parent();
-      boolean isWatched = above != null && above.group != group && above.session == session;
-      if (each.group == group && !each.isGone && isWatched) {
+  boolean isInOrphanedGroup() {
+    for (LinuxProcess each : node.processes()) {
+      LinuxProcess itsParent = each.parent();
+      boolean hasParentInSession =
+          itsParent != null && itsParent.pgid != pgid && itsParent.sid == sid;
+      if (each.pgid == pgid && !each.hasExited && hasParentInSession) {
         return false;
       }
     }
@@ -277,15 +278,15 @@ final class LinuxProcess {
   // Its end.
 
   /** Tells whether it has ended; its parent may still ask how. */
-  boolean isGone() {
-    return isGone;
+  boolean hasExited() {
+    return hasExited;
   }
 
   /** Notes that it has ended, with what wait(2) tells of it. */
-  void end(int status) {
-    this.isGone = true;
+  void markExited(int status) {
+    this.hasExited = true;
     this.status = status;
-    files.closeAll();
+    fds.closeAll();
   }
 
   int status() {
@@ -293,11 +294,11 @@ final class LinuxProcess {
   }
 
   /** Tells whether its parent knows of its end. */
-  boolean isCollected() {
-    return isCollected;
+  boolean isReaped() {
+    return isReaped;
   }
 
-  void collect() {
-    isCollected = true;
+  void markReaped() {
+    isReaped = true;
   }
 }

@@ -34,22 +34,22 @@ public final class LinuxPrograms implements NodePrograms {
   }
 
   @Override
-  public Machines begin(Surroundings around, LoopbackNetwork network) {
-    return new LinuxMachines(around, network);
+  public Machines begin(Surroundings surroundings, LoopbackNetwork network) {
+    return new LinuxMachines(surroundings, network);
   }
 
   /** The machines of one cluster, which have a world in common. */
   private static final class LinuxMachines implements Machines {
 
-    private final Surroundings around;
+    private final Surroundings surroundings;
     private final LoopbackNetwork network;
     private @Nullable LinuxWorld world;
     private final List<LinuxMachine> machines = new ArrayList<>();
     private final Map<String, PrivateDirectories> directories = new LinkedHashMap<>();
     private final List<String> names = new ArrayList<>();
 
-    LinuxMachines(Surroundings around, LoopbackNetwork network) {
-      this.around = around;
+    LinuxMachines(Surroundings surroundings, LoopbackNetwork network) {
+      this.surroundings = surroundings;
       this.network = network;
     }
 
@@ -68,7 +68,7 @@ public final class LinuxPrograms implements NodePrograms {
       if (!directories.containsKey(setup.node())) { // Test commands pass state on through /tmp.
         createDirectories(setup);
       }
-      return machine(setup, SharedPage.LAST, number - 1);
+      return machine(setup, SharedPage.COMMAND_SLOT, number - 1);
     }
 
     private void createDirectories(NodeMachine.Setup setup) throws IOException {
@@ -78,11 +78,11 @@ public final class LinuxPrograms implements NodePrograms {
 
     private FileSystemView view(NodeMachine.Setup setup, ProgramFile program)
         throws EnvironmentException, IOException {
-      List<Path> inputs = new ArrayList<>(around.inputs());
+      List<Path> inputs = new ArrayList<>(surroundings.inputs());
       inputs.addAll(program.code());
       inputs.add(setup.log().resolveSibling(""));
       PrivateDirectories own = Objects.requireNonNull(directories.get(setup.node()));
-      for (Path input : around.inputs()) {
+      for (Path input : surroundings.inputs()) {
         if (own.mounts().containsKey(input.toRealPath())) { // A system file directly in /tmp.
           inputs.addAll(program.namedFiles());
         }
@@ -91,22 +91,22 @@ public final class LinuxPrograms implements NodePrograms {
           HostCheck.require(), own, List.of(setup.folder(), setup.output()), inputs);
     }
 
-    private NodeMachine machine(NodeMachine.Setup setup, int place, int lives)
+    private NodeMachine machine(NodeMachine.Setup setup, int slot, int incarnations)
         throws EnvironmentException, IOException {
       ProgramFile program = ProgramFile.of(setup.launch());
       Path beside = setup.folder().resolveSibling("");
-      LinuxMachine made =
+      LinuxMachine created =
           new LinuxMachine(
               setup,
-              around,
+              surroundings,
               network,
-              place,
-              lives,
+              slot,
+              incarnations,
               program,
               view(setup, program),
               () -> world(beside));
-      machines.add(made);
-      return made;
+      machines.add(created);
+      return created;
     }
 
     /** Returns the world, which has a thread of its own from the first program on. */
@@ -115,10 +115,14 @@ public final class LinuxPrograms implements NodePrograms {
       if (present == null) {
         EmulatedFds files = new EmulatedFds(network);
         SyscallTable calls = new SyscallTable(files);
-        files.addTo(calls);
+        files.registerIn(calls);
         present =
             new LinuxWorld(
-                around.scheduler(), around.chance("programs"), around.watch(), calls, folder);
+                surroundings.scheduler(),
+                surroundings.chance("programs"),
+                surroundings.watch(),
+                calls,
+                folder);
         world = present;
       }
       return present;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A thread of a program, and the call that it is stopped at. */
 final class LinuxThread implements Call {
 
-  private static final Set<SystemCall> RESTS =
+  private static final Set<SystemCall> IDLE_CALLS =
       EnumSet.of(
           SystemCall.FUTEX,
           SystemCall.EPOLL_WAIT,
@@ -29,13 +29,13 @@ final class LinuxThread implements Call {
           SystemCall.POLL,
           SystemCall.PPOLL);
 
-  private static final int USUAL_NAPS = 8;
-  private static final int USUAL_LOOKS = 1;
-  private static final long SHORT_NAP_NANOS = Duration.ofMillis(1).toNanos();
-  private static final long LONG_NAP_NANOS = Duration.ofMillis(500).toNanos();
+  private static final int POLLS_BEFORE_BACKOFF = 8;
+  private static final int PROMPT_POLLS = 1;
+  private static final long SHORT_SLACK_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long LONG_SLACK_NANOS = Duration.ofMillis(500).toNanos();
 
   /** Where a thread is stopped. */
-  private enum Place {
+  private enum StopPoint {
     /** Before the kernel has looked at its call. */
     BEFORE_CALL,
     /** After another call that it was asked to make; its own is still to be made. */
@@ -44,71 +44,71 @@ final class LinuxThread implements Call {
 
   private final LinuxWorld world;
   private final LinuxProcess process;
-  private final int number;
+  private final int tid;
   final Tracee tracee;
 
-  private Place place = Place.AFTER_CALL;
-  private @Nullable SystemCall kind;
-  private boolean isCalling;
+  private StopPoint stopPoint = StopPoint.AFTER_CALL;
+  private @Nullable SystemCall syscall;
+  private boolean isInCall;
   private boolean hasDeferredCall;
-  private boolean hasWaited;
+  private boolean hasBlocked;
   private boolean isReady;
-  private boolean isLate;
+  private boolean isTimedOut;
   private Scheduler.@Nullable Timer deadline;
-  private @Nullable Object kept;
+  private @Nullable Object savedState;
 
   /** What its call has done already; 0 if that is nothing. */
-  private long partial;
+  private long partialResult;
 
-  private final List<Runnable> atEnd = new ArrayList<>();
+  private final List<Runnable> completionTasks = new ArrayList<>();
 
-  private long clearedAtEnd;
+  private long clearChildTid;
 
   /** The one whose number is the result of its call, as long as it does not know that. */
   private @Nullable LinuxThread child;
 
   private int signal;
-  private boolean isInLoop;
+  private boolean isSpinning;
 
   /** How many short sleeps it has taken since it waited for a file. */
-  private int naps;
+  private int pollingSleeps;
 
-  private boolean isNapping;
+  private boolean isBackingOff;
 
   /** How often another thread has looked after it since its call began to wait. */
-  private int looks;
+  private int polls;
 
-  private boolean isGone;
+  private boolean hasExited;
 
-  LinuxThread(LinuxWorld world, LinuxProcess process, int number, Tracee tracee) {
+  LinuxThread(LinuxWorld world, LinuxProcess process, int tid, Tracee tracee) {
     this.world = world;
     this.process = process;
-    this.number = number;
+    this.tid = tid;
     this.tracee = tracee;
   }
 
   /** Returns how the programs of its node know it. */
-  int number() {
-    return number;
+  int tid() {
+    return tid;
   }
 
   // Its life in the world.
 
   /** Returns where the kernel writes 0 when the thread ends, for those who wait; 0 for nowhere. */
-  long clearedAtEnd() {
-    return clearedAtEnd;
+  long clearChildTid() {
+    return clearChildTid;
   }
 
-  void setClearedAtEnd(long address) {
-    clearedAtEnd = address;
+  void setClearChildTid(long address) {
+    clearChildTid = address;
   }
 
   /** Keeps the thread from going on until it knows the number of {@code made}. */
-  void awaitChild(LinuxThread made) {
-    child = made;
+  void awaitChild(LinuxThread created) {
+    child = created;
   }
 
-  LinuxThread hasChild() {
+  LinuxThread awaitedChild() {
     return Objects.requireNonNull(child);
   }
 
@@ -118,29 +118,29 @@ final class LinuxThread implements Call {
   }
 
   /** Tells whether it can take turns. */
-  boolean isFree() {
-    return !isGone && child == null;
+  boolean isSchedulable() {
+    return !hasExited && child == null;
   }
 
-  void hasGone() {
-    isGone = true;
-    end();
+  void markExited() {
+    hasExited = true;
+    endCall();
   }
 
   /** Tells whether it is about to end together with its process. */
-  boolean isEndOfProcess() {
-    return kind != SystemCall.EXIT;
+  boolean exitsWholeProcess() {
+    return syscall != SystemCall.EXIT;
   }
 
   /** Tells whether it is to run a program that takes the place of its process's other threads. */
-  boolean isEndOfOthers() {
+  boolean isMultithreadedExec() {
     return process.threads().size() > 1
-        && (kind == SystemCall.EXECVE || kind == SystemCall.EXECVEAT);
+        && (syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT);
   }
 
   /** Notes a signal that comes while it is looked whether its call still waits. */
-  void noteSignal(int number) {
-    signal = number;
+  void noteSignal(int signalNumber) {
+    signal = signalNumber;
   }
 
   /** Returns the signal that came meanwhile, once; 0 for none. */
@@ -151,8 +151,8 @@ final class LinuxThread implements Call {
   }
 
   /** Tells whether it is stopped at a call that waits. */
-  boolean isWaiting() {
-    return isCalling && hasWaited;
+  boolean isBlocked() {
+    return isInCall && hasBlocked;
   }
 
   boolean hasDeadline() {
@@ -160,8 +160,8 @@ final class LinuxThread implements Call {
   }
 
   /** Lets it go on after its wait has been ended. */
-  void goOn() {
-    world.beReady(this);
+  void makeReady() {
+    world.makeReady(this);
   }
 
   boolean isReady() {
@@ -173,27 +173,27 @@ final class LinuxThread implements Call {
   }
 
   /** Tells whether it has made a call that has no answer yet. */
-  boolean isCalling() {
-    return isCalling;
+  boolean isInCall() {
+    return isInCall;
   }
 
   /** Tells whether it was interrupted in a loop, and has made no call since. */
-  boolean isInLoop() {
-    return isInLoop;
+  boolean isSpinning() {
+    return isSpinning;
   }
 
-  void noteLoop() {
-    isInLoop = true;
-    process.threads().forEach(LinuxThread::shortenNap);
+  void markSpinning() {
+    isSpinning = true;
+    process.threads().forEach(LinuxThread::cutBackoffShort);
   }
 
   /** The filter has stopped it: it has made a call. */
-  void hasCalled() {
+  void beginCall() {
     tracee.readRegisters();
-    kind = SystemCall.of((int) tracee.get(ORIG_RAX));
-    place = Place.BEFORE_CALL;
-    isCalling = true;
-    isInLoop = false;
+    syscall = SystemCall.of((int) tracee.get(ORIG_RAX));
+    stopPoint = StopPoint.BEFORE_CALL;
+    isInCall = true;
+    isSpinning = false;
   }
 
   /** Returns the number of its call, also if no call is known by that. */
@@ -202,38 +202,38 @@ final class LinuxThread implements Call {
   }
 
   /** Its call waits; true if it did not do so before. */
-  boolean hasToWait() {
-    boolean isNew = !hasWaited;
-    hasWaited = true;
-    if (kind != SystemCall.NANOSLEEP && kind != SystemCall.FUTEX) {
-      naps = 0;
+  boolean markBlocked() {
+    boolean isNew = !hasBlocked;
+    hasBlocked = true;
+    if (syscall != SystemCall.NANOSLEEP && syscall != SystemCall.FUTEX) {
+      pollingSleeps = 0;
     }
     return isNew;
   }
 
   /** Gives the call its result: the kernel passes over it. */
-  void answer(long result) {
+  void complete(long result) {
     child = null;
     tracee.set(RAX, result);
     tracee.set(ORIG_RAX, -1);
     tracee.writeRegisters();
-    end();
+    endCall();
   }
 
   /** Leaves the call to the kernel; true if the thread has to make it once more for that. */
-  boolean leaveToKernel() {
+  boolean passThrough() {
     hasDeferredCall = needsMonitor();
-    boolean isRepeated = place == Place.AFTER_CALL;
+    boolean isRepeated = stopPoint == StopPoint.AFTER_CALL;
     if (isRepeated) {
-      repeat();
+      restartCall();
     }
-    end();
+    endCall();
     return isRepeated;
   }
 
   private boolean needsMonitor() {
-    if (process.home().view().confinement() == Confinement.LANDLOCK) {
-      return !PathArgument.of(kind()).isEmpty();
+    if (process.node().view().confinement() == Confinement.LANDLOCK) {
+      return !PathArgument.of(syscall()).isEmpty();
     }
     try {
       return PathArgument.writes(this);
@@ -253,29 +253,29 @@ final class LinuxThread implements Call {
   }
 
   /** Has the thread make its call anew when it goes on. */
-  void repeat() {
-    tracee.set(RAX, Objects.requireNonNull(kind).number());
+  void restartCall() {
+    tracee.set(RAX, Objects.requireNonNull(syscall).number());
     tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_BYTES);
     tracee.set(ORIG_RAX, -1);
     tracee.writeRegisters();
-    end();
+    endCall();
   }
 
   /** Forgets the call: it is over, or the thread is. */
-  void end() {
-    if (!atEnd.isEmpty()) {
-      List<Runnable> tasks = List.copyOf(atEnd);
-      atEnd.clear();
+  void endCall() {
+    if (!completionTasks.isEmpty()) {
+      List<Runnable> tasks = List.copyOf(completionTasks);
+      completionTasks.clear();
       tasks.forEach(Runnable::run);
     }
-    isCalling = false;
-    hasWaited = false;
+    isInCall = false;
+    hasBlocked = false;
     signal = 0;
-    isLate = false;
-    isNapping = false;
-    looks = 0;
-    kept = null;
-    partial = 0;
+    isTimedOut = false;
+    isBackingOff = false;
+    polls = 0;
+    savedState = null;
+    partialResult = 0;
     if (deadline != null) {
       deadline.cancel();
       deadline = null;
@@ -285,12 +285,12 @@ final class LinuxThread implements Call {
   // What a family sees.
 
   @Override
-  public SystemCall kind() {
-    return Objects.requireNonNull(kind);
+  public SystemCall syscall() {
+    return Objects.requireNonNull(syscall);
   }
 
   boolean isKnown() {
-    return kind != null;
+    return syscall != null;
   }
 
   @Override
@@ -314,7 +314,7 @@ final class LinuxThread implements Call {
   }
 
   @Override
-  public String readText(long address) throws BadAddressException {
+  public String readString(long address) throws BadAddressException {
     StringBuilder text = new StringBuilder();
     for (long from = address; ; ) {
       byte[] part = tracee.read(from, (int) (PAGE_SIZE - from % PAGE_SIZE));
@@ -329,32 +329,32 @@ final class LinuxThread implements Call {
   }
 
   @Override
-  public boolean hasWaited() {
-    return hasWaited;
+  public boolean isRetry() {
+    return hasBlocked;
   }
 
   @Override
-  public void waitUntil(long worldNanos) {
-    if (!hasWaited && deadline == null) {
-      deadline = alarm(worldNanos);
+  public void setDeadline(long worldNanos) {
+    if (!hasBlocked && deadline == null) {
+      deadline = scheduleTimeout(worldNanos);
     }
   }
 
-  private Scheduler.Timer alarm(long worldNanos) {
+  private Scheduler.Timer scheduleTimeout(long worldNanos) {
     return world
         .scheduler()
         .forAnyThread()
         .at(
             worldNanos,
             () -> {
-              isLate = true;
-              again();
+              isTimedOut = true;
+              wake();
             });
   }
 
   @Override
-  public void waitFor(long nanos) {
-    waitUntil(process.clock().after(nanos, world.scheduler().nowNanos()));
+  public void setTimeout(long nanos) {
+    setDeadline(process.clock().deadlineAfter(nanos, world.scheduler().nowNanos()));
   }
 
   /**
@@ -362,120 +362,122 @@ final class LinuxThread implements Call {
    * nothing else. One of Go's sleeps for 20 us again and again, to see whether another one is held
    * up in the kernel, and each sleep costs a stop.
    */
-  long nap(long endNanos) {
-    naps++;
-    return late(endNanos, LONG_NAP_NANOS);
+  long pollingSleepDeadline(long endNanos) {
+    pollingSleeps++;
+    return withSlack(endNanos, LONG_SLACK_NANOS);
   }
 
   /**
    * Returns when a wait of Go's thread ends that looks after others; {@code endNanos} for others.
    */
-  long late(long endNanos, long mostNanos) {
-    isNapping = process.isGo() && naps >= USUAL_NAPS;
-    if (!isNapping) {
+  long withSlack(long endNanos, long maxSlackNanos) {
+    isBackingOff = process.isGo() && pollingSleeps >= POLLS_BEFORE_BACKOFF;
+    if (!isBackingOff) {
       return endNanos;
     }
     for (LinuxThread each : process.threads()) {
-      if (each.needsLook()) {
-        return endNanos + SHORT_NAP_NANOS;
+      if (each.needsSysmon()) {
+        return endNanos + SHORT_SLACK_NANOS;
       }
     }
-    return endNanos + mostNanos;
+    return endNanos + maxSlackNanos;
   }
 
   /**
    * Tells whether it is held up, and others do not know yet: if the kernel does it, they do at the
    * second look.
    */
-  private boolean needsLook() {
-    return isInLoop || (isWaiting() && !rests() && looks++ < USUAL_LOOKS);
+  private boolean needsSysmon() {
+    return isSpinning || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
   }
 
   /** Wakes it soon if it takes a long nap: another thread is held up. */
-  void shortenNap() {
-    if (isNapping && isWaiting() && deadline != null) {
+  void cutBackoffShort() {
+    if (isBackingOff && isBlocked() && deadline != null) {
       deadline.cancel();
-      deadline = alarm(world.scheduler().nowNanos() + SHORT_NAP_NANOS);
+      deadline = scheduleTimeout(world.scheduler().nowNanos() + SHORT_SLACK_NANOS);
     }
   }
 
   /** Tells whether it waits for something that is no work of the kernel's. */
-  boolean rests() {
-    return kind != null && RESTS.contains(kind);
+  boolean isIdleWait() {
+    return syscall != null && IDLE_CALLS.contains(syscall);
   }
 
   @Override
-  public boolean isLate() {
-    return isLate;
+  public boolean isTimedOut() {
+    return isTimedOut;
   }
 
   @Override
-  public void again() {
-    if (isWaiting()) {
-      world.beReady(this);
+  public void wake() {
+    if (isBlocked()) {
+      world.makeReady(this);
     }
   }
 
   @Override
-  public @Nullable Object kept() {
-    return kept;
+  public @Nullable Object savedState() {
+    return savedState;
   }
 
   @Override
-  public void keep(Object thing) {
-    kept = thing;
+  public void saveState(Object state) {
+    savedState = state;
   }
 
   @Override
-  public void settle(long partial) {
-    this.partial = partial;
+  public void setPartialResult(long partialResult) {
+    this.partialResult = partialResult;
   }
 
-  long partial() {
-    return partial;
-  }
-
-  @Override
-  public boolean letIn(long held) {
-    return Signals.letIn(this, held);
+  long partialResult() {
+    return partialResult;
   }
 
   @Override
-  public void signal(int number) {
-    world.lives().signals().send(this, SignalInfo.toThread(number, /* sender= */ 0));
+  public boolean deliverUnmaskedSignal(long mask) {
+    return Signals.deliverUnmasked(this, mask);
   }
 
   @Override
-  public void atEnd(Runnable task) {
-    atEnd.add(task);
+  public void raise(int signalNumber) {
+    world.lifecycle().signals().send(this, SignalInfo.toThread(signalNumber, /* sender= */ 0));
   }
 
   @Override
-  public long ask(SystemCall other, long... arguments) {
+  public void onCompletion(Runnable task) {
+    completionTasks.add(task);
+  }
+
+  @Override
+  public long inject(SystemCall other, long... arguments) {
     boolean isEmulated =
-        process.home().view().confinement() == Confinement.LANDLOCK
+        process.node().view().confinement() == Confinement.LANDLOCK
             && !PathArgument.of(other).isEmpty();
-    return isEmulated ? MountEmulation.call(this, other, arguments) : askKernel(other, arguments);
+    return isEmulated
+        ? MountEmulation.call(this, other, arguments)
+        : injectDirectly(other, arguments);
   }
 
   /** Like {@link #ask}, but without {@link MountEmulation}. */
-  long askKernel(SystemCall other, long... arguments) {
-    long result = tracee.ask(place == Place.BEFORE_CALL, other, arguments);
-    place = Place.AFTER_CALL;
+  long injectDirectly(SystemCall other, long... arguments) {
+    long result = tracee.inject(stopPoint == StopPoint.BEFORE_CALL, other, arguments);
+    stopPoint = StopPoint.AFTER_CALL;
     return result;
   }
 
   @Override
-  public long room(int length) {
-    if (length > SharedPage.ROOM_BYTES) {
+  public long scratch(int length) {
+    if (length > SharedPage.SCRATCH_BYTES) {
       throw new IllegalArgumentException(
           length + " bytes exceed the scratch memory for system calls");
     }
-    return SharedPage.DATA + SharedPage.ROOM;
+    return SharedPage.DATA + SharedPage.SCRATCH;
   }
 
   @Override
   public String toString() {
-    return process.node() + "/" + number;
+    return process.nodeName() + "/" + tid;
   }
 }

@@ -20,23 +20,23 @@ final class LinuxWorld implements AutoCloseable {
   private static final long CALL_NANOS = 200;
 
   /** After how many calls, on average, a thread loses its turn that need not wait. */
-  private static final int CALLS_OF_A_TURN = 64;
+  private static final int MEAN_CALLS_PER_TURN = 64;
 
   /** After how many tasks the loop looks whether the run is over. */
-  private static final int MOST_TASKS = 256;
+  private static final int MAX_BATCHED_TASKS = 256;
 
   private final VirtualScheduler scheduler;
   private final RandomGenerator random;
   private final NodeWatch watch;
-  private final boolean isWatched;
+  private final boolean emitsEvents;
   private final SharedPage page;
-  private final BusyLoopWatchdog loops = new BusyLoopWatchdog();
-  private final TracerThread tracer = new TracerThread(loops::usedNanos);
+  private final BusyLoopWatchdog watchdog = new BusyLoopWatchdog();
+  private final TracerThread tracer = new TracerThread(watchdog::usedNanos);
   private final SyscallTable calls;
-  private final ProcessLifecycle lives;
+  private final ProcessLifecycle lifecycle;
   private final Futexes futexes;
   private final List<LinuxThread> ready = new ArrayList<>();
-  private boolean isTurnDue;
+  private boolean isTurnScheduled;
   private boolean isInTurns;
   private volatile boolean isClosed;
 
@@ -57,25 +57,25 @@ final class LinuxWorld implements AutoCloseable {
     this.scheduler = scheduler;
     this.random = random;
     this.watch = watch;
-    this.isWatched = !watch.equals(NodeWatch.NONE);
+    this.emitsEvents = !watch.equals(NodeWatch.NONE);
     this.calls = calls;
     this.page = SharedPage.create(folder);
-    this.lives = new ProcessLifecycle(this, page);
-    tracer.run(lives::stayOnOneProcessor);
+    this.lifecycle = new ProcessLifecycle(this, page);
+    tracer.run(lifecycle::pinToCurrentCpu);
     this.futexes = new Futexes(scheduler::nowNanos);
-    calls.put(futexes, SystemCall.FUTEX);
-    new ClockCalls(scheduler::nowNanos).addTo(calls);
-    new SignalTimers(scheduler, lives.signals()).addTo(calls);
-    new SystemInfoCalls(scheduler::nowNanos).addTo(calls);
-    new SystemInfoFiles(scheduler::nowNanos).addTo(calls);
-    new StatCalls(scheduler::nowNanos).addTo(calls);
-    new UserCalls().addTo(calls);
-    new SharedMemoryCalls().addTo(calls);
-    calls.put(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
-    new ProcessCalls(lives).addTo(calls);
-    calls.put(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
-    new DiskCalls(scheduler.forAnyThread()).addTo(calls);
-    new DirectoryEntryCalls().addTo(calls);
+    calls.register(futexes, SystemCall.FUTEX);
+    new ClockCalls(scheduler::nowNanos).registerIn(calls);
+    new SignalTimers(scheduler, lifecycle.signals()).registerIn(calls);
+    new SystemInfoCalls(scheduler::nowNanos).registerIn(calls);
+    new SystemInfoFiles(scheduler::nowNanos).registerIn(calls);
+    new StatCalls(scheduler::nowNanos).registerIn(calls);
+    new UserCalls().registerIn(calls);
+    new SharedMemoryCalls().registerIn(calls);
+    calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
+    new ProcessCalls(lifecycle).registerIn(calls);
+    calls.register(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
+    new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
+    new DirectoryEntryCalls().registerIn(calls);
   }
 
   VirtualScheduler scheduler() {
@@ -86,28 +86,28 @@ final class LinuxWorld implements AutoCloseable {
     return futexes;
   }
 
-  BusyLoopWatchdog loops() {
-    return loops;
+  BusyLoopWatchdog watchdog() {
+    return watchdog;
   }
 
-  ProcessLifecycle lives() {
-    return lives;
+  ProcessLifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Runs {@code task} on the thread that may stop programs. */
-  void trace(Runnable task) {
+  void onTracerThread(Runnable task) {
     tracer.run(task);
   }
 
   // Whose turn it is.
 
   /** Lets {@code thread} have a turn as soon as possible. */
-  void beReady(LinuxThread thread) {
-    if (!thread.isReady() && thread.isFree()) {
+  void makeReady(LinuxThread thread) {
+    if (!thread.isReady() && thread.isSchedulable()) {
       thread.setReady(true);
-      if (!thread.process().holds(thread)) {
+      if (!thread.process().parkIfStopped(thread)) {
         ready.add(thread);
-        planTurn();
+        scheduleTurn();
       }
     }
   }
@@ -115,18 +115,18 @@ final class LinuxWorld implements AutoCloseable {
   /** Lets threads go on that a pause has held. */
   void resume(LinuxNode node) {
     ready.addAll(node.resume());
-    planTurn();
+    scheduleTurn();
   }
 
   /** Forgets a thread that has ended. */
   void forget(LinuxThread thread) {
-    thread.hasGone();
+    thread.markExited();
     ready.remove(thread);
   }
 
-  private void planTurn() {
-    if (!isTurnDue && !ready.isEmpty()) {
-      isTurnDue = true;
+  private void scheduleTurn() {
+    if (!isTurnScheduled && !ready.isEmpty()) {
+      isTurnScheduled = true;
       var _ = scheduler.forAnyThread().at(scheduler.nowNanos(), this::takeTurns);
     }
   }
@@ -149,7 +149,7 @@ final class LinuxWorld implements AutoCloseable {
     isInTurns = true;
     try {
       turn();
-      for (int i = 0; i < MOST_TASKS && scheduler.runNextForAnyThread(); i++) {
+      for (int i = 0; i < MAX_BATCHED_TASKS && scheduler.runNextForAnyThread(); i++) {
         // Each call is a task.
       }
     } finally {
@@ -159,132 +159,133 @@ final class LinuxWorld implements AutoCloseable {
 
   /** Lets threads run until something else is due, or all wait. */
   private void turn() {
-    isTurnDue = false;
+    isTurnScheduled = false;
     do {
       if (ready.isEmpty()) {
         return;
       }
-      int drawn = ready.size() == 1 ? 0 : random.nextInt(ready.size());
-      LinuxThread next = ready.get(drawn);
-      ready.set(drawn, ready.getLast());
+      int index = ready.size() == 1 ? 0 : random.nextInt(ready.size());
+      LinuxThread next = ready.get(index);
+      ready.set(index, ready.getLast());
       ready.removeLast();
-      if (next.process().holds(next)) {
+      if (next.process().parkIfStopped(next)) {
         continue;
       }
       next.setReady(false);
       run(next);
     } while (!scheduler.isTaskDue());
-    planTurn();
+    scheduleTurn();
   }
 
   private void run(LinuxThread thread) {
-    boolean goesOn = true;
-    while (goesOn) {
-      if (thread.isCalling()) {
+    boolean keepsRunning = true;
+    while (keepsRunning) {
+      if (thread.isInCall()) {
         scheduler.pass(CALL_NANOS);
-        long answer = calls.answer(thread);
-        if (isWatched) {
-          tell(thread, SyscallFormatter.of(thread, answer));
+        long result = calls.dispatch(thread);
+        if (emitsEvents) {
+          emitEvent(thread, SyscallFormatter.of(thread, result));
         }
-        if (!thread.isFree()) {
+        if (!thread.isSchedulable()) {
           return; // It has killed itself.
         }
-        if (answer == SyscallHandler.WAIT) {
-          if (thread.hasToWait() && !thread.rests()) {
-            thread.process().threads().forEach(LinuxThread::shortenNap);
+        if (result == SyscallHandler.WAIT) {
+          if (thread.markBlocked() && !thread.isIdleWait()) {
+            thread.process().threads().forEach(LinuxThread::cutBackoffShort);
           }
           int signal = thread.takeSignal();
           if (signal != 0) {
-            lives.signals().interrupt(thread, signal);
+            lifecycle.signals().interrupt(thread, signal);
           }
           return;
         }
-        boolean isTransfer = thread.kind() == SystemCall.READ || thread.kind() == SystemCall.WRITE;
-        if (isTransfer && answer > 0 && thread.process().isGo()) {
-          thread.process().quickFiles().use((int) thread.argument(0));
+        boolean isTransfer =
+            thread.syscall() == SystemCall.READ || thread.syscall() == SystemCall.WRITE;
+        if (isTransfer && result > 0 && thread.process().isGo()) {
+          thread.process().goFastPath().use((int) thread.argument(0));
         }
-        if (thread.process().files().endOfLow() > thread.process().stopsBelow()) {
-          ExecSetup.stopAtLowFiles(thread);
+        if (thread.process().fds().lowFdLimit() > thread.process().tracedFdLimit()) {
+          ExecSetup.traceLowFds(thread);
         }
-        goesOn = !give(thread, answer) && random.nextInt(CALLS_OF_A_TURN) != 0;
+        keepsRunning = !deliverResult(thread, result) && random.nextInt(MEAN_CALLS_PER_TURN) != 0;
       }
-      if (goesOn) {
-        if (!goOn(thread)) {
+      if (keepsRunning) {
+        if (!runToNextCall(thread)) {
           return;
         }
-        goesOn = !scheduler.isTaskDue();
+        keepsRunning = !scheduler.isTaskDue();
       }
     }
-    beReady(thread);
+    makeReady(thread);
   }
 
-  private void tell(LinuxThread thread, String call) {
+  private void emitEvent(LinuxThread thread, String call) {
     watch.happened(
         new NodeEvent.Called(
-            scheduler.nowNanos(), thread.process().node(), "" + thread.number(), call));
+            scheduler.nowNanos(), thread.process().nodeName(), "" + thread.tid(), call));
   }
 
   /** Does what a thread has done since it went on, without a stop. */
-  void settle(LinuxThread thread) {
+  void applyFastPathEffects(LinuxThread thread) {
     LinuxProcess process = thread.process();
-    int node = process.home().place();
+    int slot = process.node().slot();
     if (process.isGo()) {
       process
-          .quickFiles()
-          .settle(
-              page.data(node),
-              (number, data) -> {
-                if (isWatched) {
-                  tell(thread, SyscallFormatter.ofWrite(number, data));
+          .goFastPath()
+          .apply(
+              page.data(slot),
+              (fd, data) -> {
+                if (emitsEvents) {
+                  emitEvent(thread, SyscallFormatter.ofWrite(fd, data));
                 }
               });
     }
-    page.takeWakes(node, (address, most) -> futexes.wakePrivate(process, address, most));
+    page.takeWakes(slot, (address, maxWoken) -> futexes.wakePrivate(process, address, maxWoken));
   }
 
   /** Has a thread stop at all calls on files until it goes on next: others may have theirs now. */
-  void forgetFiles(LinuxThread thread) {
+  void disableFastPath(LinuxThread thread) {
     if (thread.process().isGo()) {
-      GoIoFastPath.clear(page.data(thread.process().home().place()));
+      GoIoFastPath.clear(page.data(thread.process().node().slot()));
     }
   }
 
   /** Lets a thread run until its next call; false if it has ended, or waits for something else. */
-  private boolean goOn(LinuxThread thread) {
-    LinuxNode home = thread.process().home();
-    long wallNanos = home.clock().wall(scheduler.nowNanos());
-    long monotonicNanos = home.clock().monotonic(scheduler.nowNanos());
-    page.begin(home.place(), wallNanos, monotonicNanos, thread.process().quietChoice());
+  private boolean runToNextCall(LinuxThread thread) {
+    LinuxNode node = thread.process().node();
+    long wallNanos = node.clock().realtime(scheduler.nowNanos());
+    long monotonicNanos = node.clock().monotonic(scheduler.nowNanos());
+    page.beginSlice(node.slot(), wallNanos, monotonicNanos, thread.process().idleEpollFd());
     if (thread.process().isGo()) {
-      thread.process().quickFiles().tell(page.data(home.place()));
+      thread.process().goFastPath().publish(page.data(node.slot()));
     }
-    loops.begin(thread);
-    boolean goesOn = lives.goOn(thread);
-    loops.end();
-    long passedNanos = page.passedNanos(home.place());
+    watchdog.begin(thread);
+    boolean keepsRunning = lifecycle.runToNextCall(thread);
+    watchdog.end();
+    long passedNanos = page.elapsedNanos(node.slot());
     if (passedNanos > 0) {
-      home.clock().shown(monotonicNanos + passedNanos);
+      node.clock().markObserved(monotonicNanos + passedNanos);
       scheduler.pass(passedNanos);
     }
-    return goesOn;
+    return keepsRunning;
   }
 
   /** Answers the call of a thread; true if others go first after that. */
-  private boolean give(LinuxThread thread, long answer) {
-    if (answer == SyscallHandler.KERNEL) {
-      if (thread.leaveToKernel()) {
-        lives.repeatCall(thread);
+  private boolean deliverResult(LinuxThread thread, long result) {
+    if (result == SyscallHandler.PASS_THROUGH) {
+      if (thread.passThrough()) {
+        lifecycle.reenterCall(thread);
       }
       return false;
     }
-    thread.answer(answer == SyscallHandler.YIELD ? 0 : answer);
-    return answer == SyscallHandler.YIELD;
+    thread.complete(result == SyscallHandler.YIELD ? 0 : result);
+    return result == SyscallHandler.YIELD;
   }
 
   @Override
   public void close() throws IOException {
     isClosed = true;
-    loops.close();
+    watchdog.close();
     tracer.close();
     page.close();
   }

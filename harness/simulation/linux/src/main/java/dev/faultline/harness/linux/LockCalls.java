@@ -18,7 +18,7 @@ import java.time.Duration;
  */
 final class LockCalls implements SyscallHandler {
 
-  private static final long ASKED_AGAIN_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long RETRY_NANOS = Duration.ofMillis(1).toNanos();
 
   private final Scheduler scheduler;
 
@@ -27,33 +27,34 @@ final class LockCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     int command = (int) call.argument(1);
-    if (call.kind() == SystemCall.FCNTL && (command == F_GETLK || command == F_OFD_GETLK)) {
-      return askForOwner(call, command);
+    if (call.syscall() == SystemCall.FCNTL && (command == F_GETLK || command == F_OFD_GETLK)) {
+      return fcntlGetlk(call, command);
     }
-    boolean isWaiting =
-        call.kind() == SystemCall.FLOCK
+    boolean isBlocking =
+        call.syscall() == SystemCall.FLOCK
             ? (command & LOCK_NB) == 0
             : command == F_SETLKW || command == F_OFD_SETLKW;
-    if (!isWaiting) {
-      return KERNEL;
+    if (!isBlocking) {
+      return PASS_THROUGH;
     }
-    int atOnce = call.kind() == SystemCall.FLOCK ? command | LOCK_NB : command - 1;
-    long answer = call.ask(call.kind(), call.argument(0), atOnce, call.argument(2));
-    if (answer != -Errno.EAGAIN) {
-      return answer;
+    int nonBlocking = call.syscall() == SystemCall.FLOCK ? command | LOCK_NB : command - 1;
+    long result = call.inject(call.syscall(), call.argument(0), nonBlocking, call.argument(2));
+    if (result != -Errno.EAGAIN) {
+      return result;
     }
-    scheduler.after(ASKED_AGAIN_NANOS, call::again);
+    scheduler.after(RETRY_NANOS, call::wake);
     return WAIT;
   }
 
   /** The kernel knows processes by other numbers. */
-  private static long askForOwner(Call call, int command) throws BadAddressException {
-    long result = call.ask(SystemCall.FCNTL, call.argument(0), command, call.argument(2));
-    long at = call.argument(2) + L_PID;
-    if (result == 0 && Structs.readInt(call, at) > 0) {
-      Structs.writeInt(call, at, call.process().home().numberOf(Structs.readInt(call, at)));
+  private static long fcntlGetlk(Call call, int command) throws BadAddressException {
+    long result = call.inject(SystemCall.FCNTL, call.argument(0), command, call.argument(2));
+    long pidAddress = call.argument(2) + L_PID;
+    if (result == 0 && Structs.readInt(call, pidAddress) > 0) {
+      Structs.writeInt(
+          call, pidAddress, call.process().node().virtualPid(Structs.readInt(call, pidAddress)));
     }
     return result;
   }

@@ -18,64 +18,70 @@ import java.nio.ByteBuffer;
 final class MessageCalls implements SyscallHandler {
 
   private final ReadWriteCalls transfers;
-  private final UnixMessages locals;
+  private final UnixMessages unixMessages;
 
-  MessageCalls(ReadWriteCalls transfers, UnixMessages locals) {
+  MessageCalls(ReadWriteCalls transfers, UnixMessages unixMessages) {
     this.transfers = transfers;
-    this.locals = locals;
+    this.unixMessages = unixMessages;
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     OpenDescriptor file = OpenDescriptor.of(call);
     if (file == null) {
       return -Errno.EBADF;
     }
-    if (!FdCalls.isSocket(file.what())) {
+    if (!FdCalls.isSocket(file.descriptor())) {
       return -Errno.ENOTSOCK;
     }
     long first = call.argument(1);
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case SENDTO ->
           send(
               call,
               file,
               MessageHeader.of(first, call.argument(2), call.argument(4), (int) call.argument(5)),
               (int) call.argument(3));
-      case SENDMSG -> {
-        MessageHeader header = MessageHeader.read(call, first);
-        yield header == null ? -Errno.EMSGSIZE : send(call, file, header, (int) call.argument(2));
-      }
-      case SENDMMSG -> many(call, file, /* sends= */ true);
-      case RECVFROM -> {
-        MessageHeader.Received received = new MessageHeader.Received();
-        MessageHeader header = MessageHeader.of(first, call.argument(2), 0, 0);
-        long answer = receive(call, file, header, (int) call.argument(3), received);
-        if (answer >= 0) {
-          SocketAddresses.write(call, received.sender, call.argument(4), call.argument(5));
-        }
-        yield answer;
-      }
-      case RECVMSG -> receive(call, file, first, (int) call.argument(2));
-      case RECVMMSG -> many(call, file, /* sends= */ false);
+      case SENDMSG -> sendmsg(call, file, first);
+      case SENDMMSG -> transferMultiple(call, file, /* sends= */ true);
+      case RECVFROM -> recvfrom(call, file, first);
+      case RECVMSG -> recvmsg(call, file, first, (int) call.argument(2));
+      case RECVMMSG -> transferMultiple(call, file, /* sends= */ false);
       default -> -Errno.ENOSYS;
     };
+  }
+
+  /** Implements sendmsg(2). */
+  private long sendmsg(Call call, OpenDescriptor file, long address) throws BadAddressException {
+    MessageHeader header = MessageHeader.read(call, address);
+    return header == null ? -Errno.EMSGSIZE : send(call, file, header, (int) call.argument(2));
+  }
+
+  /** Implements recvfrom(2). */
+  private long recvfrom(Call call, OpenDescriptor file, long buffer) throws BadAddressException {
+    MessageHeader.Received received = new MessageHeader.Received();
+    MessageHeader header = MessageHeader.of(buffer, call.argument(2), 0, 0);
+    long result = receive(call, file, header, (int) call.argument(3), received);
+    if (result >= 0) {
+      SocketAddresses.write(call, received.sender, call.argument(4), call.argument(5));
+    }
+    return result;
   }
 
   // Sending.
 
   private long send(Call call, OpenDescriptor file, MessageHeader header, int flags)
       throws BadAddressException {
-    if (file.what() instanceof UnixSocket socket) {
-      return locals.send(call, file, socket, header, flags);
+    if (file.descriptor() instanceof UnixSocket socket) {
+      return unixMessages.send(call, file, socket, header, flags);
     }
-    if (!(file.what() instanceof DatagramPort datagrams)) {
+    if (!(file.descriptor() instanceof DatagramPort datagrams)) {
       return transfers.write(call, file, header.data(), flags);
     }
     InetSocketAddress to = null;
     if (header.name() != 0 && header.nameLength() != 0) {
       byte[] name = SocketAddresses.read(call, header.name(), header.nameLength());
-      to = name == null ? null : SocketAddresses.host(name);
+      to = name == null ? null : SocketAddresses.toInetAddress(name);
       if (to == null) {
         return -Errno.EINVAL;
       }
@@ -98,16 +104,16 @@ final class MessageCalls implements SyscallHandler {
     if ((flags & MSG_ERRQUEUE) != 0) {
       return -Errno.EAGAIN;
     }
-    if (file.what() instanceof UnixSocket socket) {
-      return locals.receive(call, file, socket, header, flags, received);
+    if (file.descriptor() instanceof UnixSocket socket) {
+      return unixMessages.receive(call, file, socket, header, flags, received);
     }
-    if (file.what() instanceof NetlinkSocket socket) {
+    if (file.descriptor() instanceof NetlinkSocket socket) {
       byte[] next = socket.next((flags & MSG_PEEK) != 0);
       return next == null
           ? await(call, file, flags)
-          : take(call, header, flags, next, NetlinkSocket.kernel(), received);
+          : copyOut(call, header, flags, next, NetlinkSocket.kernelAddress(), received);
     }
-    if (!(file.what() instanceof DatagramPort datagrams)) {
+    if (!(file.descriptor() instanceof DatagramPort datagrams)) {
       return transfers.read(call, file, header.data(), flags);
     }
     int error = datagrams.takeError();
@@ -119,17 +125,17 @@ final class MessageCalls implements SyscallHandler {
       return await(call, file, flags);
     }
     byte[] sender = SocketAddresses.of(next.from(), datagrams.isIpv6());
-    return take(call, header, flags, next.data(), sender, received);
+    return copyOut(call, header, flags, next.data(), sender, received);
   }
 
   private static long await(Call call, OpenDescriptor file, int flags) {
-    return call.isLate() || ReadWriteCalls.isAtOnce(file, flags)
+    return call.isTimedOut() || ReadWriteCalls.isNonBlocking(file, flags)
         ? -Errno.EAGAIN
         : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
   }
 
   /** Hands over a message, or as much of it as there is room for. */
-  private static long take(
+  private static long copyOut(
       Call call,
       MessageHeader header,
       int flags,
@@ -145,36 +151,39 @@ final class MessageCalls implements SyscallHandler {
   }
 
   /** Receives into what a {@code struct msghdr} describes. */
-  private long receive(Call call, OpenDescriptor file, long at, int flags)
+  private long recvmsg(Call call, OpenDescriptor file, long address, int flags)
       throws BadAddressException {
-    MessageHeader header = MessageHeader.read(call, at);
+    MessageHeader header = MessageHeader.read(call, address);
     if (header == null) {
       return -Errno.EMSGSIZE;
     }
     MessageHeader.Received received = new MessageHeader.Received();
-    long answer = receive(call, file, header, flags, received);
-    if (answer >= 0) {
-      header.tell(call, at, received);
+    long result = receive(call, file, header, flags, received);
+    if (result >= 0) {
+      header.writeBack(call, address, received);
     }
-    return answer;
+    return result;
   }
 
   /** Sends or receives a list of messages, as far as that goes without waiting for the next one. */
-  private long many(Call call, OpenDescriptor file, boolean sends) throws BadAddressException {
+  private long transferMultiple(Call call, OpenDescriptor file, boolean sends)
+      throws BadAddressException {
     int flags = (int) call.argument(3);
     int count = (int) Math.min(call.argument(2), UIO_MAXIOV);
     for (int i = 0; i < count; i++) {
-      long at = call.argument(1) + (long) SIZEOF_MMSGHDR * i;
-      int more = i == 0 ? flags : flags | MSG_DONTWAIT;
-      MessageHeader header = MessageHeader.read(call, at);
-      long answer =
+      long address = call.argument(1) + (long) SIZEOF_MMSGHDR * i;
+      int messageFlags = i == 0 ? flags : flags | MSG_DONTWAIT;
+      MessageHeader header = MessageHeader.read(call, address);
+      long result =
           header == null
               ? -Errno.EMSGSIZE
-              : sends ? send(call, file, header, more) : receive(call, file, at, more);
-      if (answer < 0) {
-        return i == 0 ? answer : i;
+              : sends
+                  ? send(call, file, header, messageFlags)
+                  : recvmsg(call, file, address, messageFlags);
+      if (result < 0) {
+        return i == 0 ? result : i;
       }
-      Structs.writeInt(call, at + SIZEOF_MSGHDR, (int) answer);
+      Structs.writeInt(call, address + SIZEOF_MSGHDR, (int) result);
     }
     return count;
   }

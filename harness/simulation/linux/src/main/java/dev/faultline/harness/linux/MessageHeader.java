@@ -43,18 +43,20 @@ record MessageHeader(long name, int nameLength, IoVector data, long control, lon
         : new MessageHeader(
             header.getLong(MSG_NAME),
             header.getInt(MSG_NAMELEN),
-            IoVector.list(call, header.getLong(MSG_IOV), (int) count),
+            IoVector.read(call, header.getLong(MSG_IOV), (int) count),
             header.getLong(MSG_CONTROL),
             header.getLong(MSG_CONTROLLEN));
   }
 
   /** Tells the program what has come; this was read at {@code address}. */
-  void tell(Call call, long address, Received received) throws BadAddressException {
+  void writeBack(Call call, long address, Received received) throws BadAddressException {
     if (name != 0) {
       SocketAddresses.write(call, received.sender, name, address + MSG_NAMELEN);
     }
     Structs.write(
-        call, address + MSG_CONTROLLEN, Structs.room(Long.BYTES).putLong(received.controlLength));
+        call,
+        address + MSG_CONTROLLEN,
+        Structs.allocate(Long.BYTES).putLong(received.controlLength));
     Structs.writeInt(call, address + MSG_FLAGS, received.flags);
   }
 }

@@ -46,7 +46,7 @@ final class MountEmulation {
         return -Errno.EXDEV; // A rename or a link between two mounts.
       }
       long error = METADATA.contains(call) ? checkWritable(thread, call, arguments) : 0;
-      long result = error < 0 ? error : thread.askKernel(call, arguments);
+      long result = error < 0 ? error : thread.injectDirectly(call, arguments);
       boolean isDeniedByLandlock =
           result == -Errno.EACCES && PathArgument.mayWrite(call) && roots.contains(null);
       return isDeniedByLandlock ? -Errno.EROFS : result;
@@ -59,13 +59,14 @@ final class MountEmulation {
    * Rewrites the path of the execve(2) that a thread is stopped at. The register cannot be restored
    * afterwards, so this first checks that the file is executable.
    *
-   * @return {@link SyscallHandler#KERNEL} if the thread can go ahead, otherwise a negated errno
+   * @return {@link SyscallHandler#PASS_THROUGH} if the thread can go ahead, otherwise a negated
+   *     errno
    */
   static long redirectExec(LinuxThread thread) throws BadAddressException {
     long[] arguments = DiskCalls.arguments(thread);
-    int index = PathArgument.of(thread.kind()).getFirst().pathIndex();
+    int index = PathArgument.of(thread.syscall()).getFirst().pathIndex();
     long given = arguments[index];
-    redirect(thread, thread.kind(), arguments);
+    redirect(thread, thread.syscall(), arguments);
     if (arguments[index] != given) {
       Path file = Path.of(new PathArgument(PathArgument.NONE, index).text(thread, arguments));
       if (!Files.isExecutable(file)) {
@@ -74,16 +75,16 @@ final class MountEmulation {
       thread.tracee.set(index == 0 ? RDI : RSI, arguments[index]);
       thread.tracee.writeRegisters();
     }
-    return SyscallHandler.KERNEL;
+    return SyscallHandler.PASS_THROUGH;
   }
 
   /** Rewrites {@code arguments}. Returns the writable directory of each path, null if read-only. */
   private static Set<@Nullable Path> redirect(LinuxThread thread, SystemCall call, long[] arguments)
       throws BadAddressException {
-    FileSystemView view = thread.process().home().view();
+    FileSystemView view = thread.process().node().view();
     Set<@Nullable Path> roots = new LinkedHashSet<>();
     // Other users of this scratch memory start at its beginning and take at most 16 KiB.
-    long address = thread.room(SharedPage.ROOM_BYTES) + SharedPage.ROOM_BYTES;
+    long address = thread.scratch(SharedPage.SCRATCH_BYTES) + SharedPage.SCRATCH_BYTES;
     for (PathArgument argument : PathArgument.of(call)) {
       String text = argument.text(thread, arguments);
       Lookup found =
@@ -121,17 +122,17 @@ final class MountEmulation {
     if (argument.text(thread, arguments).isEmpty()) {
       Path link =
           dirfd == AT_FDCWD
-              ? FdInfo.folder(thread.process(), "cwd")
-              : DiskCalls.file(thread, dirfd);
+              ? FdInfo.procPath(thread.process(), "cwd")
+              : DiskCalls.fdLink(thread, dirfd);
       return checkLink(thread, link);
     }
     int flags = O_PATH | O_CLOEXEC | (argument.follows(thread, call, arguments) ? 0 : O_NOFOLLOW);
-    long fd = thread.askKernel(OPENAT, dirfd, arguments[argument.pathIndex()], flags, 0);
+    long fd = thread.injectDirectly(OPENAT, dirfd, arguments[argument.pathIndex()], flags, 0);
     if (fd < 0) {
       return fd;
     }
-    long result = checkLink(thread, DiskCalls.file(thread, fd));
-    thread.askKernel(CLOSE, fd);
+    long result = checkLink(thread, DiskCalls.fdLink(thread, fd));
+    thread.injectDirectly(CLOSE, fd);
     return result;
   }
 
@@ -139,7 +140,7 @@ final class MountEmulation {
   private static long checkLink(LinuxThread thread, Path link) {
     try {
       Path file = Files.readSymbolicLink(link);
-      FileSystemView view = thread.process().home().view();
+      FileSystemView view = thread.process().node().view();
       boolean isWritable = view.onHost(file).equals(file) && view.writableRoot(file) != null;
       boolean isMemfd = file.toString().startsWith("/memfd:") && !Files.exists(file);
       return isWritable || isMemfd ? 0 : -Errno.EROFS;

@@ -121,7 +121,7 @@ final class MountNamespace {
         calls.string(path),
         AT_RECURSIVE | AT_EMPTY_PATH,
         calls.struct(
-            Structs.room(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
+            Structs.allocate(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
         MOUNT_ATTR_SIZE_VER0);
   }
 }

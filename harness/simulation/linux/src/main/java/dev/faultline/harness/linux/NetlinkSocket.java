@@ -15,55 +15,55 @@ import org.jspecify.annotations.Nullable;
 /** A socket by which a program asks the kernel about interfaces, as netlink(7) has it. */
 final class NetlinkSocket extends Descriptor {
 
-  private final int asker;
-  private final Queue<byte[]> answers = new ArrayDeque<>();
+  private final int portId;
+  private final Queue<byte[]> replies = new ArrayDeque<>();
 
-  NetlinkSocket(LinuxProcess asker) {
-    super(asker.home());
-    this.asker = asker.number();
+  NetlinkSocket(LinuxProcess portId) {
+    super(portId.node());
+    this.portId = portId.pid();
   }
 
   /** Returns a {@code struct sockaddr_nl}; the kernel's number is 0. */
-  private static byte[] address(int number) {
-    return Structs.room(SIZEOF_SOCKADDR_NL).putInt(AF_NETLINK).putInt(number).array();
+  private static byte[] address(int pid) {
+    return Structs.allocate(SIZEOF_SOCKADDR_NL).putInt(AF_NETLINK).putInt(pid).array();
   }
 
   byte[] address() {
-    return address(asker);
+    return address(portId);
   }
 
-  static byte[] kernel() {
+  static byte[] kernelAddress() {
     return address(0);
   }
 
   @Override
   protected int events() {
-    return POLLOUT | (answers.isEmpty() ? 0 : POLLIN);
+    return POLLOUT | (replies.isEmpty() ? 0 : POLLIN);
   }
 
   @Override
   public int available() {
-    byte[] next = answers.peek();
+    byte[] next = replies.peek();
     return next == null ? 0 : next.length;
   }
 
   @Override
   public int write(ByteBuffer from) {
     int length = from.remaining();
-    answers.addAll(NetworkInterfaces.answers(from, asker));
+    replies.addAll(NetworkInterfaces.replies(from, portId));
     from.position(from.limit());
     changed(POLLIN);
     return length;
   }
 
   /** Returns the next message; null if there is none. */
-  byte @Nullable [] next(boolean leaves) {
-    return leaves ? answers.peek() : answers.poll();
+  byte @Nullable [] next(boolean peek) {
+    return peek ? replies.peek() : replies.poll();
   }
 
   @Override
   public int read(ByteBuffer to) {
-    byte[] next = next(/* leaves= */ false);
+    byte[] next = next(/* peek= */ false);
     if (next == null) {
       return -Errno.EAGAIN;
     }

@@ -55,7 +55,7 @@ final class NetworkInterfaces {
 
   private static final String NAME = "lo";
   private static final int INDEX = 1;
-  private static final int MOST_BYTES = 65_536;
+  private static final int MTU = 65_536;
 
   /** It is up, runs, and is the loopback interface. */
   private static final short FLAGS = IFF_UP | IFF_LOOPBACK | IFF_RUNNING;
@@ -72,42 +72,42 @@ final class NetworkInterfaces {
   // By ioctl.
 
   /** Answers one question; {@code ENOTTY} says that it is none of these. */
-  static long ask(Call call, int question, long at) throws BadAddressException {
-    if (question == SIOCGIFCONF) {
-      ByteBuffer list = Structs.read(call, at, 2 * Long.BYTES);
+  static long ioctl(Call call, int request, long argument) throws BadAddressException {
+    if (request == SIOCGIFCONF) {
+      ByteBuffer list = Structs.read(call, argument, 2 * Long.BYTES);
       long to = list.getLong(Long.BYTES);
       if (to != 0 && list.getInt(0) >= SIZEOF_IFREQ) {
-        ByteBuffer entry = Structs.room(SIZEOF_IFREQ).put(0, name());
+        ByteBuffer entry = Structs.allocate(SIZEOF_IFREQ).put(0, name());
         Structs.write(call, to, address(entry, IPV4));
       }
-      Structs.writeInt(call, at, to != 0 && list.getInt(0) < SIZEOF_IFREQ ? 0 : SIZEOF_IFREQ);
+      Structs.writeInt(call, argument, to != 0 && list.getInt(0) < SIZEOF_IFREQ ? 0 : SIZEOF_IFREQ);
       return 0;
     }
-    if (question < SIOCGIFNAME || question > SIOCGIFINDEX) {
+    if (request < SIOCGIFNAME || request > SIOCGIFINDEX) {
       return -Errno.ENOTTY;
     }
-    ByteBuffer asked = Structs.read(call, at, SIZEOF_IFREQ);
+    ByteBuffer ifreq = Structs.read(call, argument, SIZEOF_IFREQ);
     boolean isKnown =
-        question == SIOCGIFNAME
-            ? asked.getInt(IFNAMSIZ) == INDEX
-            : asked.getShort(0) == Structs.of(name()).getShort(0) && asked.get(2) == 0;
+        request == SIOCGIFNAME
+            ? ifreq.getInt(IFNAMSIZ) == INDEX
+            : ifreq.getShort(0) == Structs.of(name()).getShort(0) && ifreq.get(2) == 0;
     if (!isKnown) {
       return -ENODEV;
     }
-    switch (question) {
-      case SIOCGIFNAME -> asked.put(0, name());
-      case SIOCGIFFLAGS -> asked.putShort(IFNAMSIZ, FLAGS);
-      case SIOCGIFADDR -> address(asked, IPV4);
-      case SIOCGIFBRDADDR -> address(asked, new byte[IPV4.length]);
-      case SIOCGIFNETMASK -> address(asked, new byte[] {-1, 0, 0, 0});
-      case SIOCGIFMTU -> asked.putInt(IFNAMSIZ, MOST_BYTES);
-      case SIOCGIFHWADDR -> asked.putShort(IFNAMSIZ, ARPHRD_LOOPBACK).putLong(IFNAMSIZ + 2, 0);
-      case SIOCGIFINDEX -> asked.putInt(IFNAMSIZ, INDEX);
+    switch (request) {
+      case SIOCGIFNAME -> ifreq.put(0, name());
+      case SIOCGIFFLAGS -> ifreq.putShort(IFNAMSIZ, FLAGS);
+      case SIOCGIFADDR -> address(ifreq, IPV4);
+      case SIOCGIFBRDADDR -> address(ifreq, new byte[IPV4.length]);
+      case SIOCGIFNETMASK -> address(ifreq, new byte[] {-1, 0, 0, 0});
+      case SIOCGIFMTU -> ifreq.putInt(IFNAMSIZ, MTU);
+      case SIOCGIFHWADDR -> ifreq.putShort(IFNAMSIZ, ARPHRD_LOOPBACK).putLong(IFNAMSIZ + 2, 0);
+      case SIOCGIFINDEX -> ifreq.putInt(IFNAMSIZ, INDEX);
       default -> {
         return -Errno.ENOTTY;
       }
     }
-    Structs.write(call, at, asked);
+    Structs.write(call, argument, ifreq);
     return 0;
   }
 
@@ -121,60 +121,61 @@ final class NetworkInterfaces {
   // By messages.
 
   /** Returns the messages that answer {@code question}, each of which is read by itself. */
-  static List<byte[]> answers(ByteBuffer question, int asker) {
-    if (question.remaining() < SIZEOF_NLMSGHDR) {
+  static List<byte[]> replies(ByteBuffer request, int portId) {
+    if (request.remaining() < SIZEOF_NLMSGHDR) {
       return List.of();
     }
-    short kind = question.getShort(NLMSG_TYPE);
-    boolean isKnown = kind == RTM_GETLINK || kind == RTM_GETADDR || kind == RTM_GETROUTE;
-    int number = question.getInt(NLMSG_SEQ);
-    if (!isKnown || (question.getShort(NLMSG_FLAGS) & NLM_F_DUMP) == 0) {
-      ByteBuffer refusal = Structs.room(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-Errno.EOPNOTSUPP);
-      refusal.put(question.slice(question.position(), SIZEOF_NLMSGHDR));
-      return List.of(message(NLMSG_ERROR, (short) 0, number, asker, Structs.bytes(refusal)));
+    short type = request.getShort(NLMSG_TYPE);
+    boolean isKnown = type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE;
+    int sequence = request.getInt(NLMSG_SEQ);
+    if (!isKnown || (request.getShort(NLMSG_FLAGS) & NLM_F_DUMP) == 0) {
+      ByteBuffer refusal =
+          Structs.allocate(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-Errno.EOPNOTSUPP);
+      refusal.put(request.slice(request.position(), SIZEOF_NLMSGHDR));
+      return List.of(message(NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(refusal)));
     }
-    int family = question.remaining() > SIZEOF_NLMSGHDR ? question.get(SIZEOF_NLMSGHDR) : 0;
-    List<byte[]> answers = new ArrayList<>();
-    if (kind == RTM_GETLINK) {
-      answers.add(message(RTM_NEWLINK, NLM_F_MULTI, number, asker, link()));
+    int family = request.remaining() > SIZEOF_NLMSGHDR ? request.get(SIZEOF_NLMSGHDR) : 0;
+    List<byte[]> replies = new ArrayList<>();
+    if (type == RTM_GETLINK) {
+      replies.add(message(RTM_NEWLINK, NLM_F_MULTI, sequence, portId, link()));
     }
-    if (kind == RTM_GETADDR && family != AF_INET6) {
-      answers.add(message(RTM_NEWADDR, NLM_F_MULTI, number, asker, address(IPV4, 8)));
+    if (type == RTM_GETADDR && family != AF_INET6) {
+      replies.add(message(RTM_NEWADDR, NLM_F_MULTI, sequence, portId, address(IPV4, 8)));
     }
-    if (kind == RTM_GETADDR && family != AF_INET) {
-      answers.add(message(RTM_NEWADDR, NLM_F_MULTI, number, asker, address(IPV6, 128)));
+    if (type == RTM_GETADDR && family != AF_INET) {
+      replies.add(message(RTM_NEWADDR, NLM_F_MULTI, sequence, portId, address(IPV6, 128)));
     }
-    answers.add(message(NLMSG_DONE, NLM_F_MULTI, number, asker, new byte[Integer.BYTES]));
-    return answers;
+    replies.add(message(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
+    return replies;
   }
 
-  private static byte[] message(short kind, short flags, int number, int asker, byte[] content) {
-    return Structs.room(SIZEOF_NLMSGHDR + content.length)
+  private static byte[] message(short type, short flags, int sequence, int portId, byte[] content) {
+    return Structs.allocate(SIZEOF_NLMSGHDR + content.length)
         .putInt(SIZEOF_NLMSGHDR + content.length)
-        .putShort(kind)
+        .putShort(type)
         .putShort(flags)
-        .putInt(number)
-        .putInt(asker)
+        .putInt(sequence)
+        .putInt(portId)
         .put(content)
         .array();
   }
 
   private static byte[] link() {
-    ByteBuffer link = Structs.room(80);
+    ByteBuffer link = Structs.allocate(80);
     link.putShort((short) 0)
         .putShort(ARPHRD_LOOPBACK)
         .putInt(INDEX)
         .putInt(IFF_LOWER_UP | FLAGS)
         .putInt(0);
     attribute(link, IFLA_IFNAME, name());
-    attribute(link, IFLA_MTU, Structs.room(Integer.BYTES).putInt(MOST_BYTES).array());
+    attribute(link, IFLA_MTU, Structs.allocate(Integer.BYTES).putInt(MTU).array());
     attribute(link, IFLA_ADDRESS, new byte[6]);
-    return whole(link);
+    return trim(link);
   }
 
   private static byte[] address(byte[] address, int length) {
     boolean isIpv4 = address.length == IPV4.length;
-    ByteBuffer entry = Structs.room(80);
+    ByteBuffer entry = Structs.allocate(80);
     entry.put((byte) (isIpv4 ? AF_INET : AF_INET6)).put((byte) length);
     entry
         .put((byte) IFA_F_PERMANENT)
@@ -185,17 +186,17 @@ final class NetworkInterfaces {
       attribute(entry, IFA_LOCAL, address);
       attribute(entry, IFA_LABEL, name());
     }
-    return whole(entry);
+    return trim(entry);
   }
 
-  private static void attribute(ByteBuffer to, int kind, byte[] value) {
-    to.putShort((short) (2 * Short.BYTES + value.length)).putShort((short) kind).put(value);
+  private static void attribute(ByteBuffer to, int type, byte[] value) {
+    to.putShort((short) (2 * Short.BYTES + value.length)).putShort((short) type).put(value);
     to.position((to.position() + 3) / 4 * 4);
   }
 
-  private static byte[] whole(ByteBuffer content) {
-    byte[] whole = new byte[content.position()];
-    content.get(0, whole);
-    return whole;
+  private static byte[] trim(ByteBuffer content) {
+    byte[] trim = new byte[content.position()];
+    content.get(0, trim);
+    return trim;
   }
 }

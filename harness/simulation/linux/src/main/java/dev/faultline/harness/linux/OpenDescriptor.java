@@ -11,33 +11,33 @@ import org.jspecify.annotations.Nullable;
 /** A made-up file that is open: all numbers that stand for it have its state in common. */
 final class OpenDescriptor extends OpenFile {
 
-  static final int FLAGS = O_NONBLOCK | O_CLOEXEC;
+  static final int CREATION_FLAGS = O_NONBLOCK | O_CLOEXEC;
 
-  private final Descriptor what;
+  private final Descriptor descriptor;
 
   /** Whether calls on it never wait. */
   private boolean isNonBlocking;
 
-  OpenDescriptor(Descriptor what, boolean isNonBlocking) {
-    this.what = what;
+  OpenDescriptor(Descriptor descriptor, boolean isNonBlocking) {
+    this.descriptor = descriptor;
     this.isNonBlocking = isNonBlocking;
   }
 
   /** Returns the number that stands for {@code made} from now on. */
-  static int open(Call call, Descriptor made, long flags) {
+  static int open(Call call, Descriptor created, long flags) {
     return call.process()
-        .files()
+        .fds()
         .add(
-            new OpenDescriptor(made, (flags & O_NONBLOCK) != 0),
+            new OpenDescriptor(created, (flags & O_NONBLOCK) != 0),
             (flags & O_CLOEXEC) != 0,
-            FdTable.FIRST);
+            FdTable.FIRST_EMULATED);
   }
 
   /** What a call that waits has asked for, and how much of it is done. */
   private static final class Pending {
 
     final OpenDescriptor file;
-    long done;
+    long transferred;
 
     Pending(OpenDescriptor file) {
       this.file = file;
@@ -49,18 +49,18 @@ final class OpenDescriptor extends OpenFile {
    * for when it began. Null if that is no made-up file.
    */
   static @Nullable OpenDescriptor of(Call call) {
-    return call.kept() instanceof Pending pending
+    return call.savedState() instanceof Pending pending
         ? pending.file
         : find(call, (int) call.argument(0));
   }
 
   /** Returns what {@code number} stands for; null if that is no made-up file. */
-  static @Nullable OpenDescriptor find(Call call, int number) {
-    return call.process().files().get(number) instanceof OpenDescriptor file ? file : null;
+  static @Nullable OpenDescriptor find(Call call, int fd) {
+    return call.process().fds().get(fd) instanceof OpenDescriptor file ? file : null;
   }
 
-  Descriptor what() {
-    return what;
+  Descriptor descriptor() {
+    return descriptor;
   }
 
   boolean isNonBlocking() {
@@ -74,25 +74,25 @@ final class OpenDescriptor extends OpenFile {
   // Waiting.
 
   /** Returns how much a call that waits has done already. */
-  static long done(Call call) {
-    return call.kept() instanceof Pending pending ? pending.done : 0;
+  static long transferred(Call call) {
+    return call.savedState() instanceof Pending pending ? pending.transferred : 0;
   }
 
   /** Notes how much {@code call} has done, which is its answer if a signal ends its wait. */
-  void setDone(Call call, long done) {
-    if (done > 0) {
-      pending(call).done = done;
-      call.settle(done);
+  void setTransferred(Call call, long transferred) {
+    if (transferred > 0) {
+      pending(call).transferred = transferred;
+      call.setPartialResult(transferred);
     }
   }
 
   private Pending pending(Call call) {
-    if (call.kept() instanceof Pending present) {
+    if (call.savedState() instanceof Pending present) {
       return present;
     }
-    Pending made = new Pending(this);
-    call.keep(made);
-    return made;
+    Pending created = new Pending(this);
+    call.saveState(created);
+    return created;
   }
 
   /**
@@ -102,17 +102,17 @@ final class OpenDescriptor extends OpenFile {
    * @param timeoutNanos 0 for no end
    */
   long await(Call call, int events, long timeoutNanos) {
-    if (!call.hasWaited()) {
+    if (!call.isRetry()) {
       pending(call);
-      hold();
+      retain();
       Descriptor.Watcher watcher = waker(call, events);
-      what.watch(watcher);
-      call.atEnd(() -> {
-        what.leave(watcher);
+      descriptor.watch(watcher);
+      call.onCompletion(() -> {
+        descriptor.leave(watcher);
         release();
       });
       if (timeoutNanos > 0) {
-        call.waitFor(timeoutNanos);
+        call.setTimeout(timeoutNanos);
       }
     }
     return SyscallHandler.WAIT;
@@ -122,16 +122,16 @@ final class OpenDescriptor extends OpenFile {
   long awaitEither(Call call, Descriptor other) {
     Descriptor.Watcher watcher = waker(call, POLLOUT);
     other.watch(watcher);
-    call.atEnd(() -> other.leave(watcher));
+    call.onCompletion(() -> other.leave(watcher));
     return await(call, POLLIN, 0);
   }
 
   /** As {@link #await}, for room that {@code other} has to make. */
   long awaitOther(Call call, Descriptor other) {
-    if (!call.hasWaited()) {
+    if (!call.isRetry()) {
       Descriptor.Watcher watcher = waker(call, POLLOUT);
       other.watch(watcher);
-      call.atEnd(() -> other.leave(watcher));
+      call.onCompletion(() -> other.leave(watcher));
     }
     return await(call, 0, 0);
   }
@@ -140,13 +140,13 @@ final class OpenDescriptor extends OpenFile {
   static Descriptor.Watcher waker(Call call, int events) {
     return ready -> {
       if ((ready & (events | Descriptor.ALWAYS)) != 0) {
-        call.again();
+        call.wake();
       }
     };
   }
 
   @Override
   void close() {
-    what.close();
+    descriptor.close();
   }
 }

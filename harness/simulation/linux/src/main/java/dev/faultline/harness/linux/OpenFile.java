@@ -7,17 +7,17 @@ package dev.faultline.harness.linux;
 abstract class OpenFile {
 
   /** How many numbers stand for it, in all processes, and calls that wait for it. */
-  private int uses;
+  private int references;
 
   /** Keeps it open for one more that uses it: a number, or a call that waits. */
-  final void hold() {
-    uses++;
+  final void retain() {
+    references++;
   }
 
   /** Ends one use, and the file with the last one. */
   final void release() {
-    uses--;
-    if (uses == 0) {
+    references--;
+    if (references == 0) {
       close();
     }
   }

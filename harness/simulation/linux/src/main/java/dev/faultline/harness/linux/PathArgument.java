@@ -128,12 +128,12 @@ record PathArgument(int dirfdIndex, int pathIndex) {
 
   /** Returns whether the call that a thread is stopped at would change a file that it names. */
   static boolean writes(Call call) throws BadAddressException {
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case OPEN, OPENAT, OPENAT2 ->
-          (openFlags(call, call.kind(), DiskCalls.arguments(call))
+          (openFlags(call, call.syscall(), DiskCalls.arguments(call))
                   & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC))
               != 0;
-      default -> mayWrite(call.kind());
+      default -> mayWrite(call.syscall());
     };
   }
 
@@ -171,7 +171,7 @@ record PathArgument(int dirfdIndex, int pathIndex) {
   String text(Call thread, long[] arguments) throws BadAddressException {
     return pathIndex == NONE || arguments[pathIndex] == 0
         ? ""
-        : new String(thread.readText(arguments[pathIndex]).getBytes(ISO_8859_1), UTF_8);
+        : new String(thread.readString(arguments[pathIndex]).getBytes(ISO_8859_1), UTF_8);
   }
 
   /**
@@ -193,11 +193,11 @@ record PathArgument(int dirfdIndex, int pathIndex) {
       Path path = Path.of(text);
       if (!path.isAbsolute()) {
         Path link =
-            dirfd == AT_FDCWD ? FdInfo.folder(process, "cwd") : DiskCalls.file(thread, dirfd);
+            dirfd == AT_FDCWD ? FdInfo.procPath(process, "cwd") : DiskCalls.fdLink(thread, dirfd);
         path = Files.readSymbolicLink(link).resolve(path);
       }
       return path.isAbsolute()
-          ? process.home().view().resolve(process.kernelNumber(), path, follow)
+          ? process.node().view().resolve(process.hostPid(), path, follow)
           : null;
     } catch (IOException | InvalidPathException _) {
       return null;

@@ -13,54 +13,57 @@ import java.nio.ByteBuffer;
 final class PipeCalls implements SyscallHandler {
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    return switch (call.kind()) {
-      case PIPE, PIPE2 -> makePipe(call);
-      case EVENTFD -> makeCounter(call, 0);
-      case EVENTFD2 -> makeCounter(call, call.argument(1));
-      case SIGNALFD, SIGNALFD4 -> takeSignals(call);
+  public long handle(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
+      case PIPE, PIPE2 -> pipe2(call);
+      case EVENTFD -> eventfd2(call, 0);
+      case EVENTFD2 -> eventfd2(call, call.argument(1));
+      case SIGNALFD, SIGNALFD4 -> signalfd4(call);
       default -> -Errno.ENOSYS;
     };
   }
 
-  private static long makePipe(Call call) throws BadAddressException {
-    long flags = call.kind() == PIPE ? 0 : call.argument(1);
-    if ((flags & ~(O_DIRECT | OpenDescriptor.FLAGS)) != 0) {
+  /** Implements pipe(2) and pipe2(2). O_DIRECT (packet mode) is accepted but has no effect. */
+  private static long pipe2(Call call) throws BadAddressException {
+    long flags = call.syscall() == PIPE ? 0 : call.argument(1);
+    if ((flags & ~(O_DIRECT | OpenDescriptor.CREATION_FLAGS)) != 0) {
       return -Errno.EINVAL;
     }
-    PipeEnd source = PipeEnd.make(call.process().home());
-    ByteBuffer numbers = Structs.room(2 * Integer.BYTES);
-    numbers.putInt(OpenDescriptor.open(call, source, flags));
-    numbers.putInt(OpenDescriptor.open(call, source.other(), flags));
-    Structs.write(call, call.argument(0), numbers);
+    PipeEnd source = PipeEnd.make(call.process().node());
+    ByteBuffer fds = Structs.allocate(2 * Integer.BYTES);
+    fds.putInt(OpenDescriptor.open(call, source, flags));
+    fds.putInt(OpenDescriptor.open(call, source.other(), flags));
+    Structs.write(call, call.argument(0), fds);
     return 0;
   }
 
-  private static long makeCounter(Call call, long flags) {
-    if ((flags & ~(EFD_SEMAPHORE | OpenDescriptor.FLAGS)) != 0) {
+  /** Implements eventfd(2). */
+  private static long eventfd2(Call call, long flags) {
+    if ((flags & ~(EFD_SEMAPHORE | OpenDescriptor.CREATION_FLAGS)) != 0) {
       return -Errno.EINVAL;
     }
     long count = Integer.toUnsignedLong((int) call.argument(0));
-    boolean isOneByOne = (flags & EFD_SEMAPHORE) != 0;
+    boolean isSemaphore = (flags & EFD_SEMAPHORE) != 0;
     return OpenDescriptor.open(
-        call, new EventCounter(call.process().home(), count, isOneByOne), flags);
+        call, new EventCounter(call.process().node(), count, isSemaphore), flags);
   }
 
-  private static long takeSignals(Call call) throws BadAddressException {
-    long wanted = Structs.readLong(call, call.argument(1));
-    long flags = call.kind() == SIGNALFD ? 0 : call.argument(3);
-    if (call.argument(2) != Long.BYTES || (flags & ~OpenDescriptor.FLAGS) != 0) {
+  /** Implements signalfd(2): creates a descriptor, or changes the mask of an existing one. */
+  private static long signalfd4(Call call) throws BadAddressException {
+    long mask = Structs.readLong(call, call.argument(1));
+    long flags = call.syscall() == SIGNALFD ? 0 : call.argument(3);
+    if (call.argument(2) != Long.BYTES || (flags & ~OpenDescriptor.CREATION_FLAGS) != 0) {
       return -Errno.EINVAL;
     }
-    int number = (int) call.argument(0);
-    if (number == -1) {
-      return OpenDescriptor.open(call, new SignalFd((LinuxThread) call, wanted), flags);
+    int fd = (int) call.argument(0);
+    if (fd == -1) {
+      return OpenDescriptor.open(call, new SignalFd((LinuxThread) call, mask), flags);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file == null || !(file.what() instanceof SignalFd signals)) {
-      return file == null && number >= FdTable.FIRST ? -Errno.EBADF : -Errno.EINVAL;
+    if (file == null || !(file.descriptor() instanceof SignalFd signals)) {
+      return file == null && fd >= FdTable.FIRST_EMULATED ? -Errno.EBADF : -Errno.EINVAL;
     }
-    signals.setWanted(wanted);
-    return number;
+    signals.setMask(mask);
+    return fd;
   }
 }

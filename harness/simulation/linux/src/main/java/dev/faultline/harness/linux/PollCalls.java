@@ -31,10 +31,10 @@ final class PollCalls implements SyscallHandler {
    * How late the end of a timeout is noticed. Programs round down what they wait for to
    * milliseconds, and would look once more for what is left.
    */
-  private static final long OVERRUN_NANOS = 900_000;
+  private static final long TIMER_SLACK_NANOS = 900_000;
 
-  private static final int MOST_EVENTS = 1 << 16;
-  private static final int MOST_SELECTED = 1 << 16;
+  private static final int MAX_EVENTS = 1 << 16;
+  private static final int MAX_SELECT_FDS = 1 << 16;
 
   /** What select(2) means by reading, writing and exceptions. */
   private static final int[] SETS = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
@@ -47,41 +47,43 @@ final class PollCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    return switch (call.kind()) {
-      case EPOLL_CREATE -> (int) call.argument(0) <= 0 ? -Errno.EINVAL : make(call, 0);
+  public long handle(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
+      case EPOLL_CREATE -> (int) call.argument(0) <= 0 ? -Errno.EINVAL : epollCreate(call, 0);
       case EPOLL_CREATE1 ->
-          (call.argument(0) & ~EPOLL_CLOEXEC) != 0 ? -Errno.EINVAL : make(call, call.argument(0));
-      case EPOLL_CTL -> control(call);
+          (call.argument(0) & ~EPOLL_CLOEXEC) != 0
+              ? -Errno.EINVAL
+              : epollCreate(call, call.argument(0));
+      case EPOLL_CTL -> epollCtl(call);
       case EPOLL_WAIT, EPOLL_PWAIT -> {
-        long timeoutNanos = millis((int) call.argument(3));
-        yield choose(call, timeoutNanos <= 0 ? timeoutNanos : timeoutNanos + OVERRUN_NANOS);
+        long timeoutNanos = millisTimeout((int) call.argument(3));
+        yield epollWait(call, timeoutNanos <= 0 ? timeoutNanos : timeoutNanos + TIMER_SLACK_NANOS);
       }
-      case EPOLL_PWAIT2 -> choose(call, spec(call, call.argument(3)));
-      case POLL -> poll(call, millis((int) call.argument(2)));
-      case PPOLL -> poll(call, spec(call, call.argument(2)));
+      case EPOLL_PWAIT2 -> epollWait(call, timespecTimeout(call, call.argument(3)));
+      case POLL -> poll(call, millisTimeout((int) call.argument(2)));
+      case PPOLL -> poll(call, timespecTimeout(call, call.argument(2)));
       case SELECT ->
-          selectWithin(
-              call, call.argument(4) == 0 ? -1 : TimeStructs.readValue(call, call.argument(4)));
-      case PSELECT6 -> selectWithin(call, spec(call, call.argument(4)));
+          select(
+              call, call.argument(4) == 0 ? -1 : TimeStructs.readTimeval(call, call.argument(4)));
+      case PSELECT6 -> select(call, timespecTimeout(call, call.argument(4)));
       default -> -Errno.ENOSYS;
     };
   }
 
-  private static long millis(int timeout) {
+  private static long millisTimeout(int timeout) {
     return timeout < 0 ? -1 : TimeUnit.MILLISECONDS.toNanos(timeout);
   }
 
-  private static long spec(Call call, long address) throws BadAddressException {
-    return address == 0 ? -1 : TimeStructs.readSpec(call, address);
+  private static long timespecTimeout(Call call, long address) throws BadAddressException {
+    return address == 0 ? -1 : TimeStructs.readTimespec(call, address);
   }
 
   /**
    * Returns where the signals are that a call holds back while it waits, in place of those that the
    * thread always does; 0 for nowhere.
    */
-  private static long mask(Call call) throws BadAddressException {
-    return switch (call.kind()) {
+  private static long sigmaskAddress(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
       case PPOLL -> call.argument(3);
       case EPOLL_PWAIT, EPOLL_PWAIT2 -> call.argument(4);
       case PSELECT6 -> call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
@@ -91,154 +93,171 @@ final class PollCalls implements SyscallHandler {
 
   /** Tells whether a signal has come that only this wait lets in. */
   private static boolean isInterrupted(Call call) throws BadAddressException {
-    long mask = mask(call);
-    return mask != 0 && call.letIn(Structs.readLong(call, mask));
+    long maskAddress = sigmaskAddress(call);
+    return maskAddress != 0 && call.deliverUnmaskedSignal(Structs.readLong(call, maskAddress));
   }
 
   /** Tells whether a call that found nothing is over; else it waits, for the timeout at most. */
-  private static boolean isOver(Call call, long timeoutNanos) {
-    if (call.isLate() || timeoutNanos == 0) {
+  private static boolean expireOrArmTimeout(Call call, long timeoutNanos) {
+    if (call.isTimedOut() || timeoutNanos == 0) {
       return true;
     }
-    if (timeoutNanos > 0 && !call.hasWaited()) {
-      call.waitFor(timeoutNanos);
+    if (timeoutNanos > 0 && !call.isRetry()) {
+      call.setTimeout(timeoutNanos);
     }
     return false;
   }
 
-  private static void watch(Call call, Descriptor on, int events) {
-    if (!call.hasWaited()) {
+  private static void watch(Call call, Descriptor target, int events) {
+    if (!call.isRetry()) {
       Descriptor.Watcher watcher = OpenDescriptor.waker(call, events);
-      on.watch(watcher);
-      call.atEnd(() -> on.leave(watcher));
+      target.watch(watcher);
+      call.onCompletion(() -> target.leave(watcher));
     }
   }
 
   // epoll(7).
 
-  private static long make(Call call, long flags) {
-    return OpenDescriptor.open(call, new EventChoice(call.process().home()), flags);
+  /** Implements epoll_create(2) and epoll_create1(2), whose arguments the caller has checked. */
+  private static long epollCreate(Call call, long flags) {
+    return OpenDescriptor.open(call, new EventChoice(call.process().node()), flags);
   }
 
-  private static long control(Call call) throws BadAddressException {
+  /**
+   * Implements epoll_ctl(2). Only emulated files can be watched. A real descriptor fails with
+   * EPERM, as a regular file does on Linux.
+   */
+  private static long epollCtl(Call call) throws BadAddressException {
     OpenDescriptor file = OpenDescriptor.of(call);
     int operation = (int) call.argument(1);
-    int number = (int) call.argument(2);
-    OpenDescriptor on = OpenDescriptor.find(call, number);
+    int fd = (int) call.argument(2);
+    OpenDescriptor target = OpenDescriptor.find(call, fd);
     if (file == null) {
       return -Errno.EBADF;
     }
-    if (on == null) {
-      return number < 0 || number >= FdTable.FIRST ? -Errno.EBADF : -Errno.EPERM;
+    if (target == null) {
+      return fd < 0 || fd >= FdTable.FIRST_EMULATED ? -Errno.EBADF : -Errno.EPERM;
     }
-    if (!(file.what() instanceof EventChoice choice) || choice.equals(on.what())) {
+    if (!(file.descriptor() instanceof EventChoice epoll) || epoll.equals(target.descriptor())) {
       return -Errno.EINVAL;
     }
     if (operation == EPOLL_CTL_DEL) {
-      return choice.control(operation, number, on.what(), 0, 0);
+      return epoll.control(operation, fd, target.descriptor(), 0, 0);
     }
     ByteBuffer event = Structs.read(call, call.argument(3), SIZEOF_EPOLL_EVENT);
-    return choice.control(operation, number, on.what(), event.getInt(), event.getLong());
+    return epoll.control(operation, fd, target.descriptor(), event.getInt(), event.getLong());
   }
 
-  private static long choose(Call call, long timeoutNanos) throws BadAddressException {
+  /**
+   * Implements epoll_wait(2), epoll_pwait(2) and epoll_pwait2(2). A negative timeout is infinite.
+   */
+  private static long epollWait(Call call, long timeoutNanos) throws BadAddressException {
     OpenDescriptor file = OpenDescriptor.of(call);
-    int most = (int) call.argument(2);
+    int maxEvents = (int) call.argument(2);
     if (file == null) {
       return -Errno.EBADF;
     }
-    if (!(file.what() instanceof EventChoice choice) || most <= 0) {
+    if (!(file.descriptor() instanceof EventChoice epoll) || maxEvents <= 0) {
       return -Errno.EINVAL;
     }
-    call.process().hasAsked((int) call.argument(0), choice);
-    int count = list(call, choice, Math.min(most, MOST_EVENTS));
+    call.process().setLastEpoll((int) call.argument(0), epoll);
+    int count = copyEvents(call, epoll, Math.min(maxEvents, MAX_EVENTS));
     if (count == 0 && isInterrupted(call)) {
       return -Errno.EINTR;
     }
-    return count == 0 && !isOver(call, timeoutNanos) ? file.await(call, POLLIN, 0) : count;
+    return count == 0 && !expireOrArmTimeout(call, timeoutNanos)
+        ? file.await(call, POLLIN, 0)
+        : count;
   }
 
-  private static int list(Call call, EventChoice choice, int most) throws BadAddressException {
-    byte[] told = new byte[SIZEOF_EPOLL_EVENT * most];
-    ByteBuffer events = Structs.of(told);
+  /**
+   * Writes the ready events to the caller's {@code struct epoll_event} array, and returns how many.
+   */
+  private static int copyEvents(Call call, EventChoice epoll, int maxEvents)
+      throws BadAddressException {
+    byte[] bytes = new byte[SIZEOF_EPOLL_EVENT * maxEvents];
+    ByteBuffer events = Structs.of(bytes);
     int count =
-        choice.list(
-            most,
-            (number, data, ready) -> {
+        epoll.list(
+            maxEvents,
+            (fd, data, ready) -> {
               events.putInt(ready).putLong(data);
               if (call.process().isGo()) {
-                call.process().quickFiles().use(number);
+                call.process().goFastPath().use(fd);
               }
             });
-    call.write(call.argument(1), Arrays.copyOf(told, SIZEOF_EPOLL_EVENT * count));
+    call.write(call.argument(1), Arrays.copyOf(bytes, SIZEOF_EPOLL_EVENT * count));
     return count;
   }
 
   // poll(2).
 
+  /** Implements poll(2) and ppoll(2). A negative timeout is infinite. */
   private static long poll(Call call, long timeoutNanos) throws BadAddressException {
     int count = (int) call.argument(1);
-    if (count < 0 || count > FdTable.END) {
+    if (count < 0 || count > FdTable.LIMIT) {
       return -Errno.EINVAL;
     }
-    ByteBuffer files = Structs.read(call, call.argument(0), SIZEOF_POLLFD * count);
+    ByteBuffer pollfds = Structs.read(call, call.argument(0), SIZEOF_POLLFD * count);
     int found = 0;
     for (int i = 0; i < count; i++) {
-      int number = files.getInt(SIZEOF_POLLFD * i);
-      int events = files.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS);
-      int ready = number < 0 ? 0 : ready(call, number, events);
-      files.putShort(SIZEOF_POLLFD * i + POLLFD_REVENTS, (short) ready);
+      int fd = pollfds.getInt(SIZEOF_POLLFD * i);
+      int events = pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS);
+      int ready = fd < 0 ? 0 : readyEvents(call, fd, events);
+      pollfds.putShort(SIZEOF_POLLFD * i + POLLFD_REVENTS, (short) ready);
       found += ready == 0 ? 0 : 1;
     }
     if (found == 0 && isInterrupted(call)) {
       return -Errno.EINTR;
     }
-    if (found == 0 && !isOver(call, timeoutNanos)) {
+    if (found == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
       for (int i = 0; i < count; i++) {
-        OpenDescriptor file = OpenDescriptor.find(call, files.getInt(SIZEOF_POLLFD * i));
+        OpenDescriptor file = OpenDescriptor.find(call, pollfds.getInt(SIZEOF_POLLFD * i));
         if (file != null) {
-          watch(call, file.what(), files.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS));
+          watch(call, file.descriptor(), pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS));
         }
       }
       return WAIT;
     }
-    Structs.write(call, call.argument(0), files);
+    Structs.write(call, call.argument(0), pollfds);
     return found;
   }
 
   /** Returns which events a file has. One of the disk is always ready. */
-  private static int ready(Call call, int number, int events) {
-    OpenDescriptor file = OpenDescriptor.find(call, number);
+  private static int readyEvents(Call call, int fd, int events) {
+    OpenDescriptor file = OpenDescriptor.find(call, fd);
     if (file != null) {
-      return file.what().ready(events);
+      return file.descriptor().ready(events);
     }
-    boolean isOpen = number < FdTable.FIRST && call.ask(FCNTL, number, F_GETFL) >= 0;
+    boolean isOpen = fd < FdTable.FIRST_EMULATED && call.inject(FCNTL, fd, F_GETFL) >= 0;
     return isOpen ? events & (POLLIN | POLLOUT) : POLLNVAL;
   }
 
   // select(2).
 
   /** Also tells how much of the time is left. */
-  private long selectWithin(Call call, long timeoutNanos) throws BadAddressException {
-    long at = call.argument(4);
-    if (at != 0 && timeoutNanos < 0) {
+  private long select(Call call, long timeoutNanos) throws BadAddressException {
+    long timeoutAddress = call.argument(4);
+    if (timeoutAddress != 0 && timeoutNanos < 0) {
       return -Errno.EINVAL;
     }
-    if (!call.hasWaited()) {
-      call.keep(now.getAsLong());
+    if (!call.isRetry()) {
+      call.saveState(now.getAsLong());
     }
-    long passed = call.kept() instanceof Long begin ? now.getAsLong() - begin : 0;
-    long answer = select(call, timeoutNanos);
-    if (answer != WAIT && at != 0) {
-      long left = call.isLate() ? 0 : Math.max(timeoutNanos - passed, 0);
-      call.write(at, call.kind() == SELECT ? TimeStructs.value(left) : TimeStructs.spec(left));
+    long passed = call.savedState() instanceof Long begin ? now.getAsLong() - begin : 0;
+    long result = scanFdSets(call, timeoutNanos);
+    if (result != WAIT && timeoutAddress != 0) {
+      long left = call.isTimedOut() ? 0 : Math.max(timeoutNanos - passed, 0);
+      call.write(
+          timeoutAddress,
+          call.syscall() == SELECT ? TimeStructs.timeval(left) : TimeStructs.timespec(left));
     }
-    return answer;
+    return result;
   }
 
-  private static long select(Call call, long timeoutNanos) throws BadAddressException {
+  private static long scanFdSets(Call call, long timeoutNanos) throws BadAddressException {
     int count = (int) call.argument(0);
-    if (count < 0 || count > MOST_SELECTED) {
+    if (count < 0 || count > MAX_SELECT_FDS) {
       return -Errno.EINVAL;
     }
     int length = (count + Long.SIZE - 1) / Long.SIZE * Long.BYTES;
@@ -246,14 +265,14 @@ final class PollCalls implements SyscallHandler {
     int sum = 0;
     for (int i = 0; i < SETS.length; i++) {
       found[i] = new BitSet();
-      BitSet asked = asked(call, i, length, count);
-      for (int number : asked.stream().toArray()) {
-        int ready = ready(call, number, SETS[i]);
+      BitSet requested = readFdSet(call, i, length, count);
+      for (int fd : requested.stream().toArray()) {
+        int ready = readyEvents(call, fd, SETS[i]);
         if (ready == POLLNVAL) {
           return -Errno.EBADF;
         }
         if ((ready & SETS[i]) != 0) {
-          found[i].set(number);
+          found[i].set(fd);
           sum++;
         }
       }
@@ -261,12 +280,12 @@ final class PollCalls implements SyscallHandler {
     if (sum == 0 && isInterrupted(call)) {
       return -Errno.EINTR;
     }
-    if (sum == 0 && !isOver(call, timeoutNanos)) {
+    if (sum == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
       for (int i = 0; i < SETS.length; i++) {
-        for (int number : asked(call, i, length, count).stream().toArray()) {
-          OpenDescriptor file = OpenDescriptor.find(call, number);
+        for (int fd : readFdSet(call, i, length, count).stream().toArray()) {
+          OpenDescriptor file = OpenDescriptor.find(call, fd);
           if (file != null) {
-            watch(call, file.what(), SETS[i]);
+            watch(call, file.descriptor(), SETS[i]);
           }
         }
       }
@@ -274,7 +293,7 @@ final class PollCalls implements SyscallHandler {
     }
     for (int i = 0; i < SETS.length; i++) {
       if (call.argument(1 + i) != 0) {
-        ByteBuffer bits = Structs.room(length);
+        ByteBuffer bits = Structs.allocate(length);
         bits.put(found[i].toByteArray());
         Structs.write(call, call.argument(1 + i), bits);
       }
@@ -282,11 +301,11 @@ final class PollCalls implements SyscallHandler {
     return sum;
   }
 
-  private static BitSet asked(Call call, int set, int length, int count)
+  private static BitSet readFdSet(Call call, int set, int length, int count)
       throws BadAddressException {
     long address = call.argument(1 + set);
-    BitSet asked = address == 0 ? new BitSet() : BitSet.valueOf(call.read(address, length));
-    asked.clear(count, Math.max(count, asked.length()));
-    return asked;
+    BitSet requested = address == 0 ? new BitSet() : BitSet.valueOf(call.read(address, length));
+    requested.clear(count, Math.max(count, requested.length()));
+    return requested;
   }
 }

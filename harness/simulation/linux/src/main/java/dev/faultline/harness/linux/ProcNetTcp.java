@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The sockets of a node that listen or are connected, as /proc/net/tcp has them. */
 final class ProcNetTcp {
 
-  private static final String CONNECTED = "01";
-  private static final String LISTENING = "0A";
+  private static final String ESTABLISHED = "01";
+  private static final String LISTEN = "0A";
 
   private ProcNetTcp() {}
 
@@ -29,8 +29,8 @@ final class ProcNetTcp {
                     number,
                     address(each.local(), isIpv6),
                     address(isConnected ? each.remote() : null, isIpv6),
-                    isConnected ? CONNECTED : LISTENING,
-                    FileMetadata.USER,
+                    isConnected ? ESTABLISHED : LISTEN,
+                    FileMetadata.UID,
                     ++number));
       }
     }
@@ -40,9 +40,9 @@ final class ProcNetTcp {
   private static Set<StreamSocket> sockets(LinuxNode node) {
     Set<StreamSocket> sockets = new LinkedHashSet<>();
     for (LinuxProcess process : node.processes()) {
-      for (int number : process.files().numbers(0, FdTable.END)) {
-        if (process.files().get(number) instanceof OpenDescriptor file
-            && file.what() instanceof StreamSocket socket) {
+      for (int number : process.fds().fds(0, FdTable.LIMIT)) {
+        if (process.fds().get(number) instanceof OpenDescriptor file
+            && file.descriptor() instanceof StreamSocket socket) {
           sockets.add(socket);
         }
       }

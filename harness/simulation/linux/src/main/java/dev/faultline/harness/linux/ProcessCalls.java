@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
 final class ProcessCalls implements SyscallHandler {
 
   /** What is the parent of those that have none. */
-  private static final int INIT = 1;
+  private static final int INIT_PID = 1;
 
-  private final ProcessLifecycle lives;
+  private final ProcessLifecycle lifecycle;
 
-  ProcessCalls(ProcessLifecycle lives) {
-    this.lives = lives;
+  ProcessCalls(ProcessLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
   }
 
-  void addTo(SyscallTable table) {
+  void registerIn(SyscallTable table) {
     // An untraced child would be neither scheduled nor killed with its node.
-    table.put(
-        call -> CloneArgs.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : KERNEL,
+    table.register(
+        call -> CloneArgs.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : PASS_THROUGH,
         CLONE,
         CLONE3);
-    table.put(call -> KERNEL, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
-    table.put(
+    table.register(call -> PASS_THROUGH, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
+    table.register(
         this,
         GETPID,
         GETTID,
@@ -53,107 +53,123 @@ final class ProcessCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     LinuxThread thread = (LinuxThread) call;
     LinuxProcess process = thread.process();
     int first = (int) call.argument(0);
     int second = (int) call.argument(1);
-    return switch (call.kind()) {
-      case GETPID -> process.number();
-      case GETTID -> thread.number();
-      case GETPPID -> process.parent() == null ? INIT : process.parent().number();
-      case GETPGRP -> process.group();
-      case GETPGID, GETSID -> {
-        LinuxProcess asked = first == 0 ? process : process.home().process(first);
-        yield asked == null
-            ? -Errno.ESRCH
-            : call.kind() == GETSID ? asked.session() : asked.group();
-      }
-      case SETPGID -> {
-        LinuxProcess changed = first == 0 ? process : process.home().process(first);
-        if (changed == null) {
-          yield -Errno.ESRCH;
-        }
-        changed.setGroup(second == 0 ? changed.number() : second);
-        yield 0;
-      }
-      case SETSID -> {
-        if (process.group() == process.number()) {
-          yield -Errno.EPERM;
-        }
-        process.beginSession();
-        yield process.number();
-      }
-      case SET_TID_ADDRESS -> {
-        thread.setClearedAtEnd(call.argument(0));
-        yield thread.number();
-      }
-      case KILL -> kill(process, first, SignalInfo.toProcess(second, process.number()));
+    return switch (call.syscall()) {
+      case GETPID -> process.pid();
+      case GETTID -> thread.tid();
+      case GETPPID -> process.parent() == null ? INIT_PID : process.parent().pid();
+      case GETPGRP -> process.pgid();
+      case GETPGID, GETSID -> getpgidOrGetsid(call, process, first);
+      case SETPGID -> setpgid(process, first, second);
+      case SETSID -> setsid(process);
+      case SET_TID_ADDRESS -> setTidAddress(thread);
+      case KILL -> kill(process, first, SignalInfo.toProcess(second, process.pid()));
       case TKILL ->
-          kill(
-              process, process.home().thread(first), SignalInfo.toThread(second, process.number()));
+          tgkill(process, process.node().thread(first), SignalInfo.toThread(second, process.pid()));
       case TGKILL ->
-          kill(
+          tgkill(
               process,
-              process.home().thread(second),
-              SignalInfo.toThread((int) call.argument(2), process.number()));
+              process.node().thread(second),
+              SignalInfo.toThread((int) call.argument(2), process.pid()));
       case RT_SIGQUEUEINFO ->
           kill(
               process,
               first,
               SignalInfo.withValue(
-                  second, process.number(), call.read(call.argument(2), SIZEOF_SIGINFO)));
+                  second, process.pid(), call.read(call.argument(2), SIZEOF_SIGINFO)));
       case RT_TGSIGQUEUEINFO ->
-          kill(
+          tgkill(
               process,
-              process.home().thread(second),
+              process.node().thread(second),
               SignalInfo.withValue(
                   (int) call.argument(2),
-                  process.number(),
+                  process.pid(),
                   call.read(call.argument(3), SIZEOF_SIGINFO)));
-      case RT_SIGSUSPEND -> {
-        long mask = number(call, call.argument(0));
-        yield (Signals.pending(thread) & ~mask) == 0 ? WAIT : KERNEL;
-      }
-      case RT_SIGTIMEDWAIT -> awaitSignal(thread);
+      case RT_SIGSUSPEND -> rtSigsuspend(thread);
+      case RT_SIGTIMEDWAIT -> rtSigtimedwait(thread);
       case PAUSE -> WAIT;
       default -> -Errno.ENOSYS;
     };
   }
 
-  private static long number(Call call, long address) throws BadAddressException {
+  /** Implements getpgid(2) and getsid(2). */
+  private static long getpgidOrGetsid(Call call, LinuxProcess process, int pid) {
+    LinuxProcess target = pid == 0 ? process : process.node().process(pid);
+    return target == null ? -Errno.ESRCH : call.syscall() == GETSID ? target.sid() : target.pgid();
+  }
+
+  /** Implements setpgid(2), without its permission checks. */
+  private static long setpgid(LinuxProcess process, int pid, int pgid) {
+    LinuxProcess target = pid == 0 ? process : process.node().process(pid);
+    if (target == null) {
+      return -Errno.ESRCH;
+    }
+    target.setPgid(pgid == 0 ? target.pid() : pgid);
+    return 0;
+  }
+
+  /** Implements setsid(2). */
+  private static long setsid(LinuxProcess process) {
+    if (process.pgid() == process.pid()) {
+      return -Errno.EPERM;
+    }
+    process.startSession();
+    return process.pid();
+  }
+
+  /** Implements set_tid_address(2). */
+  private static long setTidAddress(LinuxThread thread) {
+    thread.setClearChildTid(thread.argument(0));
+    return thread.tid();
+  }
+
+  /**
+   * Implements sigsuspend(2). The kernel runs the call once a signal outside the mask is pending.
+   */
+  private static long rtSigsuspend(LinuxThread thread) throws BadAddressException {
+    long mask = readSigset(thread, thread.argument(0));
+    return (Signals.pending(thread) & ~mask) == 0 ? WAIT : PASS_THROUGH;
+  }
+
+  private static long readSigset(Call call, long address) throws BadAddressException {
     return ByteBuffer.wrap(call.read(address, Long.BYTES)).order(ByteOrder.LITTLE_ENDIAN).getLong();
   }
 
   // Signals.
 
-  private long kill(LinuxProcess sender, int number, SignalInfo sent) {
-    int signal = sent.signal();
+  /** Implements kill(2) and rt_sigqueueinfo(2). Only processes of the same node are visible. */
+  private long kill(LinuxProcess sender, int pid, SignalInfo info) {
+    int signal = info.signal();
     if (signal < 0 || signal > SIGRTMAX) {
       return -Errno.EINVAL;
     }
     boolean isFound = false;
-    for (LinuxProcess each : List.copyOf(sender.home().processes())) {
-      boolean isMeant =
-          number > 0
-              ? each.number() == number
-              : number == -1
-                  ? each != sender && !sender.home().isFirst(each)
-                  : each.group() == (number == 0 ? sender.group() : -number);
-      if (isMeant && !each.isCollected()) {
+    for (LinuxProcess each : List.copyOf(sender.node().processes())) {
+      boolean isTarget =
+          pid > 0
+              ? each.pid() == pid
+              : pid == -1
+                  ? each != sender && !sender.node().isMainProcess(each)
+                  : each.pgid() == (pid == 0 ? sender.pgid() : -pid);
+      if (isTarget && !each.isReaped()) {
         isFound = true;
         if (signal == SIGKILL) {
-          lives.kill(each);
-        } else if (signal != 0 && !each.isGone()) {
-          lives.signals().send(each, sent);
+          lifecycle.kill(each);
+        } else if (signal != 0 && !each.hasExited()) {
+          lifecycle.signals().send(each, info);
         }
       }
     }
-    return isFound ? sent(sender) : -Errno.ESRCH;
+    return isFound ? resultAfterSending(sender) : -Errno.ESRCH;
   }
 
-  private long kill(LinuxProcess sender, @Nullable LinuxThread thread, SignalInfo sent) {
-    int signal = sent.signal();
+  /** Implements tkill(2), tgkill(2) and rt_tgsigqueueinfo(2). */
+  private long tgkill(LinuxProcess sender, @Nullable LinuxThread thread, SignalInfo info) {
+    int signal = info.signal();
     if (signal < 0 || signal > SIGRTMAX) {
       return -Errno.EINVAL;
     }
@@ -161,37 +177,37 @@ final class ProcessCalls implements SyscallHandler {
       return -Errno.ESRCH;
     }
     if (signal == SIGKILL) {
-      lives.kill(thread.process());
+      lifecycle.kill(thread.process());
     } else if (signal != 0) {
-      lives.signals().send(thread, sent);
+      lifecycle.signals().send(thread, info);
     }
-    return sent(sender);
+    return resultAfterSending(sender);
   }
 
   /** Returns the answer to one that has sent a signal, which may have stopped itself with that. */
-  private static long sent(LinuxProcess sender) {
-    return sender.stop().isStopped() ? YIELD : 0;
+  private static long resultAfterSending(LinuxProcess sender) {
+    return sender.groupStop().isStopped() ? YIELD : 0;
   }
 
   /** Takes a signal that is there; else waits for one. */
-  private static long awaitSignal(LinuxThread thread) throws BadAddressException {
-    ByteBuffer info = Signals.take(thread, number(thread, thread.argument(0)));
+  private static long rtSigtimedwait(LinuxThread thread) throws BadAddressException {
+    ByteBuffer info = Signals.dequeue(thread, readSigset(thread, thread.argument(0)));
     if (info != null) {
       if (thread.argument(1) != 0) {
         Structs.write(thread, thread.argument(1), info);
       }
       return info.getInt(SI_SIGNO);
     }
-    if (thread.isLate()) {
+    if (thread.isTimedOut()) {
       return -Errno.EAGAIN;
     }
-    long limit = thread.argument(2);
-    if (!thread.hasWaited() && limit != 0) {
-      long nanos = TimeStructs.readSpec(thread, limit);
+    long timeoutAddress = thread.argument(2);
+    if (!thread.isRetry() && timeoutAddress != 0) {
+      long nanos = TimeStructs.readTimespec(thread, timeoutAddress);
       if (nanos <= 0) {
         return nanos == 0 ? -Errno.EAGAIN : -Errno.EINVAL;
       }
-      thread.waitFor(nanos);
+      thread.setTimeout(nanos);
     }
     return WAIT;
   }

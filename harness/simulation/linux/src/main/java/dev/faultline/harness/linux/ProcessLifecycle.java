@@ -27,29 +27,29 @@ final class ProcessLifecycle {
 
   private final LinuxWorld world;
   private final CLibrary library = new CLibrary();
-  private final ProgramLauncher start = new ProgramLauncher(library);
+  private final ProgramLauncher launcher = new ProgramLauncher(library);
   private final Signals signals;
-  private final ExecSetup preparation;
+  private final ExecSetup execSetup;
   private final SharedPage page;
 
   ProcessLifecycle(LinuxWorld world, SharedPage page) {
     this.world = world;
     this.signals = new Signals(world, library);
     this.page = page;
-    this.preparation = new ExecSetup(page);
+    this.execSetup = new ExecSetup(page);
   }
 
   /**
    * Keeps this thread, and all programs that it starts from now on, on the processor that it is on:
    * only one of them runs at a time, and a change between processors costs more than one on them.
    */
-  void stayOnOneProcessor() {
-    MemorySegment number = library.arena().allocate(Long.BYTES);
-    library.call(SystemCall.GETCPU, number.address(), 0, 0);
-    int processor = number.get(JAVA_INT, 0);
-    if (processor < Long.SIZE) {
-      number.set(JAVA_LONG, 0, 1L << processor);
-      library.call(SystemCall.SCHED_SETAFFINITY, 0, Long.BYTES, number.address());
+  void pinToCurrentCpu() {
+    MemorySegment buffer = library.arena().allocate(Long.BYTES);
+    library.call(SystemCall.GETCPU, buffer.address(), 0, 0);
+    int cpu = buffer.get(JAVA_INT, 0);
+    if (cpu < Long.SIZE) {
+      buffer.set(JAVA_LONG, 0, 1L << cpu);
+      library.call(SystemCall.SCHED_SETAFFINITY, 0, Long.BYTES, buffer.address());
     }
   }
 
@@ -61,21 +61,20 @@ final class ProcessLifecycle {
   void start(LinuxNode node, List<String> command, List<String> environment, Path folder)
       throws IOException {
     Tracee tracee =
-        start.start(command, environment, node.log(), node.view(), List.of(page.file()));
-    LinuxThread first = add(LinuxProcess.first(node), tracee);
-    preparation.prepare(first, folder);
-    world.beReady(first);
+        launcher.start(command, environment, node.log(), node.view(), List.of(page.file()));
+    LinuxThread first = add(LinuxProcess.createMain(node), tracee);
+    execSetup.prepare(first, folder);
+    world.makeReady(first);
   }
 
   private LinuxThread add(LinuxProcess process, Tracee tracee) {
     boolean isFirst = process.threads().isEmpty();
     LinuxThread thread =
-        new LinuxThread(
-            world, process, isFirst ? process.number() : process.home().newNumber(), tracee);
+        new LinuxThread(world, process, isFirst ? process.pid() : process.node().newPid(), tracee);
     process.threads().add(thread);
     if (isFirst) {
-      process.began(tracee);
-      process.home().processes().add(process);
+      process.setLeader(tracee);
+      process.node().processes().add(process);
     }
     return thread;
   }
@@ -83,56 +82,58 @@ final class ProcessLifecycle {
   // What happens while a thread runs.
 
   /** Lets a thread run until its next call; false if it has ended, or waits for something else. */
-  boolean goOn(LinuxThread thread) {
-    LinuxNode node = thread.process().home();
+  boolean runToNextCall(LinuxThread thread) {
+    LinuxNode node = thread.process().node();
     if (thread.takeDeferredCall()) {
-      thread.hasCalled();
-      node.writes().run(thread);
+      thread.beginCall();
+      node.writeMonitor().run(thread);
     }
     int signal = 0;
     while (true) {
       int stop =
-          thread.isEndOfOthers() ? goAlone(thread) : thread.tracee.go(Tracee.Until.CALL, signal);
+          thread.isMultithreadedExec()
+              ? resumeIntoExec(thread)
+              : thread.tracee.resume(Tracee.Until.SECCOMP, signal);
       signal = 0;
-      if (stop == Tracee.FILTER) {
-        thread.hasCalled();
-        if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.kind(), node)) {
-          node.writes().run(thread);
+      if (stop == Tracee.SECCOMP_STOP) {
+        thread.beginCall();
+        if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
+          node.writeMonitor().run(thread);
           continue;
         }
       }
-      world.settle(thread);
-      if (stop != Tracee.FILTER) {
-        world.forgetFiles(thread);
+      world.applyFastPathEffects(thread);
+      if (stop != Tracee.SECCOMP_STOP) {
+        world.disableFastPath(thread);
       }
       switch (stop) {
-        case Tracee.FILTER -> {
+        case Tracee.SECCOMP_STOP -> {
           return true;
         }
-        case Tracee.CLONE, Tracee.FORK, Tracee.VFORK -> {
-          if (!born(thread)) {
+        case Tracee.CLONE_STOP, Tracee.FORK_STOP, Tracee.VFORK_STOP -> {
+          if (!onClone(thread)) {
             return false;
           }
         }
-        case Tracee.EXEC -> exec(thread);
-        case Tracee.EXIT -> {
-          ends(thread);
+        case Tracee.EXEC_STOP -> onExec(thread);
+        case Tracee.EXIT_STOP -> {
+          onExit(thread);
           return false;
         }
         default -> {
           if (stop < 0) {
-            end(thread.process(), SIGKILL);
+            terminate(thread.process(), SIGKILL);
             return false;
           }
-          if (stop == SIGSTOP && world.loops().hasInterrupted(thread)) {
+          if (stop == SIGSTOP && world.watchdog().hasInterrupted(thread)) {
             world.scheduler().pass(LOOP_NANOS);
-            world.beReady(thread);
+            world.makeReady(thread);
             return false;
           }
           if (stop <= SIGRTMAX) { // Others are of no interest, such as that it has stopped.
-            signal = signals.arrived(thread, stop);
-            if (thread.process().stop().isStopped()) {
-              world.beReady(thread);
+            signal = signals.onDeliveryStop(thread, stop);
+            if (thread.process().groupStop().isStopped()) {
+              world.makeReady(thread);
               return false;
             }
           }
@@ -145,8 +146,8 @@ final class ProcessLifecycle {
    * Lets a thread go on that is about to run another program. The kernel ends all others of its
    * process first, which have to run for that.
    */
-  private static int goAlone(LinuxThread thread) {
-    thread.tracee.leave();
+  private static int resumeIntoExec(LinuxThread thread) {
+    thread.tracee.resumeWithoutWaiting();
     while (true) {
       int stop = thread.tracee.poll();
       if (stop > 0) {
@@ -154,11 +155,11 @@ final class ProcessLifecycle {
       }
       for (LinuxThread each : thread.process().threads()) {
         int other = each.equals(thread) ? 0 : each.tracee.poll();
-        if (other == Tracee.EXEC) { // It has taken the place of the first thread.
+        if (other == Tracee.EXEC_STOP) { // It has taken the place of the first thread.
           return other;
         }
         if (other > 0) {
-          each.tracee.leave();
+          each.tracee.resumeWithoutWaiting();
         }
       }
       Thread.onSpinWait();
@@ -166,9 +167,9 @@ final class ProcessLifecycle {
   }
 
   /** Lets a thread make a call once more that the kernel is to answer. */
-  void repeatCall(LinuxThread thread) {
-    int stop = thread.tracee.go(Tracee.Until.CALL, 0);
-    if (stop != Tracee.FILTER) {
+  void reenterCall(LinuxThread thread) {
+    int stop = thread.tracee.resume(Tracee.Until.SECCOMP, 0);
+    if (stop != Tracee.SECCOMP_STOP) {
       throw new IllegalStateException(
           "expected a seccomp stop after restarting a call, but got stop " + stop);
     }
@@ -177,33 +178,31 @@ final class ProcessLifecycle {
   // Births.
 
   /** A thread has made another one, or a process; false if it waits for that. */
-  private boolean born(LinuxThread parent) {
+  private boolean onClone(LinuxThread parent) {
     try {
-      Tracee tracee = new Tracee(library, (int) parent.tracee.message());
+      Tracee tracee = new Tracee(library, (int) parent.tracee.eventMessage());
       tracee.await();
-      CloneArgs birth = CloneArgs.of(parent);
+      CloneArgs args = CloneArgs.of(parent);
       LinuxProcess process = parent.process();
       LinuxThread child =
           add(
-              birth.isThread()
-                  ? process
-                  : process.child(birth.hasSameFiles(), birth.hasSameMemory()),
+              args.isThread() ? process : process.child(args.sharesFdTable(), args.sharesMemory()),
               tracee);
-      if (birth.isClearedAtEnd()) {
-        child.setClearedAtEnd(birth.childNumberAt());
+      if (args.clearsChildTid()) {
+        child.setClearChildTid(args.childTidAddress());
       }
-      if (birth.isToldToParent()) {
-        Structs.writeInt(parent, birth.parentNumberAt(), child.number());
+      if (args.setsParentTid()) {
+        Structs.writeInt(parent, args.parentTidAddress(), child.tid());
       }
-      if (birth.isToldToChild()) {
-        Structs.writeInt(child, birth.childNumberAt(), child.number());
+      if (args.setsChildTid()) {
+        Structs.writeInt(child, args.childTidAddress(), child.tid());
       }
       parent.awaitChild(child);
-      world.beReady(child);
-      if (birth.isAwaited()) {
+      world.makeReady(child);
+      if (args.isVfork()) {
         return false;
       }
-      tellChild(parent);
+      finishClone(parent);
       return true;
     } catch (BadAddressException e) {
       throw new IllegalStateException(e);
@@ -211,66 +210,66 @@ final class ProcessLifecycle {
   }
 
   /** Gives a thread the number of its child: the result of its call. */
-  private static void tellChild(LinuxThread parent) {
-    int stop = parent.tracee.go(Tracee.Until.END_OF_CALL, 0);
-    if (stop != Tracee.AT_CALL) {
+  private static void finishClone(LinuxThread parent) {
+    int stop = parent.tracee.resume(Tracee.Until.SYSCALL, 0);
+    if (stop != Tracee.SYSCALL_STOP) {
       throw new IllegalStateException("expected clone to return, but got stop " + stop);
     }
     parent.tracee.readRegisters();
-    parent.answer(parent.hasChild().number());
+    parent.complete(parent.awaitedChild().tid());
   }
 
   /** Lets the thread go on that has waited until {@code child} runs another program, or ends. */
-  private void release(LinuxProcess child) {
+  private void releaseVforkParent(LinuxProcess child) {
     LinuxProcess parent = child.parent();
     if (parent != null) {
       for (LinuxThread each : parent.threads()) {
         if (each.awaits(child)) {
-          tellChild(each);
-          world.beReady(each);
+          finishClone(each);
+          world.makeReady(each);
         }
       }
     }
   }
 
-  private void exec(LinuxThread thread) {
+  private void onExec(LinuxThread thread) {
     LinuxProcess process = thread.process();
     for (LinuxThread each : List.copyOf(process.threads())) {
       if (!each.equals(thread)) {
         forget(each);
       }
     }
-    thread.tracee.become(process.kernelNumber());
-    thread.setClearedAtEnd(0);
+    thread.tracee.setId(process.hostPid());
+    thread.setClearChildTid(0);
     process.exec();
-    preparation.prepare(thread, null);
-    release(process);
+    execSetup.prepare(thread, null);
+    releaseVforkParent(process);
   }
 
   // Ends.
 
   /** A thread is about to end, alone or with its process. */
-  private void ends(LinuxThread thread) {
+  private void onExit(LinuxThread thread) {
     LinuxProcess process = thread.process();
-    int status = (int) thread.tracee.message();
-    if (process.threads().size() == 1 || thread.isEndOfProcess()) {
-      end(process, status);
+    int status = (int) thread.tracee.eventMessage();
+    if (process.threads().size() == 1 || thread.exitsWholeProcess()) {
+      terminate(process, status);
       return;
     }
-    if (thread.tracee.id() == process.kernelNumber()) {
-      thread.tracee.leave();
-      awaitEndOfFirst(thread.tracee.id());
+    if (thread.tracee.tid() == process.hostPid()) {
+      thread.tracee.resumeWithoutWaiting();
+      awaitZombieLeader(thread.tracee.tid());
     } else {
-      thread.tracee.letEnd();
+      thread.tracee.runToExit();
     }
     forget(thread);
-    if (thread.clearedAtEnd() != 0) { // The kernel wakes those that wait in it: none does.
-      world.futexes().wakeAll(process, thread.clearedAtEnd());
+    if (thread.clearChildTid() != 0) { // The kernel wakes those that wait in it: none does.
+      world.futexes().wakeAll(process, thread.clearChildTid());
     }
   }
 
   /** The kernel does not tell of the end of a first thread while others run. */
-  private static void awaitEndOfFirst(int id) {
+  private static void awaitZombieLeader(int id) {
     Path status = Path.of("/proc", "" + id, "task", "" + id, "stat");
     try {
       while (!Files.readString(status, StandardCharsets.ISO_8859_1).contains(") Z ")) {
@@ -287,42 +286,42 @@ final class ProcessLifecycle {
   }
 
   /** Ends what is left of a process of which one thread is about to end. */
-  private void end(LinuxProcess process, int status) {
+  private void terminate(LinuxProcess process, int status) {
     for (LinuxThread each : List.copyOf(process.threads())) {
       forget(each);
-      if (each.tracee.id() != process.kernelNumber()) {
-        each.tracee.letEnd();
+      if (each.tracee.tid() != process.hostPid()) {
+        each.tracee.runToExit();
       }
     }
-    process.first().letEnd(); // The kernel tells of it last.
-    process.end(status);
-    LinuxNode home = process.home();
-    if (home.isOver()) {
+    process.leader().runToExit(); // The kernel tells of it last.
+    process.markExited(status);
+    LinuxNode node = process.node();
+    if (node.isTerminating()) {
       return;
     }
-    release(process);
+    releaseVforkParent(process);
     LinuxProcess parent = process.parent();
     if (parent != null) { // The kernel has sent it a signal.
-      signals.changed(parent);
+      signals.onChildExit(parent);
       return;
     }
-    if (home.isFirst(process)) {
-      killAll(home);
-      home.exited(status);
+    if (node.isMainProcess(process)) {
+      killAll(node);
+      node.exited(status);
     }
   }
 
   /** Ends a process at once. */
   void kill(LinuxProcess process) {
-    if (!process.isGone()) {
-      library.call(SystemCall.KILL, process.kernelNumber(), SIGKILL, 0);
-      end(process, SIGKILL);
+    if (!process.hasExited()) {
+      library.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
+      terminate(process, SIGKILL);
     }
   }
 
   /** Ends all processes of a node at once, without a word to them. */
   void killAll(LinuxNode node) {
-    node.end();
+    node.markTerminating();
     for (LinuxProcess each : List.copyOf(node.processes()).reversed()) {
       kill(each);
     }

@@ -24,7 +24,7 @@ record ProgramFile(List<String> command, List<String> environment) {
 
   private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
-  private static final String PLACES =
+  private static final String DEFAULT_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /**
@@ -37,9 +37,9 @@ record ProgramFile(List<String> command, List<String> environment) {
     List<String> command = new ArrayList<>(launch.words());
     command.set(0, file.toString());
     Map<String, String> environment = new LinkedHashMap<>();
-    String folder = String.valueOf(file.getParent());
-    boolean isCommon = List.of(PLACES.split(":", -1)).contains(folder);
-    environment.put("PATH", isCommon ? PLACES : folder + ":" + PLACES);
+    String directory = String.valueOf(file.getParent());
+    boolean isCommon = List.of(DEFAULT_PATH.split(":", -1)).contains(directory);
+    environment.put("PATH", isCommon ? DEFAULT_PATH : directory + ":" + DEFAULT_PATH);
     environment.put("LANG", "C.UTF-8");
     environment.put("TZ", "UTC");
     environment.putAll(launch.environment());
@@ -111,9 +111,9 @@ record ProgramFile(List<String> command, List<String> environment) {
         return file;
       }
     } else {
-      String places = System.getenv().getOrDefault("PATH", PLACES) + ":" + PLACES;
-      for (String place : places.split(":", -1)) {
-        Path file = Path.of(place.isEmpty() ? "." : place, name).toAbsolutePath().normalize();
+      String searchPath = System.getenv().getOrDefault("PATH", DEFAULT_PATH) + ":" + DEFAULT_PATH;
+      for (String entry : searchPath.split(":", -1)) {
+        Path file = Path.of(entry.isEmpty() ? "." : entry, name).toAbsolutePath().normalize();
         if (Files.isExecutable(file) && !Files.isDirectory(file)) {
           return file;
         }

@@ -39,7 +39,7 @@ final class ProgramLauncher {
   /** The limit on open files keeps the kernel's descriptors below the emulated ones. */
   private static final String SCRIPT =
       "read go; ulimit -c 0; ulimit -s 8192; ulimit -n "
-          + FdTable.FIRST
+          + FdTable.FIRST_EMULATED
           + "; umask 022; exec >>\"$1\" 2>&1; shift; unset PWD OLDPWD SHLVL;"
           + " kill -s USR1 $$ && exec \"$@\" </dev/null";
 
@@ -63,10 +63,10 @@ final class ProgramLauncher {
       FileSystemView view,
       List<Path> writableFiles)
       throws IOException {
-    long random = library.call(SystemCall.PERSONALITY, ADDR_NO_RANDOMIZE, 0, 0);
-    if (random < 0) {
+    long persona = library.call(SystemCall.PERSONALITY, ADDR_NO_RANDOMIZE, 0, 0);
+    if (persona < 0) {
       throw new TracingException(
-          "cannot disable address space randomization: personality failed with errno " + -random);
+          "cannot disable address space randomization: personality failed with errno " + -persona);
     }
     MemorySegment pipe = library.arena().allocate(2L * Integer.BYTES);
     require(library.call(SystemCall.PIPE2, pipe.address(), O_CLOEXEC, 0), "create a pipe");
@@ -75,14 +75,15 @@ final class ProgramLauncher {
     try {
       List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh", log.toString()));
       all.addAll(command);
-      int id = library.start(all.toArray(String[]::new), environment.toArray(String[]::new), input);
-      require(id, "start " + command.getFirst());
-      Tracee tracee = new Tracee(library, id);
-      long refused = tracee.seize();
-      if (refused < 0) {
-        library.call(SystemCall.KILL, id, SIGKILL, 0);
+      int pid =
+          library.spawn(all.toArray(String[]::new), environment.toArray(String[]::new), input);
+      require(pid, "start " + command.getFirst());
+      Tracee tracee = new Tracee(library, pid);
+      long error = tracee.seize();
+      if (error < 0) {
+        library.call(SystemCall.KILL, pid, SIGKILL, 0);
         tracee.await();
-        throw new TracingException("cannot trace programs: ptrace failed with errno " + -refused);
+        throw new TracingException("cannot trace programs: ptrace failed with errno " + -error);
       }
       MemorySegment line = library.buffer(1);
       line.set(JAVA_BYTE, 0, (byte) '\n');
@@ -90,7 +91,7 @@ final class ProgramLauncher {
       String failure = "cannot start " + command.getFirst() + "; see " + log + " for the reason";
       runUntil(SIGUSR1, tracee, tracee.await(), failure);
       confine(tracee, view, writableFiles);
-      runUntil(Tracee.EXEC, tracee, tracee.go(Tracee.Until.CALL, 0), failure);
+      runUntil(Tracee.EXEC_STOP, tracee, tracee.resume(Tracee.Until.SECCOMP, 0), failure);
       return tracee;
     } finally {
       library.call(SystemCall.CLOSE, input, 0, 0);
@@ -104,7 +105,7 @@ final class ProgramLauncher {
       if (stop < 0) {
         throw new IOException(failure);
       }
-      stop = shell.go(Tracee.Until.CALL, stop >> Byte.SIZE == 0 ? stop : 0);
+      stop = shell.resume(Tracee.Until.SECCOMP, stop >> Byte.SIZE == 0 ? stop : 0);
     }
   }
 
@@ -115,8 +116,8 @@ final class ProgramLauncher {
       view.confinement().apply(calls, view, writableFiles);
       calls.finish();
     } catch (IOException | RuntimeException e) {
-      library.call(SystemCall.KILL, shell.id(), SIGKILL, 0);
-      shell.letEnd();
+      library.call(SystemCall.KILL, shell.tid(), SIGKILL, 0);
+      shell.runToExit();
       throw e;
     }
   }

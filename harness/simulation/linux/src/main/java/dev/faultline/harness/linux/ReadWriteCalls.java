@@ -25,19 +25,19 @@ import java.nio.ByteOrder;
 final class ReadWriteCalls {
 
   /** What one look at a file moves at most; calls for more look again. */
-  private static final int MOST_BYTES = 1 << 18;
+  private static final int CHUNK_BYTES = 1 << 18;
 
   /** All that is read comes through here: programs run one at a time. */
-  private final ByteBuffer buffer = ByteBuffer.allocate(MOST_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private final ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
   /** Tells whether a call on {@code file} returns at once. */
-  static boolean isAtOnce(OpenDescriptor file, int flags) {
+  static boolean isNonBlocking(OpenDescriptor file, int flags) {
     return file.isNonBlocking() || (flags & MSG_DONTWAIT) != 0;
   }
 
   /** Returns for how long a socket waits; 0 for no end. */
   static long timeoutNanos(OpenDescriptor file, boolean sends) {
-    return file.what() instanceof NetworkSocket socket
+    return file.descriptor() instanceof NetworkSocket socket
         ? 1_000L * socket.get(SOL_SOCKET, sends ? SO_SNDTIMEO : SO_RCVTIMEO)
         : 0;
   }
@@ -52,23 +52,24 @@ final class ReadWriteCalls {
     if ((flags & MSG_ERRQUEUE) != 0) {
       return -Errno.EAGAIN;
     }
-    Descriptor from = file.what();
+    Descriptor from = file.descriptor();
     boolean isStream = !(from instanceof DatagramPort);
     long size = to.size();
     if (size == 0 && from instanceof StreamSocket) {
       return 0;
     }
-    boolean isForMore = isStream && (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
-    long done = OpenDescriptor.done(call);
+    boolean waitsForAll = isStream && (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
+    long done = OpenDescriptor.transferred(call);
     while (true) {
-      buffer.clear().limit((int) Math.min(size - done, MOST_BYTES));
+      buffer.clear().limit((int) Math.min(size - done, CHUNK_BYTES));
       int count =
           from instanceof SignalFd signals
               ? signals.read((LinuxThread) call, buffer)
               : (flags & MSG_PEEK) != 0 ? from.peek(buffer) : from.read(buffer);
-      boolean mayWait = (done == 0 || isForMore) && !call.isLate() && !isAtOnce(file, flags);
+      boolean mayWait =
+          (done == 0 || waitsForAll) && !call.isTimedOut() && !isNonBlocking(file, flags);
       if (count == -Errno.EAGAIN && mayWait) {
-        file.setDone(call, done);
+        file.setTransferred(call, done);
         return file.await(call, POLLIN, timeoutNanos(file, /* sends= */ false));
       }
       if (count <= 0) {
@@ -76,7 +77,7 @@ final class ReadWriteCalls {
       }
       to.scatter(call, done, buffer.array(), count);
       done += count;
-      if (done == size || !(isForMore || (isStream && count == MOST_BYTES))) {
+      if (done == size || !(waitsForAll || (isStream && count == CHUNK_BYTES))) {
         return done;
       }
     }
@@ -87,19 +88,19 @@ final class ReadWriteCalls {
   /** Writes all, and waits for room, or writes what there is room for if it must not wait. */
   long write(Call call, OpenDescriptor file, IoVector from, int flags) throws BadAddressException {
     long size = from.size();
-    long done = OpenDescriptor.done(call);
+    long done = OpenDescriptor.transferred(call);
     do {
-      byte[] data = from.gather(call, done, MOST_BYTES);
-      int count = file.what().write(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN));
-      if (count == -Errno.EAGAIN && !call.isLate() && !isAtOnce(file, flags)) {
-        file.setDone(call, done);
+      byte[] data = from.gather(call, done, CHUNK_BYTES);
+      int count = file.descriptor().write(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN));
+      if (count == -Errno.EAGAIN && !call.isTimedOut() && !isNonBlocking(file, flags)) {
+        file.setTransferred(call, done);
         return file.await(call, POLLOUT, timeoutNanos(file, /* sends= */ true));
       }
       if (count < 0) {
-        return done > 0 ? done : failed(call, count, flags);
+        return done > 0 ? done : raiseIfBrokenPipe(call, count, flags);
       }
       done += count;
-      if (count < data.length && isAtOnce(file, flags)) {
+      if (count < data.length && isNonBlocking(file, flags)) {
         return done;
       }
     } while (done < size);
@@ -107,9 +108,9 @@ final class ReadWriteCalls {
   }
 
   /** Sends the signal that tells programs of a broken pipe, unless they ask for none. */
-  static long failed(Call call, int error, int flags) {
+  static long raiseIfBrokenPipe(Call call, int error, int flags) {
     if (error == -Errno.EPIPE && (flags & MSG_NOSIGNAL) == 0) {
-      call.signal(SIGPIPE);
+      call.raise(SIGPIPE);
     }
     return error;
   }

@@ -20,15 +20,15 @@ import java.util.Arrays;
  */
 final class ResourceLimits {
 
-  private final long[] now = new long[RLIM_NLIMITS];
-  private final long[] most = new long[RLIM_NLIMITS];
+  private final long[] softLimits = new long[RLIM_NLIMITS];
+  private final long[] hardLimits = new long[RLIM_NLIMITS];
 
   /** Makes those that the first process of a node has. */
   ResourceLimits() {
-    Arrays.fill(now, RLIM_INFINITY);
-    Arrays.fill(most, RLIM_INFINITY);
-    now[RLIMIT_STACK] = 8 << 20;
-    now[RLIMIT_CORE] = 0;
+    Arrays.fill(softLimits, RLIM_INFINITY);
+    Arrays.fill(hardLimits, RLIM_INFINITY);
+    softLimits[RLIMIT_STACK] = 8 << 20;
+    softLimits[RLIMIT_CORE] = 0;
     set(RLIMIT_NPROC, 1 << 14);
     set(RLIMIT_NOFILE, 1 << 16);
     set(RLIMIT_NICE, 0);
@@ -37,36 +37,38 @@ final class ResourceLimits {
 
   /** Makes those of a child. */
   ResourceLimits(ResourceLimits parent) {
-    System.arraycopy(parent.now, 0, now, 0, RLIM_NLIMITS);
-    System.arraycopy(parent.most, 0, most, 0, RLIM_NLIMITS);
+    System.arraycopy(parent.softLimits, 0, softLimits, 0, RLIM_NLIMITS);
+    System.arraycopy(parent.hardLimits, 0, hardLimits, 0, RLIM_NLIMITS);
   }
 
-  private void set(int which, long value) {
-    now[which] = value;
-    most[which] = value;
+  private void set(int resource, long value) {
+    softLimits[resource] = value;
+    hardLimits[resource] = value;
   }
 
   /** Tells a limit where {@code oldAt} is not 0, and takes a new one from {@code newAt}. */
-  long answer(Call call, int which, long newAt, long oldAt) throws BadAddressException {
-    if (which < 0 || which >= RLIM_NLIMITS) {
+  long prlimit(Call call, int resource, long newAddress, long oldAddress)
+      throws BadAddressException {
+    if (resource < 0 || resource >= RLIM_NLIMITS) {
       return -Errno.EINVAL;
     }
-    ByteBuffer old = Structs.room(SIZEOF_RLIMIT).putLong(now[which]).putLong(most[which]);
-    if (newAt != 0) {
-      ByteBuffer wanted = Structs.read(call, newAt, SIZEOF_RLIMIT);
+    ByteBuffer old =
+        Structs.allocate(SIZEOF_RLIMIT).putLong(softLimits[resource]).putLong(hardLimits[resource]);
+    if (newAddress != 0) {
+      ByteBuffer wanted = Structs.read(call, newAddress, SIZEOF_RLIMIT);
       long soft = wanted.getLong();
       long hard = wanted.getLong();
       if (Long.compareUnsigned(soft, hard) > 0) {
         return -Errno.EINVAL;
       }
-      if (Long.compareUnsigned(hard, most[which]) > 0) {
+      if (Long.compareUnsigned(hard, hardLimits[resource]) > 0) {
         return -Errno.EPERM;
       }
-      now[which] = soft;
-      most[which] = hard;
+      softLimits[resource] = soft;
+      hardLimits[resource] = hard;
     }
-    if (oldAt != 0) {
-      Structs.write(call, oldAt, old);
+    if (oldAddress != 0) {
+      Structs.write(call, oldAddress, old);
     }
     return 0;
   }

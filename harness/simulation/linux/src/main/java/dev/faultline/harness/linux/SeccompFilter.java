@@ -43,7 +43,7 @@ import java.util.Set;
 final class SeccompFilter {
 
   /** The calls that the scheduler does not see. Some still stop: see {@link #isUnscheduled}. */
-  private static final Set<SystemCall> FREE =
+  private static final Set<SystemCall> UNSCHEDULED =
       EnumSet.of(
           MMAP,
           MUNMAP,
@@ -109,7 +109,7 @@ final class SeccompFilter {
           TRUNCATE);
 
   /** The same for calls whose first argument is a file of the disk. */
-  private static final Set<SystemCall> FREE_ON_REAL_FILES =
+  private static final Set<SystemCall> UNSCHEDULED_ON_REAL_FDS =
       EnumSet.of(
           READ, READV, PREAD64, PREADV, LSEEK, CLOSE, FCNTL, IOCTL, WRITE, WRITEV, PWRITE64,
           PWRITEV, FTRUNCATE);
@@ -118,7 +118,7 @@ final class SeccompFilter {
    * What programs have to do without. Some would work behind our back, and {@code rseq} tells which
    * processor a thread is on.
    */
-  private static final Set<SystemCall> REFUSED =
+  private static final Set<SystemCall> UNSUPPORTED =
       EnumSet.of(IO_URING_SETUP, IO_SETUP, GET_MEMPOLICY, RSEQ, USERFAULTFD, PERF_EVENT_OPEN, BPF);
 
   // Instructions of the kernel's filters, linux/filter.h.
@@ -131,7 +131,7 @@ final class SeccompFilter {
   // Places in struct seccomp_data, and what the second shows for a call of this kind.
   private static final int SECOND_ARGUMENT = SECCOMP_DATA_ARGS + Long.BYTES;
 
-  private static final int MOST_INSTRUCTIONS = 1024;
+  private static final int MAX_INSTRUCTIONS = 1024;
 
   private SeccompFilter() {}
 
@@ -140,10 +140,10 @@ final class SeccompFilter {
    * a stop, so the schedule is the same under each {@link Confinement}.
    */
   static boolean isUnscheduled(SystemCall call, LinuxNode node) {
-    return FREE.contains(call)
+    return UNSCHEDULED.contains(call)
         && isMonitored(call, node.view().confinement())
-        && !(node.disk().isWatched()
-            && (DirectoryEntryCalls.CHANGES.contains(call) || DiskCalls.CHANGES.contains(call)));
+        && !(node.disk().tracksWrites()
+            && (DirectoryEntryCalls.CHANGES.contains(call) || DiskCalls.WRITES.contains(call)));
   }
 
   private static boolean isMonitored(SystemCall call, Confinement confinement) {
@@ -157,44 +157,44 @@ final class SeccompFilter {
    *
    * @param address where the program will have it
    */
-  static byte[] at(long address, Confinement confinement) {
-    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
+  static byte[] base(long address, Confinement confinement) {
+    ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
     add(code, LOAD, 0, 0, SECCOMP_DATA_ARCH);
     add(code, JUMP_IF_EQUAL, 1, 0, AUDIT_ARCH_X86_64);
     add(code, RETURN, 0, 0, SECCOMP_RET_ERRNO | Errno.ENOSYS);
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
-    Set<SystemCall> allowed = EnumSet.copyOf(FREE);
+    Set<SystemCall> allowed = EnumSet.copyOf(UNSCHEDULED);
     allowed.removeIf(call -> isMonitored(call, confinement));
     returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);
-    returnIfOneOf(code, REFUSED, SECCOMP_RET_ERRNO | Errno.ENOSYS);
+    returnIfOneOf(code, UNSUPPORTED, SECCOMP_RET_ERRNO | Errno.ENOSYS);
     // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
-    answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
-    answerOnRealFiles(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
+    skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
+    skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
     if (confinement == Confinement.LANDLOCK) {
       // Landlock allows requests such as FS_IOC_SETFLAGS on a file that is open for reading.
-      answerOnRealFiles(code, IOCTL, JUMP_IF_SET, IOC_IN, Errno.ENOTTY);
+      skipOnRealFds(code, IOCTL, JUMP_IF_SET, IOC_IN, Errno.ENOTTY);
     }
-    stopAtLocks(code);
-    int left = FREE_ON_REAL_FILES.size();
-    for (SystemCall each : FREE_ON_REAL_FILES) {
+    traceLocks(code);
+    int left = UNSCHEDULED_ON_REAL_FDS.size();
+    for (SystemCall each : UNSCHEDULED_ON_REAL_FDS) {
       add(code, JUMP_IF_EQUAL, left--, 0, each.number());
     }
     add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
     add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
     add(code, JUMP_IF_EQUAL, 2, 0, AT_FDCWD);
-    add(code, JUMP_IF_AT_LEAST, 0, 1, FdTable.FIRST);
+    add(code, JUMP_IF_AT_LEAST, 0, 1, FdTable.FIRST_EMULATED);
     add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
   }
 
   /** Skips a call on a kernel descriptor if its command matches, and returns {@code errno}. */
-  private static void answerOnRealFiles(
+  private static void skipOnRealFds(
       ByteBuffer code, SystemCall call, int comparison, int command, int errno) {
     add(code, JUMP_IF_EQUAL, 0, 6, call.number());
     add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
-    add(code, JUMP_IF_AT_LEAST, 3, 0, FdTable.FIRST);
+    add(code, JUMP_IF_AT_LEAST, 3, 0, FdTable.FIRST_EMULATED);
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
     add(code, comparison, 0, 1, command);
     add(code, RETURN, 0, 0, SECCOMP_RET_ERRNO | errno);
@@ -202,7 +202,7 @@ final class SeccompFilter {
   }
 
   /** Stops at calls that would wait in the kernel for a lock, or tell of who has one. */
-  private static void stopAtLocks(ByteBuffer code) {
+  private static void traceLocks(ByteBuffer code) {
     add(code, JUMP_IF_EQUAL, 0, 7, FCNTL.number());
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
     add(code, JUMP_IF_EQUAL, 3, 0, F_SETLKW);
@@ -218,14 +218,14 @@ final class SeccompFilter {
    * calls on all files with numbers below {@code end}; the kernel does what the strictest filter
    * says.
    */
-  static byte[] below(int end, long address) {
-    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
+  static byte[] forFdsBelow(int end, long address) {
+    ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
     add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
     add(code, JUMP_IF_AT_LEAST, 0, 1, end);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
-    returnIfOneOf(code, FREE_ON_REAL_FILES, SECCOMP_RET_TRACE);
+    returnIfOneOf(code, UNSCHEDULED_ON_REAL_FDS, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
   }
@@ -234,8 +234,8 @@ final class SeccompFilter {
    * Returns one more filter, for a node whose disk is told of all that changes files. Of memory
    * only what is a file's and can be written stops.
    */
-  static byte[] changes(long address) {
-    ByteBuffer code = ByteBuffer.allocate(MOST_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
+  static byte[] forDiskWrites(long address) {
+    ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
     add(code, JUMP_IF_EQUAL, 0, 6, MMAP.number());
@@ -245,7 +245,7 @@ final class SeccompFilter {
     add(code, JUMP_IF_SET, 0, 1, MAP_SHARED);
     add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
-    returnIfOneOf(code, DiskCalls.CHANGES, SECCOMP_RET_TRACE);
+    returnIfOneOf(code, DiskCalls.WRITES, SECCOMP_RET_TRACE);
     returnIfOneOf(code, DirectoryEntryCalls.CHANGES, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
@@ -261,14 +261,14 @@ final class SeccompFilter {
         .array();
   }
 
-  private static void returnIfOneOf(ByteBuffer code, Set<SystemCall> calls, int answer) {
+  private static void returnIfOneOf(ByteBuffer code, Set<SystemCall> calls, int action) {
     for (SystemCall each : calls) {
       add(code, JUMP_IF_EQUAL, 0, 1, each.number());
-      add(code, RETURN, 0, 0, answer);
+      add(code, RETURN, 0, 0, action);
     }
   }
 
-  private static void add(ByteBuffer code, int operation, int ifTrue, int ifFalse, int value) {
-    code.putShort((short) operation).put((byte) ifTrue).put((byte) ifFalse).putInt(value);
+  private static void add(ByteBuffer code, int opcode, int ifTrue, int ifFalse, int value) {
+    code.putShort((short) opcode).put((byte) ifTrue).put((byte) ifFalse).putInt(value);
   }
 }

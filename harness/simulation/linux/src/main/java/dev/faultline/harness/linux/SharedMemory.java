@@ -31,14 +31,14 @@ import java.util.Map;
 final class SharedMemory implements AutoCloseable {
 
   /** A segment by its key, its id on the host, and the address at which this JVM attached it. */
-  private record Segment(int key, long kernelNumber, long size, long address) {}
+  private record Segment(int key, long hostId, long size, long address) {}
 
   private final CLibrary library = new CLibrary();
   private final Map<Integer, Segment> segments = new LinkedHashMap<>();
-  private int made;
+  private int nextId;
 
   /** Finds or makes a part of memory, and returns its number or a negative error. */
-  long get(Call call, int key, long size, int flags) {
+  long shmget(Call call, int key, long size, int flags) {
     for (Map.Entry<Integer, Segment> each : segments.entrySet()) {
       if (key != IPC_PRIVATE && each.getValue().key == key) {
         return (flags & IPC_CREAT) != 0 && (flags & IPC_EXCL) != 0
@@ -49,41 +49,41 @@ final class SharedMemory implements AutoCloseable {
     if (key != IPC_PRIVATE && (flags & IPC_CREAT) == 0) {
       return -Errno.ENOENT;
     }
-    long number = call.ask(SystemCall.SHMGET, IPC_PRIVATE, size, flags | IPC_CREAT | S_IRUSR);
-    if (number < 0) {
-      return number;
+    long id = call.inject(SystemCall.SHMGET, IPC_PRIVATE, size, flags | IPC_CREAT | S_IRUSR);
+    if (id < 0) {
+      return id;
     }
-    long address = library.call(SystemCall.SHMAT, number, 0, SHM_RDONLY);
-    library.call(SystemCall.SHMCTL, number, IPC_RMID, 0);
+    long address = library.call(SystemCall.SHMAT, id, 0, SHM_RDONLY);
+    library.call(SystemCall.SHMCTL, id, IPC_RMID, 0);
     if (address < 0) {
       return address;
     }
-    segments.put(made, new Segment(key, number, size, address));
-    return made++;
+    segments.put(nextId, new Segment(key, id, size, address));
+    return nextId++;
   }
 
   /** Maps a part of memory, and returns where, or a negative error. */
-  long attach(Call call, int number, long address, long flags) {
-    Segment segment = segments.get(number);
+  long shmat(Call call, int id, long address, long flags) {
+    Segment segment = segments.get(id);
     return segment == null
         ? -Errno.EINVAL
-        : call.ask(SystemCall.SHMAT, segment.kernelNumber, address, flags);
+        : call.inject(SystemCall.SHMAT, segment.hostId, address, flags);
   }
 
   /** Tells of a part of memory, changes or removes it. */
-  long control(Call call, int number, int command, long at) throws BadAddressException {
-    Segment segment = segments.get(number);
+  long shmctl(Call call, int id, int command, long buffer) throws BadAddressException {
+    Segment segment = segments.get(id);
     if (segment == null) {
       return -Errno.EINVAL;
     }
-    long result = call.ask(SystemCall.SHMCTL, segment.kernelNumber, command, at);
+    long result = call.inject(SystemCall.SHMCTL, segment.hostId, command, buffer);
     if (result == 0 && command == IPC_RMID) {
-      segments.remove(number);
+      segments.remove(id);
       detach(segment);
     } else if (result == 0 && command == IPC_STAT) {
-      ByteBuffer state = Structs.read(call, at, SIZEOF_SHMID_DS);
+      ByteBuffer state = Structs.read(call, buffer, SIZEOF_SHMID_DS);
       for (int user = 1; user <= 4; user++) {
-        state.putInt(user * Integer.BYTES, FileMetadata.USER);
+        state.putInt(user * Integer.BYTES, FileMetadata.UID);
       }
       state.putInt(0, segment.key).putLong(SHM_SEGSZ, segment.size);
       state.putInt(SHM_PERM_MODE, state.getInt(SHM_PERM_MODE) & ~SHM_DEST);
@@ -91,7 +91,7 @@ final class SharedMemory implements AutoCloseable {
       for (int time = SHM_ATIME; time < SHM_NATTCH; time += Long.BYTES) {
         state.putLong(time, 0); // And who has used it.
       }
-      Structs.write(call, at, state);
+      Structs.write(call, buffer, state);
     }
     return result;
   }

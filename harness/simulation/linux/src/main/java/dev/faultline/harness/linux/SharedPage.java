@@ -25,7 +25,7 @@ final class SharedPage implements AutoCloseable {
   static final int CODE_BYTES = 4096;
 
   /** Where they have a text without characters. */
-  static final long NOTHING = CODE + CODE_BYTES - 1;
+  static final long EMPTY_STRING = CODE + CODE_BYTES - 1;
 
   /** Where they have the data of their node. */
   static final long DATA = CODE + CODE_BYTES;
@@ -33,16 +33,16 @@ final class SharedPage implements AutoCloseable {
   static final int DATA_BYTES = 1 << 17;
 
   /** Where the data have room for arguments of calls that we make in the program's place. */
-  static final int ROOM = 4096;
+  static final int SCRATCH = 4096;
 
-  static final int ROOM_BYTES = 7 * 4096;
+  static final int SCRATCH_BYTES = 7 * 4096;
 
   static final String FILE_NAME = "faultline.page";
 
-  private static final int NODES = 64;
+  private static final int SLOTS = 64;
 
   /** The last place, which programs share that are no nodes. */
-  static final int LAST = NODES - 1;
+  static final int COMMAND_SLOT = SLOTS - 1;
 
   /** Where {@code page.s}, which is among the tests, has the functions. */
   static final int CLOCK_GETTIME = 0;
@@ -78,7 +78,7 @@ final class SharedPage implements AutoCloseable {
    * In nanoseconds: how much has passed of the slice by looking at clocks. What each clock showed
    * when the slice began follows, by its number.
    */
-  private static final int PASSED = 0;
+  private static final int ELAPSED = 0;
 
   private static final int CLOCK_COUNT = 8;
 
@@ -89,30 +89,30 @@ final class SharedPage implements AutoCloseable {
   private static final int WAKE_BYTES = 16;
 
   /** The epoll that is known to have nothing new. */
-  private static final int QUIET = 88;
+  private static final int IDLE_EPOLL = 88;
 
   private final Path file;
   private final Arena arena = Arena.ofShared();
 
   /** The data of each node. */
-  private final MemorySegment[] nodes = new MemorySegment[NODES];
+  private final MemorySegment[] slots = new MemorySegment[SLOTS];
 
   /** What a slice begins with: how much has passed of it, and the clocks. */
-  private final long[] beginning = new long[1 + CLOCK_COUNT];
+  private final long[] clocks = new long[1 + CLOCK_COUNT];
 
   private SharedPage(Path file, FileChannel channel) throws IOException {
     this.file = file;
     MemorySegment memory =
-        channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) NODES * DATA_BYTES, arena);
-    for (int node = 0; node < NODES; node++) {
-      nodes[node] = memory.asSlice(place(node), DATA_BYTES);
+        channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) SLOTS * DATA_BYTES, arena);
+    for (int slot = 0; slot < SLOTS; slot++) {
+      slots[slot] = memory.asSlice(offsetOf(slot), DATA_BYTES);
     }
   }
 
   /** Makes one in a file in {@code folder}. */
-  static SharedPage create(Path folder) throws IOException {
+  static SharedPage create(Path directory) throws IOException {
     Path file =
-        folder.toRealPath().resolve(FILE_NAME); // Programs are told it, the same in each run.
+        directory.toRealPath().resolve(FILE_NAME); // Programs are told it, the same in each run.
     Files.deleteIfExists(file);
     Files.createFile(file);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
@@ -132,44 +132,44 @@ final class SharedPage implements AutoCloseable {
   }
 
   /** Returns where the file has the data of a node. */
-  static long place(int node) {
-    if (node >= NODES) {
+  static long offsetOf(int slot) {
+    if (slot >= SLOTS) {
       throw new IllegalArgumentException(
-          "the Linux simulator supports at most " + NODES + " nodes");
+          "the Linux simulator supports at most " + SLOTS + " nodes");
     }
-    return (long) node * DATA_BYTES;
+    return (long) slot * DATA_BYTES;
   }
 
   /**
    * Tells a node what holds when a slice begins.
    *
-   * @param quiet the number of an epoll that has nothing new; -1 for none
+   * @param idleEpollFd the number of an epoll that has nothing new; -1 for none
    */
-  void begin(int node, long wallNanos, long monotonicNanos, int quiet) {
+  void beginSlice(int slot, long wallNanos, long monotonicNanos, int idleEpollFd) {
     for (int clock = 0; clock < CLOCK_COUNT; clock++) {
-      beginning[1 + clock] = LinuxClock.isWall(clock) ? wallNanos : monotonicNanos;
+      clocks[1 + clock] = LinuxClock.isRealtime(clock) ? wallNanos : monotonicNanos;
     }
-    MemorySegment.copy(beginning, 0, nodes[node], JAVA_LONG, PASSED, beginning.length);
-    nodes[node].set(JAVA_INT, QUIET, quiet);
+    MemorySegment.copy(clocks, 0, slots[slot], JAVA_LONG, ELAPSED, clocks.length);
+    slots[slot].set(JAVA_INT, IDLE_EPOLL, idleEpollFd);
   }
 
   /** Returns all data of a node. */
-  MemorySegment data(int node) {
-    return nodes[node];
+  MemorySegment data(int slot) {
+    return slots[slot];
   }
 
   /** Returns how long a slice has taken, by how often its thread has looked at clocks. */
-  long passedNanos(int node) {
-    return nodes[node].get(JAVA_LONG, PASSED);
+  long elapsedNanos(int slot) {
+    return slots[slot].get(JAVA_LONG, ELAPSED);
   }
 
   /** Takes the wakes of a slice that are still to be done. */
   interface Wakes {
-    void wake(long address, int most);
+    void wake(long address, int maxWoken);
   }
 
-  void takeWakes(int node, Wakes to) {
-    MemorySegment data = nodes[node];
+  void takeWakes(int slot, Wakes to) {
+    MemorySegment data = slots[slot];
     int count = data.get(JAVA_INT, WAKE_COUNT);
     if (count > 0) {
       data.set(JAVA_INT, WAKE_COUNT, 0);

@@ -24,34 +24,34 @@ final class SignalFd extends Descriptor {
   private final LinuxProcess process;
 
   /** Which signals it is for, one bit each. */
-  private long wanted;
+  private long mask;
 
   /** Which signals may be there. */
-  private long there;
+  private long pending;
 
   /** Makes one for the process of {@code maker}, of which it hears from now on. */
-  SignalFd(LinuxThread maker, long wanted) {
-    super(maker.process().home());
-    this.process = maker.process();
-    this.wanted = wanted;
-    this.there = Signals.pending(maker);
-    process.signalFiles().add(this);
+  SignalFd(LinuxThread creator, long mask) {
+    super(creator.process().node());
+    this.process = creator.process();
+    this.mask = mask;
+    this.pending = Signals.pending(creator);
+    process.signalFds().add(this);
   }
 
-  void setWanted(long signals) {
-    wanted = signals;
+  void setMask(long signals) {
+    mask = signals;
     changed(POLLIN);
   }
 
   /** A signal has come to the process. */
-  void came(int signal) {
-    there |= 1L << (signal - 1);
+  void onSignal(int signal) {
+    pending |= 1L << (signal - 1);
     changed(POLLIN);
   }
 
   @Override
   protected int events() {
-    return (there & wanted) == 0 ? 0 : POLLIN;
+    return (pending & mask) == 0 ? 0 : POLLIN;
   }
 
   /** Takes signals that the process of {@code reader} has, as many as there is room for. */
@@ -61,21 +61,21 @@ final class SignalFd extends Descriptor {
     }
     int count = 0;
     while (to.remaining() >= SIZEOF_SIGNALFD_SIGINFO) {
-      ByteBuffer info = Signals.take(reader, wanted);
+      ByteBuffer info = Signals.dequeue(reader, mask);
       if (info == null) {
         break;
       }
-      to.put(entry(info));
+      to.put(toSignalfdSiginfo(info));
       count += SIZEOF_SIGNALFD_SIGINFO;
     }
-    there = Signals.pending(reader);
+    pending = Signals.pending(reader);
     return count == 0 ? -Errno.EAGAIN : count;
   }
 
   /** Returns in the form of this file what {@code info}, a {@code struct siginfo}, tells. */
-  private static byte[] entry(ByteBuffer info) {
+  private static byte[] toSignalfdSiginfo(ByteBuffer info) {
     int signal = info.getInt(SI_SIGNO);
-    ByteBuffer entry = Structs.room(SIZEOF_SIGNALFD_SIGINFO);
+    ByteBuffer entry = Structs.allocate(SIZEOF_SIGNALFD_SIGINFO);
     entry
         .putInt(signal)
         .putInt(info.getInt(SI_ERRNO))
@@ -93,6 +93,6 @@ final class SignalFd extends Descriptor {
 
   @Override
   protected void closing() {
-    process.signalFiles().remove(this);
+    process.signalFds().remove(this);
   }
 }

@@ -42,35 +42,35 @@ record SignalInfo(int signal, int sender, int code, long value) {
   }
 
   /** Makes the one by which a parent hears that a signal has stopped a child, or let it go on. */
-  static SignalInfo ofChild(LinuxProcess child, int why) {
-    int code = why == SIGCONT ? CLD_CONTINUED : CLD_STOPPED;
-    return new SignalInfo(SIGCHLD, child.number(), code, why);
+  static SignalInfo ofChild(LinuxProcess child, int cause) {
+    int code = cause == SIGCONT ? CLD_CONTINUED : CLD_STOPPED;
+    return new SignalInfo(SIGCHLD, child.pid(), code, cause);
   }
 
-  boolean isKeptWithOthers() {
+  boolean isRealTime() {
     return signal >= SIGRTMIN;
   }
 
   /** Makes {@code info}, a struct siginfo, tell of this one. */
-  void tell(ByteBuffer info) {
+  void writeTo(ByteBuffer info) {
     info.putInt(SI_CODE, code);
     if (sender != 0) {
       info.putInt(SI_PID, sender);
-      info.putInt(SI_UID, FileMetadata.USER);
+      info.putInt(SI_UID, FileMetadata.UID);
       info.putLong(SI_VALUE, value);
     }
   }
 
   /** Corrects what the kernel tells {@code process} of a signal in a struct siginfo. */
-  static void correct(ByteBuffer info, LinuxProcess process) {
+  static void virtualize(ByteBuffer info, LinuxProcess process) {
     int signal = info.getInt(SI_SIGNO);
     int code = info.getInt(SI_CODE);
     if (signal == SIGCHLD && code > 0) {
-      info.putInt(SI_PID, process.home().numberOf(info.getInt(SI_PID)));
+      info.putInt(SI_PID, process.node().virtualPid(info.getInt(SI_PID)));
     } else if (code <= 0) { // Sent by a process: us.
       SignalInfo sent = process.takeSent(signal);
       if (sent != null) {
-        sent.tell(info);
+        sent.writeTo(info);
       }
     }
   }

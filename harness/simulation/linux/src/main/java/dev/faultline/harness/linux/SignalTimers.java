@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SignalTimers implements SyscallHandler {
 
   /** The number of the one that setitimer(2) sets. */
-  private static final int ALARM_CLOCK = -1;
+  private static final int REAL_TIMER_ID = -1;
 
   private final Scheduler scheduler;
   private final Signals signals;
@@ -37,8 +37,8 @@ final class SignalTimers implements SyscallHandler {
     this.signals = signals;
   }
 
-  void addTo(SyscallTable table) {
-    table.put(
+  void registerIn(SyscallTable table) {
+    table.register(
         this,
         ALARM,
         SETITIMER,
@@ -58,7 +58,7 @@ final class SignalTimers implements SyscallHandler {
     private final int signal;
     private final @Nullable LinuxThread thread;
     private long dueNanos;
-    private long everyNanos;
+    private long intervalNanos;
     private Scheduler.@Nullable Timer next;
 
     /**
@@ -75,141 +75,150 @@ final class SignalTimers implements SyscallHandler {
     }
 
     /** Sets it to ring at a time of its clock; at 0 never. */
-    void set(long atNanos, long everyNanos) {
+    void set(long atNanos, long intervalNanos) {
       if (next != null) {
         next.cancel();
         next = null;
       }
       this.dueNanos = atNanos;
-      this.everyNanos = everyNanos;
+      this.intervalNanos = intervalNanos;
       if (atNanos != 0) {
         long now = scheduler.nowNanos();
-        next = scheduler.at(process.clock().when(clock, atNanos, now), this::ring);
+        next = scheduler.at(process.clock().deadlineAt(clock, atNanos, now), this::expire);
       }
     }
 
-    private void ring() {
-      if (process.isGone()) {
+    private void expire() {
+      if (process.hasExited()) {
         return;
       }
-      set(everyNanos == 0 ? 0 : dueNanos + everyNanos, everyNanos);
+      set(intervalNanos == 0 ? 0 : dueNanos + intervalNanos, intervalNanos);
       if (signal != 0) {
-        signals.ring(process, thread, signal);
+        signals.sendFromTimer(process, thread, signal);
       }
     }
 
     /** Returns in how many nanoseconds it rings; 0 for never. */
-    long leftNanos() {
+    long remainingNanos() {
       return dueNanos == 0 ? 0 : Math.max(1, dueNanos - nowOf(process, clock));
     }
   }
 
   private long nowOf(LinuxProcess process, int clock) {
-    return process.clock().at(clock, scheduler.nowNanos());
+    return process.clock().read(clock, scheduler.nowNanos());
   }
 
   private static NavigableMap<Integer, Timer> timers(Call call) {
     return call.process().timers();
   }
 
-  private Timer alarm(Call call) {
+  private Timer realTimer(Call call) {
     return timers(call)
         .computeIfAbsent(
-            ALARM_CLOCK, _ -> new Timer(call.process(), CLOCK_MONOTONIC, SIGALRM, null));
+            REAL_TIMER_ID, _ -> new Timer(call.process(), CLOCK_MONOTONIC, SIGALRM, null));
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     int first = (int) call.argument(0);
     long second = call.argument(1);
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case ALARM -> alarm(call, first);
-      case SETITIMER -> {
-        if (first < 0 || first > ITIMER_PROF) {
-          yield -Errno.EINVAL;
-        }
-        if (first
-            != ITIMER_REAL) { // They count processor time, of which no more is told than must be.
-          yield 0;
-        }
-        long every = second == 0 ? 0 : TimeStructs.readValue(call, second);
-        long in = second == 0 ? 0 : TimeStructs.readValue(call, second + SIZEOF_TIMEVAL);
-        if (every < 0 || in < 0) {
-          yield -Errno.EINVAL;
-        }
-        Timer alarm = alarm(call);
-        tellValue(call, call.argument(2), alarm);
-        alarm.set(in == 0 ? 0 : nowOf(call.process(), CLOCK_MONOTONIC) + in, every);
-        yield 0;
-      }
-      case GETITIMER -> {
-        tellValue(call, second, first == ITIMER_REAL ? alarm(call) : null);
-        yield 0;
-      }
-      case TIMER_CREATE -> create(call, first, second, call.argument(2));
+      case SETITIMER -> setitimer(call, first, second);
+      case GETITIMER -> getitimer(call, first, second);
+      case TIMER_CREATE -> timerCreate(call, first, second, call.argument(2));
       default -> {
         Timer timer = first < 0 ? null : timers(call).get(first);
-        yield timer == null ? -Errno.EINVAL : change(call, timer, first);
+        yield timer == null ? -Errno.EINVAL : operateOn(call, timer, first);
       }
     };
   }
 
+  /** Implements setitimer(2). Only ITIMER_REAL has an effect. */
+  private long setitimer(Call call, int which, long address) throws BadAddressException {
+    if (which < 0 || which > ITIMER_PROF) {
+      return -Errno.EINVAL;
+    }
+    if (which != ITIMER_REAL) { // They count processor time, of which no more is told than must be.
+      return 0;
+    }
+    long interval = address == 0 ? 0 : TimeStructs.readTimeval(call, address);
+    long initial = address == 0 ? 0 : TimeStructs.readTimeval(call, address + SIZEOF_TIMEVAL);
+    if (interval < 0 || initial < 0) {
+      return -Errno.EINVAL;
+    }
+    Timer alarm = realTimer(call);
+    writeItimerval(call, call.argument(2), alarm);
+    alarm.set(initial == 0 ? 0 : nowOf(call.process(), CLOCK_MONOTONIC) + initial, interval);
+    return 0;
+  }
+
+  /** Implements getitimer(2). Timers other than ITIMER_REAL are always disarmed. */
+  private long getitimer(Call call, int which, long address) throws BadAddressException {
+    writeItimerval(call, address, which == ITIMER_REAL ? realTimer(call) : null);
+    return 0;
+  }
+
+  /** Implements alarm(2). Returns the seconds left of the previous alarm, rounded up. */
   private long alarm(Call call, int seconds) {
-    Timer alarm = alarm(call);
-    long left = alarm.leftNanos();
+    Timer alarm = realTimer(call);
+    long left = alarm.remainingNanos();
     long now = nowOf(call.process(), CLOCK_MONOTONIC);
     alarm.set(seconds == 0 ? 0 : now + seconds * 1_000_000_000L, 0);
     return (left + 999_999_999) / 1_000_000_000;
   }
 
-  private static void tellValue(Call call, long address, @Nullable Timer timer)
+  private static void writeItimerval(Call call, long address, @Nullable Timer timer)
       throws BadAddressException {
     if (address != 0) {
-      TimeStructs.writeValue(call, address, timer == null ? 0 : timer.everyNanos);
-      TimeStructs.writeValue(call, address + SIZEOF_TIMEVAL, timer == null ? 0 : timer.leftNanos());
+      TimeStructs.writeTimeval(call, address, timer == null ? 0 : timer.intervalNanos);
+      TimeStructs.writeTimeval(
+          call, address + SIZEOF_TIMEVAL, timer == null ? 0 : timer.remainingNanos());
     }
   }
 
-  private long create(Call call, int clock, long eventAt, long numberAt)
+  /** Implements timer_create(2). */
+  private long timerCreate(Call call, int clock, long eventAddress, long idAddress)
       throws BadAddressException {
     int signal = SIGALRM;
     LinuxThread thread = null;
-    if (eventAt != 0) {
+    if (eventAddress != 0) {
       ByteBuffer event =
-          ByteBuffer.wrap(call.read(eventAt, SIZEOF_SIGEVENT)).order(ByteOrder.LITTLE_ENDIAN);
-      int way = event.getInt(SIGEV_NOTIFY);
-      signal = way == SIGEV_NONE ? 0 : event.getInt(SIGEV_SIGNO);
+          ByteBuffer.wrap(call.read(eventAddress, SIZEOF_SIGEVENT)).order(ByteOrder.LITTLE_ENDIAN);
+      int notification = event.getInt(SIGEV_NOTIFY);
+      signal = notification == SIGEV_NONE ? 0 : event.getInt(SIGEV_SIGNO);
       thread =
-          way == SIGEV_THREAD_ID
-              ? call.process().home().thread(event.getInt(SIGEV_NOTIFY_THREAD_ID))
+          notification == SIGEV_THREAD_ID
+              ? call.process().node().thread(event.getInt(SIGEV_NOTIFY_THREAD_ID))
               : null;
-      if (signal < 0 || signal > SIGRTMAX || (way == SIGEV_THREAD_ID && thread == null)) {
+      if (signal < 0 || signal > SIGRTMAX || (notification == SIGEV_THREAD_ID && thread == null)) {
         return -Errno.EINVAL;
       }
     }
-    int number = timers(call).isEmpty() ? 0 : Math.max(0, timers(call).lastKey() + 1);
-    timers(call).put(number, new Timer(call.process(), clock, signal, thread));
-    Structs.writeInt(call, numberAt, number);
+    int id = timers(call).isEmpty() ? 0 : Math.max(0, timers(call).lastKey() + 1);
+    timers(call).put(id, new Timer(call.process(), clock, signal, thread));
+    Structs.writeInt(call, idAddress, id);
     return 0;
   }
 
-  private long change(Call call, Timer timer, int number) throws BadAddressException {
-    switch (call.kind()) {
+  /** Implements timer_settime(2), timer_gettime(2), timer_delete(2) and timer_getoverrun(2). */
+  private long operateOn(Call call, Timer timer, int id) throws BadAddressException {
+    switch (call.syscall()) {
       case TIMER_SETTIME -> {
-        long every = TimeStructs.readSpec(call, call.argument(2));
-        long when = TimeStructs.readSpec(call, call.argument(2) + SIZEOF_TIMESPEC);
-        if (every < 0 || when < 0) {
+        long interval = TimeStructs.readTimespec(call, call.argument(2));
+        long when = TimeStructs.readTimespec(call, call.argument(2) + SIZEOF_TIMESPEC);
+        if (interval < 0 || when < 0) {
           return -Errno.EINVAL;
         }
-        tellSpec(call, call.argument(3), timer);
+        writeItimerspec(call, call.argument(3), timer);
         boolean isAbsolute = (call.argument(1) & TIMER_ABSTIME) != 0;
         long from = isAbsolute ? 0 : nowOf(call.process(), timer.clock);
-        timer.set(when == 0 ? 0 : from + when, every);
+        timer.set(when == 0 ? 0 : from + when, interval);
       }
-      case TIMER_GETTIME -> tellSpec(call, call.argument(1), timer);
+      case TIMER_GETTIME -> writeItimerspec(call, call.argument(1), timer);
       case TIMER_DELETE -> {
         timer.set(0, 0);
-        timers(call).remove(number);
+        timers(call).remove(id);
       }
       default -> {
         // None has rung more often than it was heard.
@@ -218,10 +227,11 @@ final class SignalTimers implements SyscallHandler {
     return 0;
   }
 
-  private static void tellSpec(Call call, long address, Timer timer) throws BadAddressException {
+  private static void writeItimerspec(Call call, long address, Timer timer)
+      throws BadAddressException {
     if (address != 0) {
-      TimeStructs.writeSpec(call, address, timer.everyNanos);
-      TimeStructs.writeSpec(call, address + SIZEOF_TIMESPEC, timer.leftNanos());
+      TimeStructs.writeTimespec(call, address, timer.intervalNanos);
+      TimeStructs.writeTimespec(call, address + SIZEOF_TIMESPEC, timer.remainingNanos());
     }
   }
 }

@@ -39,7 +39,7 @@ final class Signals {
       new LinkedHashSet<>(List.of(SIGCHLD, SIGCONT, SIGURG, SIGWINCH));
 
   /** What a handler always ends, even if it is one after which calls go on; see signal(7). */
-  private static final Set<SystemCall> NEVER_GO_ON =
+  private static final Set<SystemCall> NEVER_RESTARTED =
       EnumSet.of(
           SystemCall.EPOLL_WAIT,
           SystemCall.EPOLL_PWAIT,
@@ -70,24 +70,24 @@ final class Signals {
   // Sending.
 
   /** Sends a signal to a process. */
-  void send(LinuxProcess process, SignalInfo sent) {
-    if (stops.take(process, sent.signal())) {
+  void send(LinuxProcess process, SignalInfo info) {
+    if (stops.intercept(process, info.signal())) {
       return;
     }
-    process.noteSent(sent);
-    library.call(SystemCall.KILL, process.kernelNumber(), sent.signal(), 0);
-    interruptOne(process.threads(), sent.signal());
+    process.recordSent(info);
+    library.call(SystemCall.KILL, process.hostPid(), info.signal(), 0);
+    interruptOne(process.threads(), info.signal());
   }
 
   /** Sends a signal to one thread. */
-  void send(LinuxThread thread, SignalInfo sent) {
+  void send(LinuxThread thread, SignalInfo info) {
     LinuxProcess process = thread.process();
-    if (stops.take(process, sent.signal())) {
+    if (stops.intercept(process, info.signal())) {
       return;
     }
-    process.noteSent(sent);
-    library.call(SystemCall.TGKILL, process.kernelNumber(), thread.tracee.id(), sent.signal());
-    interruptOne(List.of(thread), sent.signal());
+    process.recordSent(info);
+    library.call(SystemCall.TGKILL, process.hostPid(), thread.tracee.tid(), info.signal());
+    interruptOne(List.of(thread), info.signal());
   }
 
   /**
@@ -95,11 +95,11 @@ final class Signals {
    *
    * @param thread the one that gets it; null if any of the process can
    */
-  void ring(LinuxProcess process, @Nullable LinuxThread thread, int signal) {
-    world.trace(() -> {
+  void sendFromTimer(LinuxProcess process, @Nullable LinuxThread thread, int signal) {
+    world.onTracerThread(() -> {
       if (thread == null) {
         send(process, SignalInfo.toProcess(signal, 0));
-      } else if (thread.isFree()) {
+      } else if (thread.isSchedulable()) {
         send(thread, SignalInfo.toThread(signal, 0));
       }
     });
@@ -108,15 +108,15 @@ final class Signals {
   /** Ends the wait of the first of {@code threads} that takes the signal. */
   void interruptOne(List<LinuxThread> threads, int signal) {
     if (!threads.isEmpty()) {
-      threads.getFirst().process().signalFiles().forEach(file -> file.came(signal));
+      threads.getFirst().process().signalFds().forEach(file -> file.onSignal(signal));
     }
     for (LinuxThread each : threads) {
-      if (each.isCalling() && each.isReady()) {
+      if (each.isInCall() && each.isReady()) {
         each.noteSignal(signal); // What it waits for may have come before.
-        if (!isHeldBack(each, signal)) {
+        if (!isMasked(each, signal)) {
           return;
         }
-      } else if (each.isWaiting() && interrupt(each, signal)) {
+      } else if (each.isBlocked() && interrupt(each, signal)) {
         return;
       }
     }
@@ -127,25 +127,25 @@ final class Signals {
   /**
    * Ends waits of a process for its children, one of which has changed, or for the signal of that.
    */
-  void changed(LinuxProcess parent) {
-    awaken(parent);
+  void onChildExit(LinuxProcess parent) {
+    wakeChildWaits(parent);
     interruptOne(parent.threads(), SIGCHLD);
   }
 
-  static void awaken(LinuxProcess parent) {
+  static void wakeChildWaits(LinuxProcess parent) {
     for (LinuxThread each : parent.threads()) {
-      if (each.isWaiting() && CHILD_WAITS.contains(each.kind())) {
-        each.again();
+      if (each.isBlocked() && CHILD_WAITS.contains(each.syscall())) {
+        each.wake();
       }
     }
   }
 
   /** Returns the signals that are there for a thread and that it holds back, one bit each. */
   static long pending(LinuxThread thread) {
-    long room = thread.room(Long.BYTES);
-    thread.ask(SystemCall.RT_SIGPENDING, room, Long.BYTES);
+    long scratch = thread.scratch(Long.BYTES);
+    thread.inject(SystemCall.RT_SIGPENDING, scratch, Long.BYTES);
     try {
-      return ByteBuffer.wrap(thread.read(room, Long.BYTES))
+      return ByteBuffer.wrap(thread.read(scratch, Long.BYTES))
           .order(ByteOrder.LITTLE_ENDIAN)
           .getLong();
     } catch (BadAddressException e) {
@@ -157,18 +157,19 @@ final class Signals {
    * Takes one of the signals of {@code set}, one bit each, that a thread holds back. Returns it as
    * {@code struct siginfo}, null if there is none.
    */
-  static @Nullable ByteBuffer take(LinuxThread thread, long set) throws BadAddressException {
+  static @Nullable ByteBuffer dequeue(LinuxThread thread, long set) throws BadAddressException {
     if ((pending(thread) & set) == 0) {
       return null;
     }
     ByteBuffer arguments = ByteBuffer.allocate(SIZEOF_SIGINFO + 3 * Long.BYTES);
     arguments.order(ByteOrder.LITTLE_ENDIAN).putLong(SIZEOF_SIGINFO + 2 * Long.BYTES, set);
-    long room = thread.room(arguments.capacity());
-    thread.write(room, arguments.array());
-    long timeout = room + SIZEOF_SIGINFO;
-    thread.ask(SystemCall.RT_SIGTIMEDWAIT, timeout + 2 * Long.BYTES, room, timeout, Long.BYTES);
-    ByteBuffer info = ByteBuffer.wrap(thread.read(room, SIZEOF_SIGINFO));
-    SignalInfo.correct(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    long scratch = thread.scratch(arguments.capacity());
+    thread.write(scratch, arguments.array());
+    long timeout = scratch + SIZEOF_SIGINFO;
+    thread.inject(
+        SystemCall.RT_SIGTIMEDWAIT, timeout + 2 * Long.BYTES, scratch, timeout, Long.BYTES);
+    ByteBuffer info = ByteBuffer.wrap(thread.read(scratch, SIZEOF_SIGINFO));
+    SignalInfo.virtualize(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
     return info;
   }
 
@@ -176,21 +177,21 @@ final class Signals {
    * Has a thread take one of the signals that it holds back, but none of {@code held}: it gets it
    * when it goes on, and then holds back what it did before. False if there is none.
    */
-  static boolean letIn(LinuxThread thread, long held) {
-    long there = pending(thread) & ~held;
-    while (there != 0) {
-      int signal = Long.numberOfTrailingZeros(there) + 1;
-      there &= there - 1;
-      if (!isIgnored(action(thread, signal), signal)) {
+  static boolean deliverUnmasked(LinuxThread thread, long mask) {
+    long unmasked = pending(thread) & ~mask;
+    while (unmasked != 0) {
+      int signal = Long.numberOfTrailingZeros(unmasked) + 1;
+      unmasked &= unmasked - 1;
+      if (!isIgnored(sigaction(thread, signal), signal)) {
         ByteBuffer timeoutAndMask = ByteBuffer.allocate(3 * Long.BYTES);
-        timeoutAndMask.order(ByteOrder.LITTLE_ENDIAN).putLong(2 * Long.BYTES, held);
-        long room = thread.room(timeoutAndMask.capacity());
+        timeoutAndMask.order(ByteOrder.LITTLE_ENDIAN).putLong(2 * Long.BYTES, mask);
+        long scratch = thread.scratch(timeoutAndMask.capacity());
         try {
-          thread.write(room, timeoutAndMask.array());
+          thread.write(scratch, timeoutAndMask.array());
         } catch (BadAddressException e) {
           throw new IllegalStateException(e);
         }
-        thread.ask(SystemCall.PPOLL, 0, 0, room, room + 2 * Long.BYTES, Long.BYTES);
+        thread.inject(SystemCall.PPOLL, 0, 0, scratch, scratch + 2 * Long.BYTES, Long.BYTES);
         return true;
       }
     }
@@ -202,38 +203,39 @@ final class Signals {
     return handler == SIG_IGN || (handler == SIG_DFL && IGNORED_BY_DEFAULT.contains(signal));
   }
 
-  static boolean isHeldBack(LinuxThread thread, int signal) {
+  /** Returns whether the thread's signal mask blocks {@code signal}. */
+  static boolean isMasked(LinuxThread thread, int signal) {
     return (thread.tracee.blockedSignals() >>> (signal - 1) & 1) != 0;
   }
 
   /** Ends the wait of a thread if it takes the signal; false if it does not. */
   boolean interrupt(LinuxThread thread, int signal) {
-    if (isHeldBack(thread, signal)) {
-      thread.again(); // It may wait for this signal.
+    if (isMasked(thread, signal)) {
+      thread.wake(); // It may wait for this signal.
       return false;
     }
-    ByteBuffer action = action(thread, signal);
+    ByteBuffer action = sigaction(thread, signal);
     if (isIgnored(action, signal)) {
       return false;
     }
-    boolean goesOn = (action.getLong(SA_FLAGS) & SA_RESTART) != 0;
-    if (thread.partial() > 0) {
-      thread.answer(thread.partial());
-    } else if (goesOn && !NEVER_GO_ON.contains(thread.kind()) && !thread.hasDeadline()) {
-      thread.repeat();
+    boolean restarts = (action.getLong(SA_FLAGS) & SA_RESTART) != 0;
+    if (thread.partialResult() > 0) {
+      thread.complete(thread.partialResult());
+    } else if (restarts && !NEVER_RESTARTED.contains(thread.syscall()) && !thread.hasDeadline()) {
+      thread.restartCall();
     } else {
-      thread.answer(-Errno.EINTR);
+      thread.complete(-Errno.EINTR);
     }
-    thread.goOn();
+    thread.makeReady();
     return true;
   }
 
   /** Returns what the program does about a signal, as struct sigaction. */
-  static ByteBuffer action(LinuxThread thread, int signal) {
-    long room = thread.room(SIZEOF_SIGACTION);
-    thread.ask(SystemCall.RT_SIGACTION, signal, 0, room, Long.BYTES);
+  static ByteBuffer sigaction(LinuxThread thread, int signal) {
+    long scratch = thread.scratch(SIZEOF_SIGACTION);
+    thread.inject(SystemCall.RT_SIGACTION, signal, 0, scratch, Long.BYTES);
     try {
-      return ByteBuffer.wrap(thread.read(room, SIZEOF_SIGACTION)).order(ByteOrder.LITTLE_ENDIAN);
+      return ByteBuffer.wrap(thread.read(scratch, SIZEOF_SIGACTION)).order(ByteOrder.LITTLE_ENDIAN);
     } catch (BadAddressException e) {
       throw new IllegalStateException(e);
     }
@@ -244,24 +246,24 @@ final class Signals {
   /**
    * A thread was stopped by a signal that it is about to get; returns what it does get, 0 for none.
    */
-  int arrived(LinuxThread thread, int signal) {
-    if (signal == SIGILL && readsCounter(thread)) {
+  int onDeliveryStop(LinuxThread thread, int signal) {
+    if (signal == SIGILL && emulateRdtsc(thread)) {
       return 0;
     }
-    if (signal == SIGSTOP || stops.take(thread.process(), signal)) {
+    if (signal == SIGSTOP || stops.intercept(thread.process(), signal)) {
       return 0; // The end of a loop that has ended by itself, or what was held back until now.
     }
-    MemorySegment info = thread.tracee.signal();
-    SignalInfo.correct(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
-    thread.tracee.tellSignal();
+    MemorySegment info = thread.tracee.getSiginfo();
+    SignalInfo.virtualize(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    thread.tracee.setSiginfo();
     return signal;
   }
 
   /** Tells a thread our time if it was stopped where it reads the processor's counter. */
-  private boolean readsCounter(LinuxThread thread) {
+  private boolean emulateRdtsc(LinuxThread thread) {
     Tracee tracee = thread.tracee;
     tracee.readRegisters();
-    int length = thread.process().counterAt(tracee.get(RIP));
+    int length = thread.process().rdtscLengthAt(tracee.get(RIP));
     if (length == 0) {
       return false;
     }

@@ -39,14 +39,14 @@ final class SocketAddresses {
   }
 
   /** Tells whether {@code data} is long enough for the address of a socket. */
-  static boolean isWhole(byte[] data, boolean isIpv6) {
+  static boolean isLongEnough(byte[] data, boolean isIpv6) {
     return data.length >= (isIpv6 ? SIZEOF_SOCKADDR_IN6 - Integer.BYTES : SIZEOF_SOCKADDR_IN);
   }
 
   /** Returns the host and port that {@code data} is; null if it is too short for its family. */
-  static @Nullable InetSocketAddress host(byte[] data) {
+  static @Nullable InetSocketAddress toInetAddress(byte[] data) {
     boolean isIpv4 = family(data) == AF_INET;
-    if (!isWhole(data, !isIpv4)) {
+    if (!isLongEnough(data, !isIpv4)) {
       return null;
     }
     int at = isIpv4 ? SIN_ADDR : SIN6_ADDR;
@@ -74,7 +74,7 @@ final class SocketAddresses {
   /** Returns the structure for a host and port; a socket of IPv6 has all addresses in that form. */
   static byte[] of(InetSocketAddress host, boolean isIpv6) {
     byte[] bytes = host.getAddress().getAddress();
-    ByteBuffer data = Structs.room(isIpv6 ? SIZEOF_SOCKADDR_IN6 : SIZEOF_SOCKADDR_IN);
+    ByteBuffer data = Structs.allocate(isIpv6 ? SIZEOF_SOCKADDR_IN6 : SIZEOF_SOCKADDR_IN);
     data.putShort((short) (isIpv6 ? AF_INET6 : AF_INET));
     data.order(ByteOrder.BIG_ENDIAN).putShort((short) host.getPort());
     data.position(isIpv6 ? SIN6_ADDR : SIN_ADDR);
@@ -86,19 +86,20 @@ final class SocketAddresses {
 
   /** Returns the structure for the path or the name of a local socket. */
   static byte[] ofPath(byte[] path) {
-    boolean isFile = path.length > 0 && path[0] != 0;
-    ByteBuffer data = Structs.room(SIZEOF_SA_FAMILY + path.length + (isFile ? 1 : 0));
+    boolean isPathname = path.length > 0 && path[0] != 0;
+    ByteBuffer data = Structs.allocate(SIZEOF_SA_FAMILY + path.length + (isPathname ? 1 : 0));
     return Structs.bytes(data.putShort((short) AF_UNIX).put(path));
   }
 
   /**
    * Writes as much of an address as there is room for, and how long it is; 0 stands for nowhere.
    */
-  static void write(Call call, byte[] data, long to, long lengthAt) throws BadAddressException {
-    if (to != 0 && lengthAt != 0) {
-      int room = Structs.readInt(call, lengthAt);
-      call.write(to, Arrays.copyOf(data, Math.clamp(room, 0, data.length)));
-      Structs.writeInt(call, lengthAt, data.length);
+  static void write(Call call, byte[] data, long to, long lengthAddress)
+      throws BadAddressException {
+    if (to != 0 && lengthAddress != 0) {
+      int capacity = Structs.readInt(call, lengthAddress);
+      call.write(to, Arrays.copyOf(data, Math.clamp(capacity, 0, data.length)));
+      Structs.writeInt(call, lengthAddress, data.length);
     }
   }
 }

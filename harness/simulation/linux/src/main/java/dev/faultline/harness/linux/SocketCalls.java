@@ -34,18 +34,18 @@ final class SocketCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    if (call.kind() == SOCKET || call.kind() == SOCKETPAIR) {
-      return make(call);
+  public long handle(Call call) throws BadAddressException {
+    if (call.syscall() == SOCKET || call.syscall() == SOCKETPAIR) {
+      return socket(call);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file != null && file.what() instanceof NetlinkSocket socket) {
-      return answer(call, socket);
+    if (file != null && file.descriptor() instanceof NetlinkSocket socket) {
+      return handleNetlink(call, socket);
     }
-    if (file == null || !(file.what() instanceof NetworkSocket socket)) {
+    if (file == null || !(file.descriptor() instanceof NetworkSocket socket)) {
       return file == null ? -Errno.EBADF : -Errno.ENOTSOCK;
     }
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case BIND -> bind(call, socket);
       case LISTEN ->
           socket instanceof StreamSocket stream
@@ -55,23 +55,27 @@ final class SocketCalls implements SyscallHandler {
       case ACCEPT, ACCEPT4 ->
           socket instanceof StreamSocket stream ? accept(call, file, stream) : -Errno.EOPNOTSUPP;
       case SHUTDOWN -> shutdown(socket, (int) call.argument(1));
-      case GETSOCKNAME -> tell(call, socket, socket.local());
-      case GETPEERNAME -> {
-        boolean isConnected =
-            !(socket instanceof StreamSocket stream) || (stream.isConnected() && !stream.isOver());
-        yield socket.remote() == null || !isConnected
-            ? -Errno.ENOTCONN
-            : tell(call, socket, socket.remote());
-      }
+      case GETSOCKNAME -> writeAddress(call, socket, socket.local());
+      case GETPEERNAME -> getpeername(call, socket);
       default -> -Errno.ENOSYS;
     };
   }
 
-  private long make(Call call) {
+  /** Implements getpeername(2). */
+  private static long getpeername(Call call, NetworkSocket socket) throws BadAddressException {
+    boolean isConnected =
+        !(socket instanceof StreamSocket stream) || (stream.isConnected() && !stream.isOver());
+    return socket.remote() == null || !isConnected
+        ? -Errno.ENOTCONN
+        : writeAddress(call, socket, socket.remote());
+  }
+
+  /** Implements socket(2) for TCP, UDP and NETLINK_ROUTE. socketpair(2) fails for these. */
+  private long socket(Call call) {
     int family = (int) call.argument(0);
-    int kind = (int) call.argument(1) & SOCK_TYPE_MASK;
+    int type = (int) call.argument(1) & SOCK_TYPE_MASK;
     int protocol = (int) call.argument(2);
-    if (family == AF_NETLINK && call.kind() == SOCKET) {
+    if (family == AF_NETLINK && call.syscall() == SOCKET) {
       return protocol == 0
           ? OpenDescriptor.open(call, new NetlinkSocket(call.process()), call.argument(1))
           : -Errno.EPROTONOSUPPORT;
@@ -79,46 +83,47 @@ final class SocketCalls implements SyscallHandler {
     if (family != AF_INET && family != AF_INET6) {
       return -Errno.EAFNOSUPPORT;
     }
-    if (call.kind() == SOCKETPAIR) {
+    if (call.syscall() == SOCKETPAIR) {
       return -Errno.EOPNOTSUPP;
     }
     boolean isIpv6 = family == AF_INET6;
-    LinuxNode owner = call.process().home();
-    if (kind == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) {
+    LinuxNode owner = call.process().node();
+    if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) {
       return OpenDescriptor.open(call, StreamSocket.make(network, owner, isIpv6), call.argument(1));
     }
-    if (kind == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
+    if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
       return OpenDescriptor.open(call, new DatagramPort(network, owner, isIpv6), call.argument(1));
     }
     return -Errno.EPROTONOSUPPORT;
   }
 
-  private static long answer(Call call, NetlinkSocket socket) throws BadAddressException {
-    if (call.kind() == GETSOCKNAME) {
+  private static long handleNetlink(Call call, NetlinkSocket socket) throws BadAddressException {
+    if (call.syscall() == GETSOCKNAME) {
       SocketAddresses.write(call, socket.address(), call.argument(1), call.argument(2));
     }
-    return call.kind() == GETSOCKNAME || call.kind() == BIND || call.kind() == CONNECT
+    return call.syscall() == GETSOCKNAME || call.syscall() == BIND || call.syscall() == CONNECT
         ? 0
         : -Errno.EOPNOTSUPP;
   }
 
+  /** Implements bind(2). */
   private static long bind(Call call, NetworkSocket socket) throws BadAddressException {
     byte[] name = SocketAddresses.read(call, call.argument(1), (int) call.argument(2));
-    if (name == null || !SocketAddresses.isWhole(name, socket.isIpv6())) {
+    if (name == null || !SocketAddresses.isLongEnough(name, socket.isIpv6())) {
       return -Errno.EINVAL;
     }
-    if (!isFor(socket, name)) {
+    if (!matchesFamily(socket, name)) {
       return socket.isIpv6() ? -Errno.EINVAL : -Errno.EAFNOSUPPORT;
     }
-    InetSocketAddress own = Objects.requireNonNull(SocketAddresses.host(name));
+    InetSocketAddress own = Objects.requireNonNull(SocketAddresses.toInetAddress(name));
     return socket.bind(own.getAddress(), own.getPort());
   }
 
-  private static boolean isFor(NetworkSocket socket, byte[] name) {
+  private static boolean matchesFamily(NetworkSocket socket, byte[] name) {
     return SocketAddresses.family(name) == (socket.isIpv6() ? AF_INET6 : AF_INET);
   }
 
-  private static long tell(Call call, NetworkSocket socket, InetSocketAddress address)
+  private static long writeAddress(Call call, NetworkSocket socket, InetSocketAddress address)
       throws BadAddressException {
     SocketAddresses.write(
         call, SocketAddresses.of(address, socket.isIpv6()), call.argument(1), call.argument(2));
@@ -127,42 +132,44 @@ final class SocketCalls implements SyscallHandler {
 
   // Connecting.
 
+  /** Implements connect(2). AF_UNSPEC disconnects a UDP socket. */
   private static long connect(Call call, OpenDescriptor file, NetworkSocket socket)
       throws BadAddressException {
-    if (call.hasWaited()) {
+    if (call.isRetry()) {
       return ((StreamSocket) socket).isDialling()
-          ? call.isLate() ? -Errno.EINPROGRESS : WAIT
+          ? call.isTimedOut() ? -Errno.EINPROGRESS : WAIT
           : ((StreamSocket) socket).finishConnecting();
     }
     byte[] name = SocketAddresses.read(call, call.argument(1), (int) call.argument(2));
     if (name == null) {
       return -Errno.EINVAL;
     }
-    boolean endsIt = SocketAddresses.family(name) == AF_UNSPEC;
-    if (endsIt && socket instanceof DatagramPort datagrams) {
+    boolean disconnects = SocketAddresses.family(name) == AF_UNSPEC;
+    if (disconnects && socket instanceof DatagramPort datagrams) {
       datagrams.disconnect();
       return 0;
     }
-    if (!SocketAddresses.isWhole(name, socket.isIpv6())) {
+    if (!SocketAddresses.isLongEnough(name, socket.isIpv6())) {
       return -Errno.EINVAL;
     }
-    if (!isFor(socket, name)) {
+    if (!matchesFamily(socket, name)) {
       return -Errno.EAFNOSUPPORT;
     }
-    InetSocketAddress to = Objects.requireNonNull(SocketAddresses.host(name));
+    InetSocketAddress to = Objects.requireNonNull(SocketAddresses.toInetAddress(name));
     if (socket instanceof DatagramPort datagrams) {
       return datagrams.connect(to);
     }
     StreamSocket stream = (StreamSocket) socket;
-    int answer = stream.connect(to);
-    if (answer != 0 || stream.isConnected()) {
-      return answer;
+    int result = stream.connect(to);
+    if (result != 0 || stream.isConnected()) {
+      return result;
     }
     return file.isNonBlocking()
         ? -Errno.EINPROGRESS
         : file.await(call, POLLOUT, ReadWriteCalls.timeoutNanos(file, /* sends= */ true));
   }
 
+  /** Implements accept(2) and accept4(2). */
   private static long accept(Call call, OpenDescriptor file, StreamSocket listener)
       throws BadAddressException {
     if (!listener.isListening()) {
@@ -170,17 +177,18 @@ final class SocketCalls implements SyscallHandler {
     }
     StreamSocket next = listener.accept();
     if (next == null) {
-      return file.isNonBlocking() || call.isLate()
+      return file.isNonBlocking() || call.isTimedOut()
           ? -Errno.EAGAIN
           : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
     }
     InetSocketAddress remote = next.remote();
     if (remote != null) {
-      tell(call, next, remote);
+      writeAddress(call, next, remote);
     }
-    return OpenDescriptor.open(call, next, call.kind() == ACCEPT4 ? call.argument(3) : 0);
+    return OpenDescriptor.open(call, next, call.syscall() == ACCEPT4 ? call.argument(3) : 0);
   }
 
+  /** Implements shutdown(2). It has no effect on a UDP socket. */
   private static long shutdown(NetworkSocket socket, int how) {
     if (how < SHUT_RD || how > SHUT_RDWR) {
       return -Errno.EINVAL;

@@ -53,37 +53,41 @@ import java.util.concurrent.TimeUnit;
 final class SocketOptions implements SyscallHandler {
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     OpenDescriptor file = OpenDescriptor.of(call);
     if (file == null) {
       return -Errno.EBADF;
     }
     int level = (int) call.argument(1);
     int name = (int) call.argument(2);
-    if (file.what() instanceof UnixSocket socket) {
-      return call.kind() == SystemCall.SETSOCKOPT ? 0 : tell(call, get(socket, level, name));
+    if (file.descriptor() instanceof UnixSocket socket) {
+      return call.syscall() == SystemCall.SETSOCKOPT
+          ? 0
+          : writeOption(call, getsockopt(socket, level, name));
     }
-    if (file.what() instanceof NetlinkSocket) {
-      return call.kind() == SystemCall.SETSOCKOPT ? 0 : tell(call, number(0));
+    if (file.descriptor() instanceof NetlinkSocket) {
+      return call.syscall() == SystemCall.SETSOCKOPT ? 0 : writeOption(call, intValue(0));
     }
-    if (!(file.what() instanceof NetworkSocket socket)) {
+    if (!(file.descriptor() instanceof NetworkSocket socket)) {
       return -Errno.ENOTSOCK;
     }
-    if (call.kind() == SystemCall.SETSOCKOPT) {
+    if (call.syscall() == SystemCall.SETSOCKOPT) {
       int length = (int) call.argument(4);
       return length < 0
           ? -Errno.EINVAL
-          : set(socket, level, name, call.read(call.argument(3), Math.min(length, 256)));
+          : setsockopt(socket, level, name, call.read(call.argument(3), Math.min(length, 256)));
     }
-    return level == IPPROTO_UDP ? -Errno.ENOPROTOOPT : tell(call, get(socket, level, name));
+    return level == IPPROTO_UDP
+        ? -Errno.ENOPROTOOPT
+        : writeOption(call, getsockopt(socket, level, name));
   }
 
-  private static long tell(Call call, byte[] value) throws BadAddressException {
-    int room = Structs.readInt(call, call.argument(4));
-    if (room < 0) {
+  private static long writeOption(Call call, byte[] value) throws BadAddressException {
+    int capacity = Structs.readInt(call, call.argument(4));
+    if (capacity < 0) {
       return -Errno.EINVAL;
     }
-    int length = Math.min(room, value.length);
+    int length = Math.min(capacity, value.length);
     call.write(call.argument(3), Arrays.copyOf(value, length));
     Structs.writeInt(call, call.argument(4), length);
     return 0;
@@ -93,7 +97,7 @@ final class SocketOptions implements SyscallHandler {
    * Tells of what changes how a program has to use a socket, such as letting the kernel encrypt or
    * cut to pieces what is sent: it goes on without.
    */
-  private static boolean isRefused(int level, int name) {
+  private static boolean isUnsupported(int level, int name) {
     return switch (level) {
       case SOL_SOCKET -> name == SO_ZEROCOPY;
       case IPPROTO_TCP -> name == TCP_REPAIR || name == TCP_FASTOPEN_CONNECT || name == TCP_ULP;
@@ -102,69 +106,70 @@ final class SocketOptions implements SyscallHandler {
     };
   }
 
-  private static byte[] number(int value) {
-    return Structs.room(Integer.BYTES).putInt(value).array();
+  private static byte[] intValue(int value) {
+    return Structs.allocate(Integer.BYTES).putInt(value).array();
   }
 
-  private static byte[] get(UnixSocket socket, int level, int name) {
+  private static byte[] getsockopt(UnixSocket socket, int level, int name) {
     if (level != SOL_SOCKET) {
-      return number(0);
+      return intValue(0);
     }
     return switch (name) {
       case SO_TYPE ->
-          number(
+          intValue(
               switch (socket.kind()) {
                 case STREAM -> SOCK_STREAM;
                 case DATAGRAMS -> SOCK_DGRAM;
                 case PACKETS -> SOCK_SEQPACKET;
               });
-      case SO_ERROR -> number(socket.takeError());
-      case SO_ACCEPTCONN -> number(socket.isListening() ? 1 : 0);
-      case SO_DOMAIN -> number(AF_UNIX);
+      case SO_ERROR -> intValue(socket.takeError());
+      case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);
+      case SO_DOMAIN -> intValue(AF_UNIX);
       case SO_PEERCRED ->
-          Structs.room(3 * Integer.BYTES)
-              .putInt(socket.other().process())
-              .putInt(socket.other().user())
-              .putInt(socket.other().group())
+          Structs.allocate(3 * Integer.BYTES)
+              .putInt(socket.peerCredentials().process())
+              .putInt(socket.peerCredentials().user())
+              .putInt(socket.peerCredentials().group())
               .array();
-      case SO_SNDBUF, SO_RCVBUF -> number(UnixSocket.MOST_BYTES);
-      default -> number(0);
+      case SO_SNDBUF, SO_RCVBUF -> intValue(UnixSocket.BUFFER_BYTES);
+      default -> intValue(0);
     };
   }
 
-  private static byte[] get(NetworkSocket socket, int level, int name) {
+  private static byte[] getsockopt(NetworkSocket socket, int level, int name) {
     boolean isStream = socket instanceof StreamSocket;
     int value = socket.get(level, name);
     if (level == SOL_SOCKET) {
       return switch (name) {
-        case SO_TYPE -> number(isStream ? SOCK_STREAM : SOCK_DGRAM);
-        case SO_ERROR -> number(socket.takeError());
-        case SO_ACCEPTCONN -> number(socket.isListening() ? 1 : 0);
-        case SO_PROTOCOL -> number(isStream ? IPPROTO_TCP : IPPROTO_UDP);
-        case SO_DOMAIN -> number(socket.isIpv6() ? AF_INET6 : AF_INET);
-        case SO_RCVTIMEO, SO_SNDTIMEO -> TimeStructs.value(TimeUnit.MICROSECONDS.toNanos(value));
-        case SO_SNDBUF, SO_RCVBUF -> number(2 * value);
+        case SO_TYPE -> intValue(isStream ? SOCK_STREAM : SOCK_DGRAM);
+        case SO_ERROR -> intValue(socket.takeError());
+        case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);
+        case SO_PROTOCOL -> intValue(isStream ? IPPROTO_TCP : IPPROTO_UDP);
+        case SO_DOMAIN -> intValue(socket.isIpv6() ? AF_INET6 : AF_INET);
+        case SO_RCVTIMEO, SO_SNDTIMEO -> TimeStructs.timeval(TimeUnit.MICROSECONDS.toNanos(value));
+        case SO_SNDBUF, SO_RCVBUF -> intValue(2 * value);
         case SO_LINGER ->
-            Structs.room(2 * Integer.BYTES)
+            Structs.allocate(2 * Integer.BYTES)
                 .putInt(value < 0 ? 0 : 1)
                 .putInt(Math.max(value, 0))
                 .array();
-        default -> number(value);
+        default -> intValue(value);
       };
     }
     if (level == IPPROTO_TCP && name == TCP_INFO) {
       boolean isConnected = socket instanceof StreamSocket stream && stream.isConnected();
-      return Structs.room(SIZEOF_TCP_INFO)
+      return Structs.allocate(SIZEOF_TCP_INFO)
           .put((byte) (isConnected ? TCP_ESTABLISHED : TCP_CLOSE))
           .array();
     }
     if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
       return Arrays.copyOf("cubic".getBytes(StandardCharsets.US_ASCII), TCP_CA_NAME_MAX);
     }
-    return number(value);
+    return intValue(value);
   }
 
-  private static long set(NetworkSocket socket, int level, int name, byte[] data) {
+  /** Implements setsockopt(2) for TCP and UDP. Timeouts are stored in microseconds. */
+  private static long setsockopt(NetworkSocket socket, int level, int name, byte[] data) {
     if (socket instanceof DatagramPort datagrams) {
       boolean isIpv4 =
           level == IPPROTO_IP && (name == IP_ADD_MEMBERSHIP || name == IP_DROP_MEMBERSHIP);
@@ -181,13 +186,13 @@ final class SocketOptions implements SyscallHandler {
     if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
       return 0;
     }
-    if (isRefused(level, name)) {
+    if (isUnsupported(level, name)) {
       return -Errno.ENOPROTOOPT;
     }
     if (data.length < Integer.BYTES) {
       return level == SOL_SOCKET || data.length == 0
           ? -Errno.EINVAL
-          : set(socket, level, name, number(data[0]));
+          : setsockopt(socket, level, name, intValue(data[0]));
     }
     ByteBuffer value = Structs.of(data);
     if (level == SOL_SOCKET) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SpliceCalls implements SyscallHandler {
 
   /** What one call moves at most; programs call again for more. */
-  private static final int MOST_BYTES = 1 << 14;
+  private static final int MAX_TRANSFER_BYTES = 1 << 14;
 
   private final ReadWriteCalls transfers;
 
@@ -27,177 +27,189 @@ final class SpliceCalls implements SyscallHandler {
   }
 
   /** A file that data come from or go to; made up, or one of the disk. */
-  private record Place(int number, @Nullable OpenDescriptor madeUp, long offsetAt) {
+  private record Endpoint(int fd, @Nullable OpenDescriptor emulated, long offsetAddress) {
 
-    static Place of(Call call, long number, long offsetAt) {
-      return new Place((int) number, OpenDescriptor.find(call, (int) number), offsetAt);
+    static Endpoint of(Call call, long fd, long offsetAddress) {
+      return new Endpoint((int) fd, OpenDescriptor.find(call, (int) fd), offsetAddress);
     }
 
     /** Tells whether no file has the number; the kernel says it of files of the disk. */
-    boolean isMissing() {
-      return madeUp == null && (number < 0 || number >= FdTable.FIRST);
+    boolean isBadFd() {
+      return emulated == null && (fd < 0 || fd >= FdTable.FIRST_EMULATED);
     }
 
     boolean isPipe() {
-      return madeUp != null && madeUp.what() instanceof PipeEnd;
+      return emulated != null && emulated.descriptor() instanceof PipeEnd;
     }
 
     /** Returns where a file of the disk is read or written next, or a negative error. */
     long offset(Call call) throws BadAddressException {
-      return offsetAt == 0
-          ? call.ask(LSEEK, number, 0, SEEK_CUR)
-          : Structs.readLong(call, offsetAt);
+      return offsetAddress == 0
+          ? call.inject(LSEEK, fd, 0, SEEK_CUR)
+          : Structs.readLong(call, offsetAddress);
     }
 
-    void goTo(Call call, long offset) throws BadAddressException {
-      if (offsetAt == 0) {
-        call.ask(LSEEK, number, offset, SEEK_SET);
+    void seek(Call call, long offset) throws BadAddressException {
+      if (offsetAddress == 0) {
+        call.inject(LSEEK, fd, offset, SEEK_SET);
       } else {
-        Structs.write(call, offsetAt, Structs.room(Long.BYTES).putLong(offset));
+        Structs.write(call, offsetAddress, Structs.allocate(Long.BYTES).putLong(offset));
       }
     }
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     long first = call.argument(0);
     long second = call.argument(1);
-    return switch (call.kind()) {
+    return switch (call.syscall()) {
       case SENDFILE ->
-          sendFile(
+          sendfile(
               call,
-              Place.of(call, second, call.argument(2)),
-              Place.of(call, first, 0),
+              Endpoint.of(call, second, call.argument(2)),
+              Endpoint.of(call, first, 0),
               call.argument(3));
       case SPLICE ->
           splice(
               call,
-              Place.of(call, first, second),
-              Place.of(call, call.argument(2), call.argument(3)),
+              Endpoint.of(call, first, second),
+              Endpoint.of(call, call.argument(2), call.argument(3)),
               call.argument(4),
               call.argument(5));
-      case TEE -> {
-        Place from = Place.of(call, first, 0);
-        Place to = Place.of(call, second, 0);
-        yield from.isPipe() && to.isPipe()
-            ? move(call, from, to, call.argument(2), call.argument(3))
-            : from.isMissing() || to.isMissing() ? -Errno.EBADF : -Errno.EINVAL;
-      }
-      default -> {
-        OpenDescriptor pipe = OpenDescriptor.find(call, (int) first);
-        if (pipe == null || !(pipe.what() instanceof PipeEnd end)) {
-          yield -Errno.EBADF;
-        }
-        IoVector parts = IoVector.list(call, second, (int) call.argument(2));
-        yield end.isToRead()
-            ? transfers.read(call, pipe, parts, 0)
-            : transfers.write(call, pipe, parts, 0);
-      }
+      case TEE -> tee(call, first, second);
+      default -> vmsplice(call, first, second);
     };
   }
 
-  private long sendFile(Call call, Place from, Place to, long most) throws BadAddressException {
-    if (from.isMissing() || to.isMissing()) {
-      return -Errno.EBADF;
-    }
-    if (from.madeUp != null) {
-      return -Errno.EINVAL;
-    }
-    if (to.madeUp != null) {
-      return send(call, from, to.madeUp, most);
-    }
-    long refused = noteWrite(call, to, most);
-    return refused == 0 ? KERNEL : refused;
+  /** Implements tee(2). */
+  private static long tee(Call call, long fdIn, long fdOut) throws BadAddressException {
+    Endpoint from = Endpoint.of(call, fdIn, 0);
+    Endpoint to = Endpoint.of(call, fdOut, 0);
+    return from.isPipe() && to.isPipe()
+        ? copyFromEmulated(call, from, to, call.argument(2), call.argument(3))
+        : from.isBadFd() || to.isBadFd() ? -Errno.EBADF : -Errno.EINVAL;
   }
 
-  private long splice(Call call, Place from, Place to, long most, long flags)
-      throws BadAddressException {
-    if (from.isMissing() || to.isMissing()) {
+  /** Implements vmsplice(2) as a plain read or write of the pipe. The flags are ignored. */
+  private long vmsplice(Call call, long fd, long iov) throws BadAddressException {
+    OpenDescriptor pipe = OpenDescriptor.find(call, (int) fd);
+    if (pipe == null || !(pipe.descriptor() instanceof PipeEnd end)) {
       return -Errno.EBADF;
     }
-    if ((from.isPipe() && from.offsetAt != 0) || (to.isPipe() && to.offsetAt != 0)) {
+    IoVector parts = IoVector.read(call, iov, (int) call.argument(2));
+    return end.isToRead()
+        ? transfers.read(call, pipe, parts, 0)
+        : transfers.write(call, pipe, parts, 0);
+  }
+
+  /** Implements sendfile(2). The source must be a real file. */
+  private long sendfile(Call call, Endpoint from, Endpoint to, long maxBytes)
+      throws BadAddressException {
+    if (from.isBadFd() || to.isBadFd()) {
+      return -Errno.EBADF;
+    }
+    if (from.emulated != null) {
+      return -Errno.EINVAL;
+    }
+    if (to.emulated != null) {
+      return copyFromRealFile(call, from, to.emulated, maxBytes);
+    }
+    long error = recordWrite(call, to, maxBytes);
+    return error == 0 ? PASS_THROUGH : error;
+  }
+
+  /** Implements splice(2). */
+  private long splice(Call call, Endpoint from, Endpoint to, long maxBytes, long flags)
+      throws BadAddressException {
+    if (from.isBadFd() || to.isBadFd()) {
+      return -Errno.EBADF;
+    }
+    if ((from.isPipe() && from.offsetAddress != 0) || (to.isPipe() && to.offsetAddress != 0)) {
       return -Errno.ESPIPE;
     }
     boolean hasWrongOffset =
-        (from.madeUp != null && from.offsetAt != 0) || (to.madeUp != null && to.offsetAt != 0);
+        (from.emulated != null && from.offsetAddress != 0)
+            || (to.emulated != null && to.offsetAddress != 0);
     if (!(from.isPipe() || to.isPipe()) || hasWrongOffset) {
       return -Errno.EINVAL;
     }
-    return from.madeUp == null && to.madeUp != null
-        ? send(call, from, to.madeUp, most)
-        : move(call, from, to, most, flags);
+    return from.emulated == null && to.emulated != null
+        ? copyFromRealFile(call, from, to.emulated, maxBytes)
+        : copyFromEmulated(call, from, to, maxBytes, flags);
   }
 
   /** Writes a part of a file of the disk to a made-up one. */
-  private long send(Call call, Place from, OpenDescriptor to, long most)
+  private long copyFromRealFile(Call call, Endpoint from, OpenDescriptor to, long maxBytes)
       throws BadAddressException {
     long offset = from.offset(call);
-    long data = call.room(MOST_BYTES);
-    long there =
+    long data = call.scratch(MAX_TRANSFER_BYTES);
+    long available =
         offset < 0
             ? offset
-            : call.ask(PREAD64, from.number, data, Math.min(most, MOST_BYTES), offset);
-    if (there <= 0) {
-      return there;
+            : call.inject(PREAD64, from.fd, data, Math.min(maxBytes, MAX_TRANSFER_BYTES), offset);
+    if (available <= 0) {
+      return available;
     }
-    long sent = transfers.write(call, to, IoVector.of(data, there), 0);
+    long sent = transfers.write(call, to, IoVector.of(data, available), 0);
     if (sent > 0) {
-      from.goTo(call, offset + sent);
+      from.seek(call, offset + sent);
     }
     return sent;
   }
 
   /** Moves what a made-up file has to any other; a tee leaves it there, too. */
-  private static long move(Call call, Place from, Place to, long most, long flags)
-      throws BadAddressException {
-    OpenDescriptor source = Objects.requireNonNull(from.madeUp);
-    ByteBuffer data = ByteBuffer.allocate((int) Math.min(most, MOST_BYTES));
-    int there = source.what().peek(data);
-    if (there == 0 || (there < 0 && there != -Errno.EAGAIN)) {
-      return there;
+  private static long copyFromEmulated(
+      Call call, Endpoint from, Endpoint to, long maxBytes, long flags) throws BadAddressException {
+    OpenDescriptor source = Objects.requireNonNull(from.emulated);
+    ByteBuffer data = ByteBuffer.allocate((int) Math.min(maxBytes, MAX_TRANSFER_BYTES));
+    int available = source.descriptor().peek(data);
+    if (available == 0 || (available < 0 && available != -Errno.EAGAIN)) {
+      return available;
     }
     data.flip();
-    long moved = there < 0 ? there : put(call, to, data);
+    long moved = available < 0 ? available : write(call, to, data);
     if (moved == -Errno.EAGAIN) {
-      boolean isAtOnce = (flags & SPLICE_F_NONBLOCK) != 0 || source.isNonBlocking();
-      return isAtOnce ? moved : await(call, source, to);
+      boolean isNonBlocking = (flags & SPLICE_F_NONBLOCK) != 0 || source.isNonBlocking();
+      return isNonBlocking ? moved : await(call, source, to);
     }
-    if (moved > 0 && call.kind() != TEE) {
-      source.what().read(ByteBuffer.allocate((int) moved));
+    if (moved > 0 && call.syscall() != TEE) {
+      source.descriptor().read(ByteBuffer.allocate((int) moved));
     }
-    return moved < 0 ? ReadWriteCalls.failed(call, (int) moved, 0) : moved;
+    return moved < 0 ? ReadWriteCalls.raiseIfBrokenPipe(call, (int) moved, 0) : moved;
   }
 
-  private static long put(Call call, Place to, ByteBuffer data) throws BadAddressException {
-    if (to.madeUp != null) {
-      return to.madeUp.what().write(data);
+  private static long write(Call call, Endpoint to, ByteBuffer data) throws BadAddressException {
+    if (to.emulated != null) {
+      return to.emulated.descriptor().write(data);
     }
-    long refused = noteWrite(call, to, data.remaining());
+    long error = recordWrite(call, to, data.remaining());
     long offset = to.offset(call);
-    if (refused < 0 || offset < 0) {
-      return refused < 0 ? refused : offset;
+    if (error < 0 || offset < 0) {
+      return error < 0 ? error : offset;
     }
-    long room = call.room(data.remaining());
-    call.write(room, Structs.bytes(data.slice()));
-    long written = call.ask(PWRITE64, to.number, room, data.remaining(), offset);
+    long scratch = call.scratch(data.remaining());
+    call.write(scratch, Structs.bytes(data.slice()));
+    long written = call.inject(PWRITE64, to.fd, scratch, data.remaining(), offset);
     if (written > 0) {
-      to.goTo(call, offset + written);
+      to.seek(call, offset + written);
     }
     return written;
   }
 
   /** Waits for data, or for room for them. */
-  private static long await(Call call, OpenDescriptor source, Place to) {
-    if (!call.hasWaited() && to.madeUp != null) {
-      return source.awaitEither(call, to.madeUp.what());
+  private static long await(Call call, OpenDescriptor source, Endpoint to) {
+    if (!call.isRetry() && to.emulated != null) {
+      return source.awaitEither(call, to.emulated.descriptor());
     }
     return source.await(call, POLLIN, 0);
   }
 
   /** Tells the disk of what is about to be written; returns 0 or a negative error. */
-  private static long noteWrite(Call call, Place to, long most) throws BadAddressException {
+  private static long recordWrite(Call call, Endpoint to, long maxBytes)
+      throws BadAddressException {
     try {
-      return DiskCalls.writing(call, to.number, to.offsetAt == 0 ? -1 : to.offset(call), most);
+      return DiskCalls.beforeWrite(
+          call, to.fd, to.offsetAddress == 0 ? -1 : to.offset(call), maxBytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -23,87 +23,92 @@ final class StatCalls implements SyscallHandler {
     this.now = now;
   }
 
-  void addTo(SyscallTable table) {
-    table.put(this, STAT, LSTAT, FSTAT, NEWFSTATAT, STATX, UTIMENSAT);
+  void registerIn(SyscallTable table) {
+    table.register(this, STAT, LSTAT, FSTAT, NEWFSTATAT, STATX, UTIMENSAT);
   }
 
   /** Which file is meant: one that is open, or a path that begins at a folder. */
-  private record Which(long folder, long path, long flags) {
+  private record Target(long dirfd, long path, long flags) {
 
-    static Which open(long number) {
-      return new Which(number, SharedPage.NOTHING, AT_EMPTY_PATH);
+    static Target ofFd(long fd) {
+      return new Target(fd, SharedPage.EMPTY_STRING, AT_EMPTY_PATH);
     }
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     long first = call.argument(0);
     long second = call.argument(1);
-    return switch (call.kind()) {
-      case STAT -> tell(call, new Which(AT_FDCWD, first, 0), second);
-      case LSTAT -> tell(call, new Which(AT_FDCWD, first, AT_SYMLINK_NOFOLLOW), second);
-      case FSTAT -> tell(call, Which.open(first), second);
-      case NEWFSTATAT -> tell(call, new Which(first, second, call.argument(3)), call.argument(2));
-      case STATX -> tell(call, new Which(first, second, call.argument(2)), call.argument(4));
-      default -> setTimes(call, first, second);
+    return switch (call.syscall()) {
+      case STAT -> stat(call, new Target(AT_FDCWD, first, 0), second);
+      case LSTAT -> stat(call, new Target(AT_FDCWD, first, AT_SYMLINK_NOFOLLOW), second);
+      case FSTAT -> stat(call, Target.ofFd(first), second);
+      case NEWFSTATAT -> stat(call, new Target(first, second, call.argument(3)), call.argument(2));
+      case STATX -> stat(call, new Target(first, second, call.argument(2)), call.argument(4));
+      default -> utimensat(call, first, second);
     };
   }
 
   private long nowNanos(Call call) {
-    return call.process().clock().wall(now.getAsLong());
+    return call.process().clock().realtime(now.getAsLong());
   }
 
-  private long tell(Call call, Which file, long to) throws BadAddressException {
-    long room = call.room(SIZEOF_STATX + PATH_MAX);
+  /** Implements stat(2), lstat(2), fstat(2), fstatat(2) and statx(2) with an injected statx. */
+  private long stat(Call call, Target file, long to) throws BadAddressException {
+    long scratch = call.scratch(SIZEOF_STATX + PATH_MAX);
     long path = file.path;
-    if (path != SharedPage.NOTHING) {
-      String named = call.readText(path);
-      String inKernel = SystemInfoFiles.inKernel(call, named);
-      if (!named.equals(inKernel)) {
-        path = room + SIZEOF_STATX;
-        call.write(path, (inKernel + '\0').getBytes(StandardCharsets.ISO_8859_1));
+    if (path != SharedPage.EMPTY_STRING) {
+      String named = call.readString(path);
+      String hostPath = SystemInfoFiles.toHostPath(call, named);
+      if (!named.equals(hostPath)) {
+        path = scratch + SIZEOF_STATX;
+        call.write(path, (hostPath + '\0').getBytes(StandardCharsets.ISO_8859_1));
       }
     }
-    long missing = call.ask(STATX, file.folder, path, file.flags, STATX_ALL, room);
-    if (missing < 0) {
-      return missing;
+    long error = call.inject(STATX, file.dirfd, path, file.flags, STATX_ALL, scratch);
+    if (error < 0) {
+      return error;
     }
-    ByteBuffer state = Structs.read(call, room, SIZEOF_STATX);
-    if (call.process().home().view().confinement() == Confinement.NAMESPACES) {
-      FileMetadata.translateOwner(state);
+    ByteBuffer statx = Structs.read(call, scratch, SIZEOF_STATX);
+    if (call.process().node().view().confinement() == Confinement.NAMESPACES) {
+      FileMetadata.translateOwner(statx);
     }
-    FileMetadata states = call.process().home().disk().states();
+    FileMetadata metadata = call.process().node().disk().metadata();
     long nanos = nowNanos(call);
-    if (states.isWritten(state)) {
-      byte[] time = TimeStructs.spec(nanos);
-      call.write(room, time);
-      call.write(room + time.length, time);
-      boolean isOpen = (file.flags & AT_EMPTY_PATH) != 0;
-      call.ask(
+    if (metadata.hasHostMtime(statx)) {
+      byte[] time = TimeStructs.timespec(nanos);
+      call.write(scratch, time);
+      call.write(scratch + time.length, time);
+      boolean isByFd = (file.flags & AT_EMPTY_PATH) != 0;
+      call.inject(
           UTIMENSAT,
-          file.folder,
-          isOpen ? 0 : file.path,
-          room,
-          isOpen ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
+          file.dirfd,
+          isByFd ? 0 : file.path,
+          scratch,
+          isByFd ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
     }
-    states.correct(state, nanos);
-    Structs.write(call, to, call.kind() == STATX ? state : FileMetadata.plain(state));
+    metadata.virtualize(statx, nanos);
+    Structs.write(call, to, call.syscall() == STATX ? statx : FileMetadata.toStat(statx));
     return 0;
   }
 
   /** Lets the kernel set the times of a file, and notes one that could be taken for a real one. */
-  private static long setTimes(Call call, long folder, long path) throws BadAddressException {
+  private static long utimensat(Call call, long dirfd, long path) throws BadAddressException {
     long times = call.argument(2);
     long flags = call.argument(3);
     if (times == 0 || Structs.readLong(call, times + 3L * Long.BYTES) == UTIME_NOW) {
-      return KERNEL;
+      return PASS_THROUGH;
     }
-    long result = call.ask(UTIMENSAT, folder, path, times, flags);
+    long result = call.inject(UTIMENSAT, dirfd, path, times, flags);
     if (result == 0) {
-      Which file = path == 0 ? Which.open(folder) : new Which(folder, path, flags);
-      long room = call.room(SIZEOF_STATX);
-      if (call.ask(STATX, file.folder, file.path, file.flags, STATX_ALL, room) == 0) {
-        call.process().home().disk().states().noteGiven(Structs.read(call, room, SIZEOF_STATX));
+      Target file = path == 0 ? Target.ofFd(dirfd) : new Target(dirfd, path, flags);
+      long scratch = call.scratch(SIZEOF_STATX);
+      if (call.inject(STATX, file.dirfd, file.path, file.flags, STATX_ALL, scratch) == 0) {
+        call.process()
+            .node()
+            .disk()
+            .metadata()
+            .recordExplicitMtime(Structs.read(call, scratch, SIZEOF_STATX));
       }
     }
     return result;

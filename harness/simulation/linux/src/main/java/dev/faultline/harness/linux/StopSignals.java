@@ -34,23 +34,23 @@ final class StopSignals {
    *
    * @return whether there is nothing more to the signal
    */
-  boolean take(LinuxProcess process, int signal) {
+  boolean intercept(LinuxProcess process, int signal) {
     if (signal == SIGCONT) {
-      if (process.stop().isStopped()) {
-        for (LinuxThread each : process.stop().end()) {
+      if (process.groupStop().isStopped()) {
+        for (LinuxThread each : process.groupStop().end()) {
           each.setReady(false);
-          world.beReady(each);
+          world.makeReady(each);
         }
-        tellParent(process, signal);
+        notifyParent(process, signal);
       }
       return false; // The program may do something about it, too.
     }
     if (signal != SIGSTOP && !isStoppedByTerminal(process, signal)) {
       return false;
     }
-    if (!process.stop().isStopped()) {
-      process.stop().begin(signal);
-      tellParent(process, signal);
+    if (!process.groupStop().isStopped()) {
+      process.groupStop().begin(signal);
+      notifyParent(process, signal);
     }
     return true;
   }
@@ -58,14 +58,14 @@ final class StopSignals {
   private static boolean isStoppedByTerminal(LinuxProcess process, int signal) {
     return signal >= SIGTSTP
         && signal <= SIGTTOU
-        && !process.isOfOrphans()
-        && process.threads().stream().anyMatch(each -> !Signals.isHeldBack(each, signal))
+        && !process.isInOrphanedGroup()
+        && process.threads().stream().anyMatch(each -> !Signals.isMasked(each, signal))
         && !isHandled(process, signal);
   }
 
   /** Tells whether a program handles or ignores a signal, by what the kernel shows of it. */
   private static boolean isHandled(LinuxProcess process, int signal) {
-    Path status = Path.of("/proc", "" + process.kernelNumber(), "status");
+    Path status = Path.of("/proc", "" + process.hostPid(), "status");
     try (Stream<String> lines = Files.lines(status, StandardCharsets.ISO_8859_1)) {
       return lines
           .filter(line -> line.startsWith("SigIgn:") || line.startsWith("SigCgt:"))
@@ -76,21 +76,21 @@ final class StopSignals {
     }
   }
 
-  private void tellParent(LinuxProcess child, int signal) {
+  private void notifyParent(LinuxProcess child, int signal) {
     LinuxProcess parent = child.parent();
     if (parent == null) {
       return;
     }
     for (LinuxThread each : parent.threads()) {
-      if (each.isCalling()) { // Else nothing can be asked in its place.
-        if ((Signals.action(each, SIGCHLD).getLong(SA_FLAGS) & SA_NOCLDSTOP) != 0) {
-          Signals.awaken(parent);
+      if (each.isInCall()) { // Else nothing can be asked in its place.
+        if ((Signals.sigaction(each, SIGCHLD).getLong(SA_FLAGS) & SA_NOCLDSTOP) != 0) {
+          Signals.wakeChildWaits(parent);
           return;
         }
         break;
       }
     }
-    Signals.awaken(parent);
+    Signals.wakeChildWaits(parent);
     signals.send(parent, SignalInfo.ofChild(child, signal));
   }
 }

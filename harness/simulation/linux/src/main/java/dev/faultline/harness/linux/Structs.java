@@ -14,7 +14,7 @@ final class Structs {
   }
 
   /** Returns room for a structure. */
-  static ByteBuffer room(int length) {
+  static ByteBuffer allocate(int length) {
     return of(new byte[length]);
   }
 
@@ -44,6 +44,6 @@ final class Structs {
   }
 
   static void writeInt(Call call, long address, int value) throws BadAddressException {
-    write(call, address, room(Integer.BYTES).putInt(value));
+    write(call, address, allocate(Integer.BYTES).putInt(value));
   }
 }

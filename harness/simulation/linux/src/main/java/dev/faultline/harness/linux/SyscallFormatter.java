@@ -16,33 +16,33 @@ final class SyscallFormatter {
   private static final long SMALLEST_NUMBER = -4096;
 
   private static final int ARGUMENTS = 4;
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
   private static final int SHOWN_BYTES = 80;
 
   private SyscallFormatter() {}
 
-  static String of(LinuxThread call, long answer) {
+  static String of(LinuxThread call, long result) {
     if (!call.isKnown()) {
       return "system call number " + call.callNumber();
     }
-    StringBuilder text = new StringBuilder(call.kind().toString()).append('(');
+    StringBuilder text = new StringBuilder(call.syscall().toString()).append('(');
     for (int i = 0; i < ARGUMENTS; i++) {
       long argument = (int) call.argument(i) < 0 ? (int) call.argument(i) : call.argument(i);
       text.append(i == 0 ? "" : ", ")
           .append(argument >= SMALLEST_NUMBER && argument < LARGEST_NUMBER ? "" + argument : "...");
     }
     text.append(')');
-    if (answer == SyscallHandler.WAIT) {
+    if (result == SyscallHandler.WAIT) {
       return text.append(" blocks").toString();
     }
-    if (answer == SyscallHandler.KERNEL) {
+    if (result == SyscallHandler.PASS_THROUGH) {
       return text.append(" passed to the kernel").toString();
     }
-    text.append(" = ").append(answer == SyscallHandler.YIELD ? 0 : answer);
+    text.append(" = ").append(result == SyscallHandler.YIELD ? 0 : result);
     try {
-      IoVector data = answer > 0 && answer < MOST_BYTES ? dataOf(call) : null;
+      IoVector data = result > 0 && result < MAX_BYTES ? writtenBuffers(call) : null;
       if (data != null) {
-        text.append(", bytes ").append(written(data.gather(call, 0, (int) answer)));
+        text.append(", bytes ").append(summarize(data.gather(call, 0, (int) result)));
       }
     } catch (BadAddressException _) {
       text.append(", bytes unknown");
@@ -51,11 +51,11 @@ final class SyscallFormatter {
   }
 
   /** Returns where the bytes are that {@code call} has written; null if it writes none. */
-  private static @Nullable IoVector dataOf(LinuxThread call) throws BadAddressException {
-    return switch (call.kind()) {
+  private static @Nullable IoVector writtenBuffers(LinuxThread call) throws BadAddressException {
+    return switch (call.syscall()) {
       case WRITE, PWRITE64, SENDTO -> IoVector.of(call.argument(1), call.argument(2));
       case WRITEV, PWRITEV, PWRITEV2 ->
-          IoVector.list(call, call.argument(1), (int) call.argument(2));
+          IoVector.read(call, call.argument(1), (int) call.argument(2));
       case SENDMSG -> {
         MessageHeader header = MessageHeader.read(call, call.argument(1));
         yield header == null ? null : header.data();
@@ -65,12 +65,12 @@ final class SyscallFormatter {
   }
 
   /** Returns the text of a write that needed no stop. */
-  static String ofWrite(int number, byte[] data) {
-    return "write(%d, ..., %d) = %2$d, bytes %s".formatted(number, data.length, written(data));
+  static String ofWrite(int fd, byte[] data) {
+    return "write(%d, ..., %d) = %2$d, bytes %s".formatted(fd, data.length, summarize(data));
   }
 
   /** Returns a checksum of all bytes, and the first ones; a dot for each that is no character. */
-  private static String written(byte[] data) {
+  private static String summarize(byte[] data) {
     CRC32 sum = new CRC32();
     sum.update(data);
     StringBuilder text = new StringBuilder(Long.toHexString(sum.getValue())).append(' ');

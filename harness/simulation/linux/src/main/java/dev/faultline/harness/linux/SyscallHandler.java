@@ -6,11 +6,11 @@ package dev.faultline.harness.linux;
  */
 interface SyscallHandler {
 
-  /** The answer of a call that has to wait: it is asked again after {@link Call#again}. */
+  /** The answer of a call that has to wait: it is asked again after {@link Call#wake}. */
   long WAIT = Long.MIN_VALUE;
 
   /** The answer of a call that the kernel is to answer, as it was made. It must not wait. */
-  long KERNEL = Long.MIN_VALUE + 1;
+  long PASS_THROUGH = Long.MIN_VALUE + 1;
 
   /** The answer 0, after which other threads go first. */
   long YIELD = Long.MIN_VALUE + 2;
@@ -21,5 +21,5 @@ interface SyscallHandler {
    * @return the result, an error such as {@code -Errno.EAGAIN}, or one of the answers above
    * @throws BadAddressException if the program named memory that it has not; it gets {@code EFAULT}
    */
-  long answer(Call call) throws BadAddressException;
+  long handle(Call call) throws BadAddressException;
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 final class SyscallTable {
 
   /** The calls whose first argument is the number of an open file. */
-  private static final Set<SystemCall> ON_FILES =
+  private static final Set<SystemCall> FD_CALLS =
       EnumSet.of(
           READ,
           WRITE,
@@ -68,59 +68,60 @@ final class SyscallTable {
 
   private static final SyscallHandler UNKNOWN =
       call -> {
-        call.process().home().lacks("the system call " + call.kind());
+        call.process().node().reportUnsupported("the system call " + call.syscall());
         return -Errno.ENOSYS;
       };
 
   /** By the calls' {@linkplain SystemCall#ordinal places}, of which each call asks. */
-  private final SyscallHandler[] families = new SyscallHandler[SystemCall.values().length];
+  private final SyscallHandler[] handlers = new SyscallHandler[SystemCall.values().length];
 
-  private final SyscallHandler madeUpFiles;
+  private final SyscallHandler emulatedFds;
 
   /**
    * Makes a table without calls.
    *
-   * @param madeUpFiles answers every call whose first argument is a made-up file
+   * @param emulatedFds answers every call whose first argument is a made-up file
    */
-  SyscallTable(SyscallHandler madeUpFiles) {
-    this.madeUpFiles = madeUpFiles;
-    Arrays.fill(families, UNKNOWN);
-    put(call -> SyscallHandler.KERNEL, ON_FILES.toArray(SystemCall[]::new));
+  SyscallTable(SyscallHandler emulatedFds) {
+    this.emulatedFds = emulatedFds;
+    Arrays.fill(handlers, UNKNOWN);
+    register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
   }
 
   /** Has {@code family} answer {@code calls}, but not those on made-up files. */
-  void put(SyscallHandler family, SystemCall... calls) {
+  void register(SyscallHandler handler, SystemCall... calls) {
     for (SystemCall each : calls) {
-      families[each.ordinal()] = family;
+      handlers[each.ordinal()] = handler;
     }
   }
 
   /** Has {@code family} answer what is left to the kernel of {@code calls} so far. */
-  void putLast(SyscallHandler family, SystemCall... calls) {
+  void registerFallback(SyscallHandler handler, SystemCall... calls) {
     for (SystemCall each : calls) {
-      SyscallHandler first = families[each.ordinal()];
+      SyscallHandler first = handlers[each.ordinal()];
       SyscallHandler both =
           call -> {
-            long answer = first.answer(call);
-            return answer == SyscallHandler.KERNEL ? family.answer(call) : answer;
+            long result = first.handle(call);
+            return result == SyscallHandler.PASS_THROUGH ? handler.handle(call) : result;
           };
-      families[each.ordinal()] = first.equals(UNKNOWN) ? family : both;
+      handlers[each.ordinal()] = first.equals(UNKNOWN) ? handler : both;
     }
   }
 
-  /** Answers the call of a thread; see {@link SyscallHandler#answer}. */
-  long answer(LinuxThread call) {
+  /** Answers the call of a thread; see {@link SyscallHandler#handle}. */
+  long dispatch(LinuxThread call) {
     if (!call.isKnown()) {
-      call.process().home().lacks("system call number " + call.callNumber());
+      call.process().node().reportUnsupported("system call number " + call.callNumber());
       return -Errno.ENOSYS;
     }
     try {
-      boolean isMadeUp =
-          ON_FILES.contains(call.kind())
-              && (OpenDescriptor.of(call) != null || (int) call.argument(0) >= FdTable.FIRST);
-      long answer = (isMadeUp ? madeUpFiles : families[call.kind().ordinal()]).answer(call);
-      boolean isError = answer < 0 && answer > SyscallHandler.YIELD;
-      return isError ? call.process().home().writes().observe(call, answer) : answer;
+      boolean isEmulated =
+          FD_CALLS.contains(call.syscall())
+              && (OpenDescriptor.of(call) != null
+                  || (int) call.argument(0) >= FdTable.FIRST_EMULATED);
+      long result = (isEmulated ? emulatedFds : handlers[call.syscall().ordinal()]).handle(call);
+      boolean isError = result < 0 && result > SyscallHandler.YIELD;
+      return isError ? call.process().node().writeMonitor().observe(call, result) : result;
     } catch (BadAddressException _) {
       return -Errno.EFAULT;
     }

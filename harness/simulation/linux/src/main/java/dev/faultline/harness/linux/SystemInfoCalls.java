@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 final class SystemInfoCalls implements SyscallHandler {
 
   private static final long MEMORY_BYTES = 4L << 30;
-  private static final int MOST_CHANCE_BYTES = 1 << 20;
+  private static final int MAX_RANDOM_BYTES = 1 << 20;
   private static final int RESIDENT_KIB = 50_000;
 
   private final LongSupplier now;
@@ -33,8 +33,8 @@ final class SystemInfoCalls implements SyscallHandler {
     this.now = now;
   }
 
-  void addTo(SyscallTable table) {
-    table.put(
+  void registerIn(SyscallTable table) {
+    table.register(
         this,
         UNAME,
         SYSINFO,
@@ -63,20 +63,20 @@ final class SystemInfoCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
+  public long handle(Call call) throws BadAddressException {
     long first = call.argument(0);
     long second = call.argument(1);
-    switch (call.kind()) {
-      case UNAME -> call.write(first, names());
-      case SYSINFO -> call.write(first, memory());
+    switch (call.syscall()) {
+      case UNAME -> call.write(first, uname());
+      case SYSINFO -> call.write(first, sysinfo());
       case STATFS -> {
-        long missing = call.ask(ACCESS, first, 0);
-        if (missing < 0) {
-          return missing;
+        long error = call.inject(ACCESS, first, 0);
+        if (error < 0) {
+          return error;
         }
-        call.write(second, disk());
+        call.write(second, statfs());
       }
-      case FSTATFS -> call.write(second, disk());
+      case FSTATFS -> call.write(second, statfs());
       case GETCPU -> {
         for (long each : new long[] {first, second}) {
           if (each != 0) {
@@ -88,26 +88,19 @@ final class SystemInfoCalls implements SyscallHandler {
         if (Math.abs((int) first) > 1) {
           return -Errno.EINVAL;
         }
-        call.write(second, usage());
+        call.write(second, getrusage());
       }
       case GETRANDOM -> {
-        byte[] drawn = new byte[(int) Math.min(second, MOST_CHANCE_BYTES)];
-        call.process().home().chance().nextBytes(drawn);
-        call.write(first, drawn);
-        return drawn.length;
+        return getrandom(call, first, second);
       }
       case GETRLIMIT -> {
-        return call.process().limits().answer(call, (int) first, 0, second);
+        return call.process().limits().prlimit(call, (int) first, 0, second);
       }
       case SETRLIMIT -> {
-        return call.process().limits().answer(call, (int) first, second, 0);
+        return call.process().limits().prlimit(call, (int) first, second, 0);
       }
       case PRLIMIT64 -> {
-        LinuxProcess meant =
-            first == 0 ? call.process() : call.process().home().process((int) first);
-        return meant == null
-            ? -Errno.ESRCH
-            : meant.limits().answer(call, (int) second, call.argument(2), call.argument(3));
+        return prlimit64(call, first, second);
       }
       case SCHED_GETAFFINITY -> {
         call.write(call.argument(2), new byte[] {1, 0, 0, 0, 0, 0, 0, 0});
@@ -124,13 +117,29 @@ final class SystemInfoCalls implements SyscallHandler {
     return 0;
   }
 
+  /** Implements getrandom(2) with the node's seeded generator. The flags are ignored. */
+  private static long getrandom(Call call, long address, long length) throws BadAddressException {
+    byte[] bytes = new byte[(int) Math.min(length, MAX_RANDOM_BYTES)];
+    call.process().node().random().nextBytes(bytes);
+    call.write(address, bytes);
+    return bytes.length;
+  }
+
+  /** Implements prlimit(2). */
+  private static long prlimit64(Call call, long pid, long resource) throws BadAddressException {
+    LinuxProcess target = pid == 0 ? call.process() : call.process().node().process((int) pid);
+    return target == null
+        ? -Errno.ESRCH
+        : target.limits().prlimit(call, (int) resource, call.argument(2), call.argument(3));
+  }
+
   /**
    * struct utsname. Programs look the name of their machine up, and find themselves at the loopback
    * address.
    */
-  private static byte[] names() {
+  private static byte[] uname() {
     String[] names = {"Linux", "localhost", "6.1.0", "#1", "x86_64", "(none)"};
-    ByteBuffer all = Structs.room(names.length * UTSNAME_LENGTH);
+    ByteBuffer all = Structs.allocate(names.length * UTSNAME_LENGTH);
     for (int i = 0; i < names.length; i++) {
       all.put(i * UTSNAME_LENGTH, names[i].getBytes(StandardCharsets.UTF_8));
     }
@@ -138,8 +147,8 @@ final class SystemInfoCalls implements SyscallHandler {
   }
 
   /** struct sysinfo. */
-  private byte[] memory() {
-    return Structs.room(SIZEOF_SYSINFO)
+  private byte[] sysinfo() {
+    return Structs.allocate(SIZEOF_SYSINFO)
         .putLong(SYSINFO_UPTIME, 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong()))
         .putLong(SYSINFO_TOTALRAM, MEMORY_BYTES)
         .putLong(SYSINFO_FREERAM, MEMORY_BYTES / 2)
@@ -149,9 +158,9 @@ final class SystemInfoCalls implements SyscallHandler {
   }
 
   /** struct statfs: a disk of 100 GiB. */
-  private static byte[] disk() {
+  private static byte[] statfs() {
     long blocks = 25L << 20;
-    return Structs.room(SIZEOF_STATFS)
+    return Structs.allocate(SIZEOF_STATFS)
         .putLong(EXT4_SUPER_MAGIC)
         .putLong(PAGE_SIZE)
         .putLong(blocks)
@@ -166,10 +175,10 @@ final class SystemInfoCalls implements SyscallHandler {
   }
 
   /** struct rusage. */
-  private byte[] usage() {
-    return Structs.room(SIZEOF_RUSAGE)
-        .put(TimeStructs.value(LinuxClock.processorNanos(now.getAsLong())))
-        .put(TimeStructs.value(0))
+  private byte[] getrusage() {
+    return Structs.allocate(SIZEOF_RUSAGE)
+        .put(TimeStructs.timeval(LinuxClock.cpuNanos(now.getAsLong())))
+        .put(TimeStructs.timeval(0))
         .putLong(RESIDENT_KIB)
         .array();
   }

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 final class SystemInfoFiles implements SyscallHandler {
 
   /** How much of a text is written at once. */
-  private static final int PART = 1 << 14;
+  private static final int CHUNK_BYTES = 1 << 14;
 
-  private static final List<String> CHANCE = List.of("/dev/urandom", "/dev/random");
+  private static final List<String> RANDOM_DEVICES = List.of("/dev/urandom", "/dev/random");
 
   /** Files of a process, by the number that programs know. */
-  private static final Pattern OF_PROCESS = Pattern.compile("/proc/(\\d+|self)(/.*)");
+  private static final Pattern PROCESS_FILE = Pattern.compile("/proc/(\\d+|self)(/.*)");
 
   /** Files that say the same each time, by their paths. */
   private static final Map<String, String> TEXTS = texts();
@@ -64,42 +64,40 @@ final class SystemInfoFiles implements SyscallHandler {
     return texts;
   }
 
-  void addTo(SyscallTable table) {
-    table.put(this, OPEN, OPENAT);
-    table.put(_ -> KERNEL, OPENAT2, CREAT);
+  void registerIn(SyscallTable table) {
+    table.register(this, OPEN, OPENAT);
+    table.register(_ -> PASS_THROUGH, OPENAT2, CREAT);
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    int at = call.kind() == OPEN ? 0 : 1;
-    String path = call.readText(call.argument(at));
-    long flags = call.argument(at + 1);
-    if (CHANCE.contains(path)) {
-      return OpenDescriptor.open(call, new DevRandom(call.process().home()), flags);
+  public long handle(Call call) throws BadAddressException {
+    int pathIndex = call.syscall() == OPEN ? 0 : 1;
+    String path = call.readString(call.argument(pathIndex));
+    long flags = call.argument(pathIndex + 1);
+    if (RANDOM_DEVICES.contains(path)) {
+      return OpenDescriptor.open(call, new DevRandom(call.process().node()), flags);
     }
-    Matcher ofProcess = OF_PROCESS.matcher(path);
-    if (!ofProcess.matches()) {
-      String text = ofMachine(call, path);
-      return text == null ? KERNEL : open(call, text, flags);
+    Matcher match = PROCESS_FILE.matcher(path);
+    if (!match.matches()) {
+      String text = systemFile(call, path);
+      return text == null ? PASS_THROUGH : openMemfd(call, text, flags);
     }
-    boolean isOwn = ofProcess.group(1).equals("self");
+    boolean isOwn = match.group(1).equals("self");
     LinuxProcess process =
-        isOwn
-            ? call.process()
-            : call.process().home().process(Integer.parseInt(ofProcess.group(1)));
+        isOwn ? call.process() : call.process().node().process(Integer.parseInt(match.group(1)));
     if (process == null) {
       return -Errno.ENOENT; // No process of another node, or of this machine, may be seen.
     }
-    String text = ofProcess(process, ofProcess.group(2));
+    String text = processFile(process, match.group(2));
     if (text != null) {
-      return open(call, text, flags);
+      return openMemfd(call, text, flags);
     }
     return isOwn
-        ? KERNEL
-        : call.ask(
+        ? PASS_THROUGH
+        : call.inject(
             OPENAT,
             AT_FDCWD,
-            text(call, "/proc/" + process.kernelNumber() + ofProcess.group(2)),
+            copyString(call, "/proc/" + process.hostPid() + match.group(2)),
             flags,
             0);
   }
@@ -108,41 +106,42 @@ final class SystemInfoFiles implements SyscallHandler {
    * Returns where the kernel has a file of a process that {@code path} names by the number that
    * programs know; {@code path} itself if it names none.
    */
-  static String inKernel(Call call, String path) {
+  static String toHostPath(Call call, String path) {
     Matcher named = PROCESS.matcher(path);
     if (!named.matches()) {
       return path;
     }
-    LinuxProcess process = call.process().home().process(Integer.parseInt(named.group(1)));
-    return "/proc/" + (process == null ? "none" : process.kernelNumber()) + named.group(2);
+    LinuxProcess process = call.process().node().process(Integer.parseInt(named.group(1)));
+    return "/proc/" + (process == null ? "none" : process.hostPid()) + named.group(2);
   }
 
-  private static long text(Call call, String text) throws BadAddressException {
+  private static long copyString(Call call, String text) throws BadAddressException {
     byte[] bytes = (text + '\0').getBytes(StandardCharsets.UTF_8);
-    long room = call.room(bytes.length);
-    call.write(room, bytes);
-    return room;
+    long scratch = call.scratch(bytes.length);
+    call.write(scratch, bytes);
+    return scratch;
   }
 
   /** Opens a file in memory with {@code text}. */
-  private static long open(Call call, String text, long flags) throws BadAddressException {
-    long number =
-        call.ask(MEMFD_CREATE, text(call, "file"), (flags & O_CLOEXEC) == 0 ? 0 : MFD_CLOEXEC);
-    if (number >= 0) {
-      for (int from = 0; from < text.length(); from += PART) {
-        String part = text.substring(from, Math.min(from + PART, text.length()));
-        call.ask(WRITE, number, text(call, part), part.length());
+  private static long openMemfd(Call call, String text, long flags) throws BadAddressException {
+    long fd =
+        call.inject(
+            MEMFD_CREATE, copyString(call, "file"), (flags & O_CLOEXEC) == 0 ? 0 : MFD_CLOEXEC);
+    if (fd >= 0) {
+      for (int from = 0; from < text.length(); from += CHUNK_BYTES) {
+        String part = text.substring(from, Math.min(from + CHUNK_BYTES, text.length()));
+        call.inject(WRITE, fd, copyString(call, part), part.length());
       }
-      call.ask(LSEEK, number, 0, SEEK_SET);
+      call.inject(LSEEK, fd, 0, SEEK_SET);
     }
-    return number;
+    return fd;
   }
 
-  private @Nullable String ofMachine(Call call, String path) {
+  private @Nullable String systemFile(Call call, String path) {
     long seconds = 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong());
     return switch (path) {
       case "/etc/passwd" -> {
-        Path home = call.process().home().view().directories().home();
+        Path home = call.process().node().view().directories().home();
         yield Objects.requireNonNull(TEXTS.get(path)).replace("{home}", home.toString());
       }
       case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
@@ -151,29 +150,29 @@ final class SystemInfoFiles implements SyscallHandler {
         yield "cpu " + cpu + "cpu0" + cpu + "btime 1704066200\nprocesses 200\n";
       }
       case "/proc/sys/kernel/random/uuid" -> {
-        byte[] drawn = new byte[16];
-        call.process().home().chance().nextBytes(drawn);
-        yield UUID.nameUUIDFromBytes(drawn) + "\n";
+        byte[] bytes = new byte[16];
+        call.process().node().random().nextBytes(bytes);
+        yield UUID.nameUUIDFromBytes(bytes) + "\n";
       }
       case "/proc/sys/kernel/random/boot_id" ->
-          UUID.nameUUIDFromBytes(call.process().node().getBytes(StandardCharsets.UTF_8)) + "\n";
+          UUID.nameUUIDFromBytes(call.process().nodeName().getBytes(StandardCharsets.UTF_8)) + "\n";
       case "/proc/net/tcp", "/proc/net/tcp6" ->
-          TEXTS.get(path) + ProcNetTcp.of(call.process().home(), path.endsWith("6"));
+          TEXTS.get(path) + ProcNetTcp.of(call.process().node(), path.endsWith("6"));
       default -> TEXTS.get(path);
     };
   }
 
-  private @Nullable String ofProcess(LinuxProcess process, String file) {
+  private @Nullable String processFile(LinuxProcess process, String file) {
     LinuxProcess parent = process.parent();
-    int parentNumber = parent == null ? 1 : parent.number();
+    int parentNumber = parent == null ? 1 : parent.pid();
     return switch (file) {
       case "/stat" ->
           "%d (program) S %d %d %d 0 -1 4194560 100 0 0 0 %d 0 0 0 20 0 %d 0 100 100000000 5000%s\n"
               .formatted(
-                  process.number(),
+                  process.pid(),
                   parentNumber,
-                  process.group(),
-                  process.session(),
+                  process.pgid(),
+                  process.sid(),
                   ticks(),
                   process.threads().size(),
                   " 0".repeat(28));
@@ -196,14 +195,13 @@ final class SystemInfoFiles implements SyscallHandler {
           Cpus_allowed:\t1
           Cpus_allowed_list:\t0
           """
-              .formatted(
-                  process.number(), parentNumber, FileMetadata.USER, process.threads().size());
+              .formatted(process.pid(), parentNumber, FileMetadata.UID, process.threads().size());
       default -> TEXTS.get("/proc/self" + file);
     };
   }
 
   /** Returns the processor time that a program is said to have used, in hundredths of a second. */
   private long ticks() {
-    return TimeUnit.NANOSECONDS.toMillis(LinuxClock.processorNanos(now.getAsLong())) / 10;
+    return TimeUnit.NANOSECONDS.toMillis(LinuxClock.cpuNanos(now.getAsLong())) / 10;
   }
 }

@@ -13,17 +13,17 @@ final class TimeStructs {
   private static final long MICRO_NANOS = 1_000;
 
   /** A later time is as good as none; sums with it still fit. */
-  private static final long MOST_SECONDS = 1L << 32;
+  private static final long MAX_SECONDS = 1L << 32;
 
   private TimeStructs() {}
 
   /** Reads a {@code struct timespec} in nanoseconds; -1 if it is none. */
-  static long readSpec(Call call, long address) throws BadAddressException {
+  static long readTimespec(Call call, long address) throws BadAddressException {
     return read(call, address, 1);
   }
 
   /** Reads a {@code struct timeval} in nanoseconds; -1 if it is none. */
-  static long readValue(Call call, long address) throws BadAddressException {
+  static long readTimeval(Call call, long address) throws BadAddressException {
     return read(call, address, MICRO_NANOS);
   }
 
@@ -31,34 +31,34 @@ final class TimeStructs {
     ByteBuffer data =
         ByteBuffer.wrap(call.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
     long seconds = data.getLong();
-    long part = data.getLong();
-    if (seconds < 0 || part < 0 || part >= SECOND_NANOS / unitNanos) {
+    long fraction = data.getLong();
+    if (seconds < 0 || fraction < 0 || fraction >= SECOND_NANOS / unitNanos) {
       return -1;
     }
-    return Math.min(seconds, MOST_SECONDS) * SECOND_NANOS + part * unitNanos;
+    return Math.min(seconds, MAX_SECONDS) * SECOND_NANOS + fraction * unitNanos;
   }
 
-  static void writeSpec(Call call, long address, long nanos) throws BadAddressException {
-    call.write(address, spec(nanos));
+  static void writeTimespec(Call call, long address, long nanos) throws BadAddressException {
+    call.write(address, timespec(nanos));
   }
 
-  static void writeValue(Call call, long address, long nanos) throws BadAddressException {
-    call.write(address, value(nanos));
+  static void writeTimeval(Call call, long address, long nanos) throws BadAddressException {
+    call.write(address, timeval(nanos));
   }
 
-  static byte[] spec(long nanos) {
+  static byte[] timespec(long nanos) {
     return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS);
   }
 
-  static byte[] value(long nanos) {
+  static byte[] timeval(long nanos) {
     return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS / MICRO_NANOS);
   }
 
-  private static byte[] pair(long seconds, long part) {
+  private static byte[] pair(long seconds, long fraction) {
     return ByteBuffer.allocate(SIZEOF_TIMESPEC)
         .order(ByteOrder.LITTLE_ENDIAN)
         .putLong(seconds)
-        .putLong(part)
+        .putLong(fraction)
         .array();
   }
 }

@@ -14,26 +14,26 @@ final class TimerFd extends Descriptor {
 
   private final Scheduler scheduler;
   private final LinuxClock clock;
-  private final int clockNumber;
+  private final int clockId;
   private Scheduler.@Nullable Timer timer;
 
   /** When it rings next, on its clock; 0 if it does not. */
   private long dueNanos;
 
-  private long everyNanos;
+  private long intervalNanos;
 
   /** How often it has rung since it was read; it only goes on when it is asked. */
-  private long count;
+  private long expirations;
 
-  TimerFd(Owner owner, Scheduler scheduler, LinuxClock clock, int clockNumber) {
+  TimerFd(Owner owner, Scheduler scheduler, LinuxClock clock, int clockId) {
     super(owner);
     this.scheduler = scheduler;
     this.clock = clock;
-    this.clockNumber = clockNumber;
+    this.clockId = clockId;
   }
 
   private long now() {
-    return clock.at(clockNumber, scheduler.nowNanos());
+    return clock.read(clockId, scheduler.nowNanos());
   }
 
   /**
@@ -41,63 +41,63 @@ final class TimerFd extends Descriptor {
    *
    * @param nanos when it rings, 0 for never
    * @param isAbsolute whether that is a time of its clock, and not from now on
-   * @param everyNanos how long after that it rings again and again, 0 for once
+   * @param intervalNanos how long after that it rings again and again, 0 for once
    */
-  void set(long nanos, boolean isAbsolute, long everyNanos) {
-    this.everyNanos = everyNanos;
-    count = 0;
+  void set(long nanos, boolean isAbsolute, long intervalNanos) {
+    this.intervalNanos = intervalNanos;
+    expirations = 0;
     dueNanos = nanos == 0 ? 0 : isAbsolute ? nanos : now() + nanos;
-    plan();
+    schedule();
   }
 
-  private void plan() {
+  private void schedule() {
     if (timer != null) {
       timer.cancel();
       timer = null;
     }
     if (dueNanos != 0) {
       long now = scheduler.nowNanos();
-      timer = scheduler.at(clock.when(clockNumber, dueNanos, now), this::ring);
+      timer = scheduler.at(clock.deadlineAt(clockId, dueNanos, now), this::expire);
     }
   }
 
-  private void ring() {
+  private void expire() {
     timer = null;
     if (now() < dueNanos) { // Its clock was set back, or goes slower now.
-      plan();
+      schedule();
       return;
     }
-    count = 1;
+    expirations = 1;
     changed(POLLIN);
   }
 
   /** Makes up for the times at which it has not rung because it was not asked. */
   private void catchUp() {
-    if (count > 0 && timer == null) {
-      if (everyNanos == 0) {
+    if (expirations > 0 && timer == null) {
+      if (intervalNanos == 0) {
         dueNanos = 0;
         return;
       }
-      long more = (now() - dueNanos) / everyNanos;
-      count += more;
-      dueNanos += (more + 1) * everyNanos;
-      plan();
+      long missed = (now() - dueNanos) / intervalNanos;
+      expirations += missed;
+      dueNanos += (missed + 1) * intervalNanos;
+      schedule();
     }
   }
 
   /** Returns how long it takes until it rings; 0 if it does not. */
-  long leftNanos() {
+  long remainingNanos() {
     catchUp();
     return dueNanos == 0 ? 0 : Math.max(dueNanos - now(), 1);
   }
 
-  long everyNanos() {
-    return everyNanos;
+  long intervalNanos() {
+    return intervalNanos;
   }
 
   @Override
   protected int events() {
-    return count > 0 ? POLLIN : 0;
+    return expirations > 0 ? POLLIN : 0;
   }
 
   @Override
@@ -105,12 +105,12 @@ final class TimerFd extends Descriptor {
     if (to.remaining() < Long.BYTES) {
       return -Errno.EINVAL;
     }
-    if (count == 0) {
+    if (expirations == 0) {
       return -Errno.EAGAIN;
     }
     catchUp();
-    to.putLong(count);
-    count = 0;
+    to.putLong(expirations);
+    expirations = 0;
     return Long.BYTES;
   }
 

@@ -21,42 +21,53 @@ final class TimerFdCalls implements SyscallHandler {
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    if (call.kind() == TIMERFD_CREATE) {
-      int clock = (int) call.argument(0);
-      boolean isKnown =
-          clock == CLOCK_REALTIME
-              || clock == CLOCK_MONOTONIC
-              || (clock >= CLOCK_BOOTTIME && clock <= CLOCK_BOOTTIME_ALARM);
-      return isKnown
-          ? OpenDescriptor.open(
-              call,
-              new TimerFd(call.process().home(), scheduler, call.process().clock(), clock),
-              call.argument(1))
-          : -Errno.EINVAL;
+  public long handle(Call call) throws BadAddressException {
+    if (call.syscall() == TIMERFD_CREATE) {
+      return timerfdCreate(call);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file == null || !(file.what() instanceof TimerFd timer)) {
+    if (file == null || !(file.descriptor() instanceof TimerFd timer)) {
       return file == null ? -Errno.EBADF : -Errno.EINVAL;
     }
-    if (call.kind() == TIMERFD_GETTIME) {
-      tell(call, timer, call.argument(1));
+    if (call.syscall() == TIMERFD_GETTIME) {
+      writeItimerspec(call, timer, call.argument(1));
       return 0;
     }
-    long every = TimeStructs.readSpec(call, call.argument(2));
-    long first = TimeStructs.readSpec(call, call.argument(2) + SIZEOF_TIMESPEC);
-    if (every < 0 || first < 0) {
+    return timerfdSettime(call, timer);
+  }
+
+  /** Implements timerfd_create(2). */
+  private long timerfdCreate(Call call) {
+    int clock = (int) call.argument(0);
+    boolean isKnown =
+        clock == CLOCK_REALTIME
+            || clock == CLOCK_MONOTONIC
+            || (clock >= CLOCK_BOOTTIME && clock <= CLOCK_BOOTTIME_ALARM);
+    return isKnown
+        ? OpenDescriptor.open(
+            call,
+            new TimerFd(call.process().node(), scheduler, call.process().clock(), clock),
+            call.argument(1))
+        : -Errno.EINVAL;
+  }
+
+  /** Implements timerfd_settime(2). */
+  private static long timerfdSettime(Call call, TimerFd timer) throws BadAddressException {
+    long interval = TimeStructs.readTimespec(call, call.argument(2));
+    long initial = TimeStructs.readTimespec(call, call.argument(2) + SIZEOF_TIMESPEC);
+    if (interval < 0 || initial < 0) {
       return -Errno.EINVAL;
     }
     if (call.argument(3) != 0) {
-      tell(call, timer, call.argument(3));
+      writeItimerspec(call, timer, call.argument(3));
     }
-    timer.set(first, (call.argument(1) & TFD_TIMER_ABSTIME) != 0, every);
+    timer.set(initial, (call.argument(1) & TFD_TIMER_ABSTIME) != 0, interval);
     return 0;
   }
 
-  private static void tell(Call call, TimerFd timer, long to) throws BadAddressException {
-    TimeStructs.writeSpec(call, to, timer.everyNanos());
-    TimeStructs.writeSpec(call, to + SIZEOF_TIMESPEC, timer.leftNanos());
+  private static void writeItimerspec(Call call, TimerFd timer, long to)
+      throws BadAddressException {
+    TimeStructs.writeTimespec(call, to, timer.intervalNanos());
+    TimeStructs.writeTimespec(call, to + SIZEOF_TIMESPEC, timer.remainingNanos());
   }
 }

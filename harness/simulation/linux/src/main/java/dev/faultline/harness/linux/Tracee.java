@@ -68,9 +68,9 @@ final class Tracee {
   /** How to go on. */
   enum Until {
     /** Until the filter or a signal stops it. */
-    CALL(PTRACE_CONT),
+    SECCOMP(PTRACE_CONT),
     /** Until a call begins or ends, too. */
-    END_OF_CALL(PTRACE_SYSCALL);
+    SYSCALL(PTRACE_SYSCALL);
 
     private final int request;
 
@@ -80,13 +80,13 @@ final class Tracee {
   }
 
   // What waitpid says of a stop, without its lowest byte.
-  static final int AT_CALL = SIGTRAP | 0x80;
-  static final int FORK = SIGTRAP | PTRACE_EVENT_FORK << 8;
-  static final int VFORK = SIGTRAP | PTRACE_EVENT_VFORK << 8;
-  static final int CLONE = SIGTRAP | PTRACE_EVENT_CLONE << 8;
-  static final int EXEC = SIGTRAP | PTRACE_EVENT_EXEC << 8;
-  static final int EXIT = SIGTRAP | PTRACE_EVENT_EXIT << 8;
-  static final int FILTER = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
+  static final int SYSCALL_STOP = SIGTRAP | 0x80;
+  static final int FORK_STOP = SIGTRAP | PTRACE_EVENT_FORK << 8;
+  static final int VFORK_STOP = SIGTRAP | PTRACE_EVENT_VFORK << 8;
+  static final int CLONE_STOP = SIGTRAP | PTRACE_EVENT_CLONE << 8;
+  static final int EXEC_STOP = SIGTRAP | PTRACE_EVENT_EXEC << 8;
+  static final int EXIT_STOP = SIGTRAP | PTRACE_EVENT_EXIT << 8;
+  static final int SECCOMP_STOP = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
 
   /** PTRACE_O_TRACESYSGOOD, the events above, and PTRACE_O_EXITKILL: no program outlives us. */
   private static final int OPTIONS =
@@ -102,7 +102,7 @@ final class Tracee {
   static final int SYSCALL_BYTES = 2;
 
   private final CLibrary library;
-  private int id;
+  private int tid;
 
   /** The registers as they were read last; the kernel copies them from and to the other place. */
   private final long[] registers = new long[REGISTERS];
@@ -113,48 +113,48 @@ final class Tracee {
   private final MemorySegment result;
 
   /** Whether all signals are held back, and which ones are when it goes on. */
-  private boolean isSilent;
+  private boolean hasMaskedSignals;
 
-  private long blocked;
+  private long savedMask;
 
   /** Two struct iovec, ours and the program's, and where the kernel reads them. */
   private final long[] vectors = new long[4];
 
   private final MemorySegment kernelVectors;
 
-  Tracee(CLibrary library, int id) {
+  Tracee(CLibrary library, int tid) {
     this.library = library;
-    this.id = id;
+    this.tid = tid;
     this.kernelRegisters = library.arena().allocate(REGISTERS * (long) Long.BYTES, Long.BYTES);
     this.result = library.arena().allocate(SIZEOF_SIGINFO, Long.BYTES);
     this.kernelVectors = library.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
   }
 
   /** Returns the number that the kernel knows it by. */
-  int id() {
-    return id;
+  int tid() {
+    return tid;
   }
 
   /** Takes the number of its process's first thread, whose place it took by running a program. */
-  void become(int first) {
-    id = first;
+  void setId(int leaderId) {
+    tid = leaderId;
   }
 
-  private long trace(int request, long data) {
-    return library.call(SystemCall.PTRACE, request, id, 0, data, 0, 0);
+  private long ptrace(int request, long data) {
+    return library.call(SystemCall.PTRACE, request, tid, 0, data, 0, 0);
   }
 
-  private void demand(int request, long data) {
-    long error = trace(request, data);
+  private void ptraceOrThrow(int request, long data) {
+    long error = ptrace(request, data);
     if (error < 0) {
       throw new IllegalStateException(
-          "ptrace request " + request + " failed for thread " + id + ": errno " + -error);
+          "ptrace request " + request + " failed for thread " + tid + ": errno " + -error);
     }
   }
 
   /** Begins to trace a program that runs; returns the negated error if that is refused. */
   long seize() {
-    return trace(PTRACE_SEIZE, OPTIONS);
+    return ptrace(PTRACE_SEIZE, OPTIONS);
   }
 
   // Stops.
@@ -163,22 +163,22 @@ final class Tracee {
    * Lets it go on until it stops again.
    *
    * @param signal the one that it gets, which it must have been stopped by; else 0
-   * @return what stopped it, such as {@link #FILTER} or a signal; negative if it has ended
+   * @return what stopped it, such as {@link #SECCOMP_STOP} or a signal; negative if it has ended
    */
-  int go(Until until, int signal) {
-    long error = trace(until.request, signal);
+  int resume(Until until, int signal) {
+    long error = ptrace(until.request, signal);
     if (error < 0 && error != -Errno.ESRCH) { // It may have been killed.
-      throw new IllegalStateException("cannot resume thread " + id + ": errno " + -error);
+      throw new IllegalStateException("cannot resume thread " + tid + ": errno " + -error);
     }
     return await();
   }
 
-  /** Waits for its next stop; see {@link #go}. */
+  /** Waits for its next stop; see {@link #resume}. */
   int await() {
     return await(__WALL);
   }
 
-  /** Returns its next stop as {@link #go} does; 0 if it runs. */
+  /** Returns its next stop as {@link #resume} does; 0 if it runs. */
   int poll() {
     return await(__WALL | WNOHANG);
   }
@@ -186,57 +186,57 @@ final class Tracee {
   private int await(int options) {
     long found;
     do {
-      found = library.call(SystemCall.WAIT4, id, result.address(), options, 0, 0, 0);
+      found = library.call(SystemCall.WAIT4, tid, result.address(), options, 0, 0, 0);
     } while (found == -Errno.EINTR);
     int status = result.get(JAVA_INT, 0);
-    return found == 0 ? 0 : found == id && (status & 0xff) == W_STOPPED ? status >>> 8 : -1;
+    return found == 0 ? 0 : found == tid && (status & 0xff) == W_STOPPED ? status >>> 8 : -1;
   }
 
   /** Lets it go on to its end. */
-  void letEnd() {
-    while (go(Until.CALL, 0) >= 0) {
+  void runToExit() {
+    while (resume(Until.SECCOMP, 0) >= 0) {
       // Stops on the way.
     }
   }
 
   /** Lets it go on, without waiting for anything. */
-  void leave() {
-    trace(Until.CALL.request, 0);
+  void resumeWithoutWaiting() {
+    ptrace(Until.SECCOMP.request, 0);
   }
 
   /** Returns what the kernel says of the event that stopped it, such as the new thread's number. */
-  long message() {
-    demand(PTRACE_GETEVENTMSG, result.address());
+  long eventMessage() {
+    ptraceOrThrow(PTRACE_GETEVENTMSG, result.address());
     return result.get(JAVA_LONG, 0);
   }
 
   /** Returns which signals it holds back, one bit each; signal 1 is the lowest. */
   long blockedSignals() {
     long error =
-        library.call(SystemCall.PTRACE, PTRACE_GETSIGMASK, id, Long.BYTES, result.address(), 0, 0);
+        library.call(SystemCall.PTRACE, PTRACE_GETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
     return error < 0 ? 0 : result.get(JAVA_LONG, 0);
   }
 
-  /** Returns the signal that stopped it, as struct siginfo; {@link #tellSignal} gives it back. */
-  MemorySegment signal() {
-    demand(PTRACE_GETSIGINFO, result.address());
+  /** Returns the signal that stopped it, as struct siginfo; {@link #setSiginfo} gives it back. */
+  MemorySegment getSiginfo() {
+    ptraceOrThrow(PTRACE_GETSIGINFO, result.address());
     return result;
   }
 
-  void tellSignal() {
-    demand(PTRACE_SETSIGINFO, result.address());
+  void setSiginfo() {
+    ptraceOrThrow(PTRACE_SETSIGINFO, result.address());
   }
 
   // Registers.
 
   void readRegisters() {
-    demand(PTRACE_GETREGS, kernelRegisters.address());
+    ptraceOrThrow(PTRACE_GETREGS, kernelRegisters.address());
     MemorySegment.copy(kernelRegisters, JAVA_LONG, 0, registers, 0, REGISTERS);
   }
 
   void writeRegisters() {
     MemorySegment.copy(registers, 0, kernelRegisters, JAVA_LONG, 0, REGISTERS);
-    demand(PTRACE_SETREGS, kernelRegisters.address());
+    ptraceOrThrow(PTRACE_SETREGS, kernelRegisters.address());
   }
 
   long get(int register) {
@@ -255,7 +255,7 @@ final class Tracee {
    * Makes another call in the thread, which was stopped by the filter before one, or at the end of
    * one. It is stopped at the end of it then; what {@link #get} tells is as it was before.
    */
-  long ask(boolean isBeforeCall, SystemCall call, long... arguments) {
+  long inject(boolean isBeforeCall, SystemCall call, long... arguments) {
     long[] before = registers.clone();
     if (isBeforeCall) {
       set(ORIG_RAX, call.number());
@@ -269,40 +269,40 @@ final class Tracee {
     }
     writeRegisters();
     if (!isBeforeCall) {
-      goToCall(call);
+      runToSyscallStop(call);
     }
-    goToCall(call);
-    if (isSilent) {
-      isSilent = false;
-      block(blocked);
+    runToSyscallStop(call);
+    if (hasMaskedSignals) {
+      hasMaskedSignals = false;
+      setSignalMask(savedMask);
     }
     readRegisters();
-    long answer = get(RAX);
+    long returned = get(RAX);
     System.arraycopy(before, 0, registers, 0, REGISTERS);
-    return answer;
+    return returned;
   }
 
   /** Lets it go on to the beginning or the end of a call. Signals come when the program goes on. */
-  private void goToCall(SystemCall call) {
+  private void runToSyscallStop(SystemCall call) {
     int stop;
     int signal = 0;
     do {
-      stop = go(Until.END_OF_CALL, signal);
+      stop = resume(Until.SYSCALL, signal);
       if (stop < 0) {
         throw new IllegalStateException("a traced program exited during " + call);
       }
       signal = stop <= SIGRTMAX && stop != SIGSTOP ? stop : 0;
-      if (signal != 0 && !isSilent) {
-        blocked = blockedSignals();
-        isSilent = true;
-        block(~0L); // The kernel keeps it then.
+      if (signal != 0 && !hasMaskedSignals) {
+        savedMask = blockedSignals();
+        hasMaskedSignals = true;
+        setSignalMask(~0L); // The kernel keeps it then.
       }
-    } while (stop != AT_CALL); // It may stop at the filter first.
+    } while (stop != SYSCALL_STOP); // It may stop at the filter first.
   }
 
-  private void block(long signals) {
+  private void setSignalMask(long signals) {
     result.set(JAVA_LONG, 0, signals);
-    library.call(SystemCall.PTRACE, PTRACE_SETSIGMASK, id, Long.BYTES, result.address(), 0, 0);
+    library.call(SystemCall.PTRACE, PTRACE_SETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
   }
 
   // Memory.
@@ -318,16 +318,16 @@ final class Tracee {
   /** Reads what there is of {@code data.length} bytes, and returns how many there are. */
   int readSome(long address, byte[] data) {
     MemorySegment own = library.buffer(data.length);
-    int there = (int) move(SystemCall.PROCESS_VM_READV, own, address, data.length);
-    MemorySegment.copy(own, JAVA_BYTE, 0, data, 0, Math.max(there, 0));
-    return there;
+    int count = (int) transfer(SystemCall.PROCESS_VM_READV, own, address, data.length);
+    MemorySegment.copy(own, JAVA_BYTE, 0, data, 0, Math.max(count, 0));
+    return count;
   }
 
   void write(long address, byte[] data) throws BadAddressException {
     if (data.length > 0) {
       MemorySegment own = library.buffer(data.length);
       MemorySegment.copy(data, 0, own, JAVA_BYTE, 0, data.length);
-      if (move(SystemCall.PROCESS_VM_WRITEV, own, address, data.length) != data.length) {
+      if (transfer(SystemCall.PROCESS_VM_WRITEV, own, address, data.length) != data.length) {
         throw new BadAddressException(address);
       }
     }
@@ -338,7 +338,7 @@ final class Tracee {
     byte[] whole = Arrays.copyOf(code, (code.length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
     if (whole.length > code.length) { // What follows stays as it is.
       long last = address + whole.length - Long.BYTES;
-      library.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, id, last, result.address(), 0, 0);
+      library.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, tid, last, result.address(), 0, 0);
       for (int i = code.length; i < whole.length; i++) {
         whole[i] = result.get(JAVA_BYTE, i + Long.BYTES - whole.length);
       }
@@ -346,20 +346,21 @@ final class Tracee {
     ByteBuffer words = ByteBuffer.wrap(whole).order(ByteOrder.LITTLE_ENDIAN);
     for (int i = 0; i < whole.length; i += Long.BYTES) {
       long error =
-          library.call(SystemCall.PTRACE, PTRACE_POKETEXT, id, address + i, words.getLong(i), 0, 0);
+          library.call(
+              SystemCall.PTRACE, PTRACE_POKETEXT, tid, address + i, words.getLong(i), 0, 0);
       if (error < 0) {
         throw new IllegalStateException("cannot patch the code of a program: errno " + -error);
       }
     }
   }
 
-  private long move(SystemCall call, MemorySegment own, long address, long length) {
+  private long transfer(SystemCall call, MemorySegment own, long address, long length) {
     vectors[0] = own.address();
     vectors[1] = length;
     vectors[2] = address;
     vectors[3] = length;
     MemorySegment.copy(vectors, 0, kernelVectors, JAVA_LONG, 0, vectors.length);
     long at = kernelVectors.address();
-    return library.call(call, id, at, 1, at + 2 * Long.BYTES, 1, 0);
+    return library.call(call, tid, at, 1, at + 2 * Long.BYTES, 1, 0);
   }
 }

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 final class TracerThread implements AutoCloseable, Deputy {
 
   private final Thread thread = new Thread(this::serve, "programs");
-  private final LongSupplier programs;
+  private final LongSupplier traceeCpuNanos;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
-  private volatile boolean isOver;
+  private volatile boolean isClosed;
   private volatile boolean hasEnded;
 
   private static final class Request {
 
     final Runnable task;
-    final Thread asker = Thread.currentThread();
+    final Thread caller = Thread.currentThread();
     @Nullable Throwable failure;
     volatile boolean isDone;
 
@@ -35,10 +35,11 @@ final class TracerThread implements AutoCloseable, Deputy {
   /**
    * Makes one that waits for tasks.
    *
-   * @param programs tells the processor time of the program that it waits for; called by any thread
+   * @param traceeCpuNanos tells the processor time of the program that it waits for; called by any
+   *     thread
    */
-  TracerThread(LongSupplier programs) {
-    this.programs = programs;
+  TracerThread(LongSupplier traceeCpuNanos) {
+    this.traceeCpuNanos = traceeCpuNanos;
     thread.setDaemon(true);
     thread.start();
   }
@@ -53,57 +54,57 @@ final class TracerThread implements AutoCloseable, Deputy {
       task.run();
       return;
     }
-    Request own = new Request(task);
-    requests.add(own);
+    Request request = new Request(task);
+    requests.add(request);
     LockSupport.unpark(thread);
     if (hasEnded) { // It may not have seen the request.
-      refuseAll();
+      failPending();
     }
-    while (!own.isDone) {
+    while (!request.isDone) {
       LockSupport.park(this);
     }
-    if (own.failure instanceof Error error) {
+    if (request.failure instanceof Error error) {
       throw error;
     }
-    if (own.failure != null) {
-      throw (RuntimeException) own.failure;
+    if (request.failure != null) {
+      throw (RuntimeException) request.failure;
     }
   }
 
   @Override
   public long usedNanos() {
     return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId())
-        + programs.getAsLong();
+        + traceeCpuNanos.getAsLong();
   }
 
   private void serve() {
-    while (!isOver) {
+    while (!isClosed) {
       Request next = requests.poll();
       if (next == null) {
         LockSupport.park(this);
       } else {
-        carryOut(next, next.task);
+        execute(next, next.task);
       }
     }
     hasEnded = true;
-    refuseAll();
+    failPending();
   }
 
   @SuppressWarnings("CatchThrowable") // The thread that asked throws it.
-  private static void carryOut(Request request, Runnable task) {
+  private static void execute(Request request, Runnable task) {
     try {
       task.run();
     } catch (Throwable e) {
       request.failure = e;
     }
     request.isDone = true;
-    LockSupport.unpark(request.asker);
+    LockSupport.unpark(request.caller);
   }
 
   /** Nobody may wait for what will never be done. */
-  private void refuseAll() {
+  private void failPending() {
     for (Request next; (next = requests.poll()) != null; ) {
-      carryOut(
+      execute(
           next,
           () -> {
             throw new IllegalStateException("the tracer thread has already stopped");
@@ -114,7 +115,7 @@ final class TracerThread implements AutoCloseable, Deputy {
   /** Ends the thread, and with it all programs that it traces. */
   @Override
   public void close() {
-    isOver = true;
+    isClosed = true;
     LockSupport.unpark(thread);
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends and receives what goes through local sockets, with files that are handed over. */
 final class UnixMessages {
 
-  private static final int MOST_BYTES = 1 << 18;
+  private static final int MAX_MESSAGE_BYTES = 1 << 18;
 
   private final ReadWriteCalls transfers;
   private final UnixSocketNames names;
@@ -31,7 +31,7 @@ final class UnixMessages {
 
   long send(Call call, OpenDescriptor file, UnixSocket socket, MessageHeader header, int flags)
       throws BadAddressException {
-    List<OpenFile> files = files(call, header);
+    List<OpenFile> files = retainPassedFiles(call, header);
     if (files == null) {
       return -Errno.EBADF;
     }
@@ -54,23 +54,23 @@ final class UnixMessages {
       return transfers.write(call, file, header.data(), flags);
     }
     UnixSocket to = socket.peer();
-    if (header.name() != 0 && header.nameLength() != 0 && !socket.isConnection()) {
-      byte[] name = UnixSocketCalls.name(call, header.name(), header.nameLength());
+    if (header.name() != 0 && header.nameLength() != 0 && !socket.isConnectionOriented()) {
+      byte[] name = UnixSocketCalls.readName(call, header.name(), header.nameLength());
       to = name == null || name.length == 0 ? null : names.get(call, socket, name);
       if (to == null) {
-        return name == null || name.length == 0 ? -Errno.EINVAL : names.missing(call, name);
+        return name == null || name.length == 0 ? -Errno.EINVAL : names.lookupError(call, name);
       }
     }
-    byte[] data = header.data().gather(call, 0, MOST_BYTES);
-    int answer = socket.send(ByteBuffer.wrap(data), files, to);
-    if (answer == -Errno.EAGAIN && to != null && !ReadWriteCalls.isAtOnce(file, flags)) {
+    byte[] data = header.data().gather(call, 0, MAX_MESSAGE_BYTES);
+    int result = socket.send(ByteBuffer.wrap(data), files, to);
+    if (result == -Errno.EAGAIN && to != null && !ReadWriteCalls.isNonBlocking(file, flags)) {
       return file.awaitOther(call, to);
     }
-    return answer < 0 ? ReadWriteCalls.failed(call, answer, flags) : answer;
+    return result < 0 ? ReadWriteCalls.raiseIfBrokenPipe(call, result, flags) : result;
   }
 
   /** Holds the files that a message hands over, and returns them; null if one of them is none. */
-  private static @Nullable List<OpenFile> files(Call call, MessageHeader header)
+  private static @Nullable List<OpenFile> retainPassedFiles(Call call, MessageHeader header)
       throws BadAddressException {
     List<OpenFile> files = new ArrayList<>();
     if (header.control() == 0 || header.controlLength() < SIZEOF_CMSGHDR) {
@@ -82,14 +82,14 @@ final class UnixMessages {
       return files;
     }
     while (control.position() + Integer.BYTES <= length) {
-      int number = control.getInt();
-      OpenFile madeUp = call.process().files().get(number);
-      OpenFile file = madeUp == null ? InFlightFile.of(call.process(), number) : madeUp;
+      int fd = control.getInt();
+      OpenFile emulated = call.process().fds().get(fd);
+      OpenFile file = emulated == null ? InFlightFile.of(call.process(), fd) : emulated;
       if (file == null) {
         files.forEach(OpenFile::release);
         return null;
       }
-      file.hold();
+      file.retain();
       files.add(file);
     }
     return files;
@@ -103,34 +103,36 @@ final class UnixMessages {
       int flags,
       MessageHeader.Received received)
       throws BadAddressException {
-    boolean isForAll = (flags & MSG_WAITALL) != 0;
-    if (socket.kind() == UnixSocket.Kind.STREAM && (header.control() == 0 || isForAll)) {
+    boolean waitsForAll = (flags & MSG_WAITALL) != 0;
+    if (socket.kind() == UnixSocket.Kind.STREAM && (header.control() == 0 || waitsForAll)) {
       return transfers.read(call, file, header.data(), flags);
     }
-    boolean leaves = (flags & MSG_PEEK) != 0;
-    ByteBuffer data = ByteBuffer.allocate((int) Math.min(header.data().size(), MOST_BYTES));
-    UnixSocket.Received what = new UnixSocket.Received();
-    int count = socket.receive(data, leaves, what);
-    if (count == -Errno.EAGAIN && !call.isLate() && !ReadWriteCalls.isAtOnce(file, flags)) {
+    boolean peek = (flags & MSG_PEEK) != 0;
+    ByteBuffer data = ByteBuffer.allocate((int) Math.min(header.data().size(), MAX_MESSAGE_BYTES));
+    UnixSocket.Received message = new UnixSocket.Received();
+    int count = socket.receive(data, peek, message);
+    if (count == -Errno.EAGAIN
+        && !call.isTimedOut()
+        && !ReadWriteCalls.isNonBlocking(file, flags)) {
       return file.await(call, POLLIN, 0);
     }
     if (count < 0) {
       return count;
     }
     header.data().scatter(call, 0, data.array(), count);
-    boolean isCut = socket.kind() != UnixSocket.Kind.STREAM && count < what.length;
-    received.flags = isCut ? MSG_TRUNC : 0;
+    boolean isTruncated = socket.kind() != UnixSocket.Kind.STREAM && count < message.length;
+    received.flags = isTruncated ? MSG_TRUNC : 0;
     received.sender =
-        socket.isConnection() || what.sender.length == 0
+        socket.isConnectionOriented() || message.sender.length == 0
             ? new byte[0]
-            : SocketAddresses.ofPath(what.sender);
-    if (!leaves && !what.files.isEmpty()) {
-      handOver(call, header, flags, what.files, received);
+            : SocketAddresses.ofPath(message.sender);
+    if (!peek && !message.files.isEmpty()) {
+      installFds(call, header, flags, message.files, received);
     }
-    return isCut && (flags & MSG_TRUNC) != 0 ? what.length : count;
+    return isTruncated && (flags & MSG_TRUNC) != 0 ? message.length : count;
   }
 
-  private static void handOver(
+  private static void installFds(
       Call call,
       MessageHeader header,
       int flags,
@@ -142,13 +144,13 @@ final class UnixMessages {
       received.flags |= MSG_CTRUNC;
     } else {
       ByteBuffer control =
-          Structs.room((int) length).putLong(length).putInt(SOL_SOCKET).putInt(SCM_RIGHTS);
+          Structs.allocate((int) length).putLong(length).putInt(SOL_SOCKET).putInt(SCM_RIGHTS);
       for (OpenFile each : files) {
-        boolean isClosedAtExec = (flags & MSG_CMSG_CLOEXEC) != 0;
+        boolean isCloseOnExec = (flags & MSG_CMSG_CLOEXEC) != 0;
         control.putInt(
             each instanceof InFlightFile sent
-                ? (int) sent.arrive(call, isClosedAtExec)
-                : call.process().files().add(each, isClosedAtExec, FdTable.FIRST));
+                ? (int) sent.install(call, isCloseOnExec)
+                : call.process().fds().add(each, isCloseOnExec, FdTable.FIRST_EMULATED));
       }
       Structs.write(call, header.control(), control);
       received.controlLength = Math.ceilDiv(length, Long.BYTES) * Long.BYTES;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class UnixSocket extends Descriptor {
 
   /** What a socket keeps that was not read yet, before senders have to wait. */
-  static final int MOST_BYTES = 212_992;
+  static final int BUFFER_BYTES = 212_992;
 
-  private static final int MOST_MESSAGES = 512;
+  private static final int MAX_MESSAGES = 512;
 
   /** What becomes of the borders between what is sent. */
   enum Kind {
@@ -66,13 +66,13 @@ final class UnixSocket extends Descriptor {
   private final Queue<UnixSocket> pending = new ArrayDeque<>();
   private byte[] name = {};
   private @Nullable UnixSocket peer;
-  private Identity self = Identity.UNKNOWN;
-  private Identity other = Identity.UNKNOWN;
+  private Identity ownCredentials = Identity.UNKNOWN;
+  private Identity peerCredentials = Identity.UNKNOWN;
   private int receivedBytes;
   private int backlog = -1;
   private int error;
-  private boolean isInputOver;
-  private boolean isOutputOver;
+  private boolean isReadShutdown;
+  private boolean isWriteShutdown;
 
   UnixSocket(Owner owner, Kind kind) {
     super(owner);
@@ -80,11 +80,11 @@ final class UnixSocket extends Descriptor {
   }
 
   /** Connects two new sockets. */
-  static void join(UnixSocket one, UnixSocket two, Identity maker) {
+  static void pair(UnixSocket one, UnixSocket two, Identity credentials) {
     one.peer = two;
     two.peer = one;
-    one.other = maker;
-    two.other = maker;
+    one.peerCredentials = credentials;
+    two.peerCredentials = credentials;
   }
 
   Kind kind() {
@@ -103,8 +103,8 @@ final class UnixSocket extends Descriptor {
     return peer;
   }
 
-  Identity other() {
-    return other;
+  Identity peerCredentials() {
+    return peerCredentials;
   }
 
   boolean isListening() {
@@ -112,12 +112,12 @@ final class UnixSocket extends Descriptor {
   }
 
   int takeError() {
-    int why = error;
+    int pendingError = error;
     error = 0;
-    return why;
+    return pendingError;
   }
 
-  boolean isConnection() {
+  boolean isConnectionOriented() {
     return kind != Kind.DATAGRAMS;
   }
 
@@ -126,17 +126,17 @@ final class UnixSocket extends Descriptor {
     if (isListening()) {
       return pending.isEmpty() ? 0 : POLLIN;
     }
-    boolean isOver = isInputOver && isOutputOver;
-    boolean hasRoom = !isConnection() || peer == null || peer.hasRoom();
-    return (isInputOver ? POLLIN | POLLRDHUP : 0)
+    boolean isShutdown = isReadShutdown && isWriteShutdown;
+    boolean hasRoom = !isConnectionOriented() || peer == null || peer.hasRoom();
+    return (isReadShutdown ? POLLIN | POLLRDHUP : 0)
         | (received.isEmpty() ? 0 : POLLIN)
         | (hasRoom ? POLLOUT : 0)
-        | (isOver || (isConnection() && peer == null) ? POLLHUP : 0)
+        | (isShutdown || (isConnectionOriented() && peer == null) ? POLLHUP : 0)
         | (error != 0 ? POLLERR : 0);
   }
 
   private boolean hasRoom() {
-    return receivedBytes < MOST_BYTES && received.size() < MOST_MESSAGES;
+    return receivedBytes < BUFFER_BYTES && received.size() < MAX_MESSAGES;
   }
 
   @Override
@@ -148,24 +148,24 @@ final class UnixSocket extends Descriptor {
   // Connecting.
 
   /** Begins to take connections. Returns 0 or a negative error. */
-  int listen(int most, Identity who) {
-    if (!isConnection()) {
+  int listen(int requestedBacklog, Identity credentials) {
+    if (!isConnectionOriented()) {
       return -Errno.EOPNOTSUPP;
     }
     if (name.length == 0 || peer != null) {
       return -Errno.EINVAL;
     }
-    backlog = Math.max(most, 0);
-    self = who;
+    backlog = Math.max(requestedBacklog, 0);
+    ownCredentials = credentials;
     return 0;
   }
 
   /** Connects to {@code to}. Returns 0 or a negative error: EAGAIN if that has no room now. */
-  int connect(UnixSocket to, Identity who) {
+  int connect(UnixSocket to, Identity credentials) {
     if (to.kind != kind) {
       return -Errno.EPROTOTYPE;
     }
-    if (!isConnection()) {
+    if (!isConnectionOriented()) {
       peer = to;
       return 0;
     }
@@ -180,8 +180,8 @@ final class UnixSocket extends Descriptor {
     }
     UnixSocket accepted = new UnixSocket(to.owner(), kind);
     accepted.name = to.name;
-    join(this, accepted, to.self);
-    accepted.other = who;
+    pair(this, accepted, to.ownCredentials);
+    accepted.peerCredentials = credentials;
     to.pending.add(accepted);
     to.changed(POLLIN);
     return 0;
@@ -209,30 +209,30 @@ final class UnixSocket extends Descriptor {
    */
   int send(ByteBuffer from, List<OpenFile> files, @Nullable UnixSocket to) {
     UnixSocket target = to == null ? peer : to;
-    if (error != 0 && !(kind == Kind.STREAM && isOutputOver)) {
+    if (error != 0 && !(kind == Kind.STREAM && isWriteShutdown)) {
       return -takeError();
     }
-    if (isOutputOver) {
+    if (isWriteShutdown) {
       return -Errno.EPIPE;
     }
     if (target == null) {
       return -Errno.ENOTCONN;
     }
-    if (target.isClosed() || target.isInputOver) {
-      return isConnection() || !target.isClosed() ? -Errno.EPIPE : -Errno.ECONNREFUSED;
+    if (target.isClosed() || target.isReadShutdown) {
+      return isConnectionOriented() || !target.isClosed() ? -Errno.EPIPE : -Errno.ECONNREFUSED;
     }
     int size = from.remaining();
-    if (kind != Kind.STREAM && size > MOST_BYTES) {
+    if (kind != Kind.STREAM && size > BUFFER_BYTES) {
       return -Errno.EMSGSIZE;
     }
-    int room = target.hasRoom() ? MOST_BYTES - target.receivedBytes : 0;
+    int room = target.hasRoom() ? BUFFER_BYTES - target.receivedBytes : 0;
     if (room <= 0 || (kind != Kind.STREAM && size > room)) {
       return -Errno.EAGAIN;
     }
     byte[] data = new byte[Math.min(size, room)];
     from.get(data);
     if (data.length > 0 || kind != Kind.STREAM) {
-      files.forEach(OpenFile::hold);
+      files.forEach(OpenFile::retain);
       target.received.add(new Message(data, name, files));
       target.receivedBytes += data.length;
       target.changed(POLLIN);
@@ -259,18 +259,18 @@ final class UnixSocket extends Descriptor {
   /**
    * Reads what there is, up to the end of a message that has files with it.
    *
-   * @param leaves whether it stays there
+   * @param peek whether it stays there
    * @return how many bytes, 0 at the end, or a negative error
    */
-  int receive(ByteBuffer to, boolean leaves, Received what) {
+  int receive(ByteBuffer to, boolean peek, Received result) {
     if (kind != Kind.STREAM && error != 0) {
       return -takeError();
     }
     if (received.isEmpty()) {
-      boolean isUnconnected = isConnection() && peer == null && !isInputOver;
+      boolean isUnconnected = isConnectionOriented() && peer == null && !isReadShutdown;
       return error != 0
           ? -takeError()
-          : isInputOver ? 0 : isUnconnected ? -Errno.EINVAL : -Errno.EAGAIN;
+          : isReadShutdown ? 0 : isUnconnected ? -Errno.EINVAL : -Errno.EAGAIN;
     }
     int before = to.position();
     for (Message next : List.copyOf(received)) {
@@ -278,23 +278,23 @@ final class UnixSocket extends Descriptor {
       if (done > 0 && (!next.files.isEmpty() || !to.hasRemaining())) {
         break;
       }
-      what.length = next.size();
-      what.sender = next.sender;
-      what.files = next.files;
+      result.length = next.size();
+      result.sender = next.sender;
+      result.files = next.files;
       int count = Math.min(to.remaining(), next.size());
       to.put(to.position(), next.data, next.data.position(), count);
       to.position(to.position() + count);
-      if (!leaves) {
-        take(next, count);
+      if (!peek) {
+        consume(next, count);
       }
-      if (kind != Kind.STREAM || !what.files.isEmpty()) {
+      if (kind != Kind.STREAM || !result.files.isEmpty()) {
         break;
       }
     }
     return to.position() - before;
   }
 
-  private void take(Message first, int count) {
+  private void consume(Message first, int count) {
     boolean hadRoom = hasRoom();
     int taken = kind == Kind.STREAM ? count : first.size();
     first.data.position(first.data.position() + taken);
@@ -312,32 +312,32 @@ final class UnixSocket extends Descriptor {
   }
 
   /** Takes files that a read call does not hand over. */
-  private static void drop(Received what) {
-    List.copyOf(what.files).forEach(OpenFile::release);
+  private static void releaseFiles(Received result) {
+    List.copyOf(result.files).forEach(OpenFile::release);
   }
 
   @Override
   public int read(ByteBuffer to) {
-    Received what = new Received();
-    int count = receive(to, /* leaves= */ false, what);
-    drop(what);
+    Received result = new Received();
+    int count = receive(to, /* peek= */ false, result);
+    releaseFiles(result);
     return count;
   }
 
   @Override
   public int peek(ByteBuffer to) {
-    return receive(to, /* leaves= */ true, new Received());
+    return receive(to, /* peek= */ true, new Received());
   }
 
   // The end.
 
   /** Ends one direction or both. Returns 0 or a negative error. */
   int shutdown(boolean input, boolean output) {
-    isInputOver |= input;
-    isOutputOver |= output;
-    if (isConnection() && peer != null) {
-      peer.isInputOver |= output;
-      peer.isOutputOver |= input;
+    isReadShutdown |= input;
+    isWriteShutdown |= output;
+    if (isConnectionOriented() && peer != null) {
+      peer.isReadShutdown |= output;
+      peer.isWriteShutdown |= input;
       peer.changed();
     }
     changed();
@@ -350,12 +350,12 @@ final class UnixSocket extends Descriptor {
       Objects.requireNonNull(each.peer).error = Errno.ECONNRESET;
       each.close();
     }
-    if (isConnection() && peer != null) {
+    if (isConnectionOriented() && peer != null) {
       if (!received.isEmpty()) {
         peer.error = Errno.ECONNRESET;
       }
-      peer.isInputOver = true;
-      peer.isOutputOver = true;
+      peer.isReadShutdown = true;
+      peer.isWriteShutdown = true;
       peer.changed();
     }
     received.forEach(message -> message.files.forEach(OpenFile::release));

@@ -25,7 +25,7 @@ final class UnixSocketCalls implements SyscallHandler {
     this.names = names;
   }
 
-  private static UnixSocket.@Nullable Kind kind(long type) {
+  private static UnixSocket.@Nullable Kind kindOf(long type) {
     return switch ((int) type & SOCK_TYPE_MASK) {
       case SOCK_STREAM -> UnixSocket.Kind.STREAM;
       case SOCK_DGRAM -> UnixSocket.Kind.DATAGRAMS;
@@ -34,72 +34,81 @@ final class UnixSocketCalls implements SyscallHandler {
     };
   }
 
-  static UnixSocket.Identity identity(Call call) {
-    return new UnixSocket.Identity(call.process().number(), FileMetadata.USER, FileMetadata.USER);
+  static UnixSocket.Identity credentials(Call call) {
+    return new UnixSocket.Identity(call.process().pid(), FileMetadata.UID, FileMetadata.UID);
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    if (call.kind() == SOCKET || call.kind() == SOCKETPAIR) {
-      return make(call);
+  public long handle(Call call) throws BadAddressException {
+    if (call.syscall() == SOCKET || call.syscall() == SOCKETPAIR) {
+      return socket(call);
     }
     OpenDescriptor file = OpenDescriptor.of(call);
-    if (file == null || !(file.what() instanceof UnixSocket socket)) {
+    if (file == null || !(file.descriptor() instanceof UnixSocket socket)) {
       return file == null ? -Errno.EBADF : -Errno.ENOTSOCK;
     }
-    return switch (call.kind()) {
-      case BIND -> {
-        byte[] name = name(call, call.argument(1), (int) call.argument(2));
-        yield name == null ? -Errno.EINVAL : names.bind(call, socket, name);
-      }
-      case LISTEN -> socket.listen((int) call.argument(1), identity(call));
+    return switch (call.syscall()) {
+      case BIND -> bind(call, socket);
+      case LISTEN -> socket.listen((int) call.argument(1), credentials(call));
       case CONNECT -> connect(call, file, socket);
       case ACCEPT, ACCEPT4 -> accept(call, file, socket);
-      case SHUTDOWN -> {
-        int how = (int) call.argument(1);
-        yield how < SHUT_RD || how > SHUT_RDWR
-            ? -Errno.EINVAL
-            : socket.shutdown(how != SHUT_WR, how != SHUT_RD);
-      }
-      case GETSOCKNAME -> tell(call, socket.name());
+      case SHUTDOWN -> shutdown(call, socket);
+      case GETSOCKNAME -> writeName(call, socket.name());
       case GETPEERNAME ->
-          socket.peer() == null ? -Errno.ENOTCONN : tell(call, socket.peer().name());
+          socket.peer() == null ? -Errno.ENOTCONN : writeName(call, socket.peer().name());
       default -> -Errno.ENOSYS;
     };
   }
 
-  private static long make(Call call) throws BadAddressException {
-    UnixSocket.Kind kind = kind(call.argument(1));
+  /** Implements bind(2). */
+  private long bind(Call call, UnixSocket socket) throws BadAddressException {
+    byte[] name = readName(call, call.argument(1), (int) call.argument(2));
+    return name == null ? -Errno.EINVAL : names.bind(call, socket, name);
+  }
+
+  /** Implements shutdown(2). */
+  private static long shutdown(Call call, UnixSocket socket) {
+    int how = (int) call.argument(1);
+    return how < SHUT_RD || how > SHUT_RDWR
+        ? -Errno.EINVAL
+        : socket.shutdown(how != SHUT_WR, how != SHUT_RD);
+  }
+
+  /** Implements socket(2) and socketpair(2). */
+  private static long socket(Call call) throws BadAddressException {
+    UnixSocket.Kind kind = kindOf(call.argument(1));
     if (kind == null) {
       return -Errno.EPROTOTYPE;
     }
-    LinuxNode owner = call.process().home();
-    UnixSocket made = new UnixSocket(owner, kind);
-    if (call.kind() == SOCKET) {
-      return OpenDescriptor.open(call, made, call.argument(1));
+    LinuxNode owner = call.process().node();
+    UnixSocket created = new UnixSocket(owner, kind);
+    if (call.syscall() == SOCKET) {
+      return OpenDescriptor.open(call, created, call.argument(1));
     }
     UnixSocket other = new UnixSocket(owner, kind);
-    UnixSocket.join(made, other, identity(call));
-    ByteBuffer numbers = Structs.room(2 * Integer.BYTES);
-    numbers.putInt(OpenDescriptor.open(call, made, call.argument(1)));
-    numbers.putInt(OpenDescriptor.open(call, other, call.argument(1)));
-    Structs.write(call, call.argument(3), numbers);
+    UnixSocket.pair(created, other, credentials(call));
+    ByteBuffer fds = Structs.allocate(2 * Integer.BYTES);
+    fds.putInt(OpenDescriptor.open(call, created, call.argument(1)));
+    fds.putInt(OpenDescriptor.open(call, other, call.argument(1)));
+    Structs.write(call, call.argument(3), fds);
     return 0;
   }
 
   /** Reads the name of a local socket; null if it is none. */
-  static byte @Nullable [] name(Call call, long address, int length) throws BadAddressException {
+  static byte @Nullable [] readName(Call call, long address, int length)
+      throws BadAddressException {
     byte[] data = SocketAddresses.read(call, address, length);
     return data == null || SocketAddresses.family(data) != AF_UNIX
         ? null
         : SocketAddresses.path(data);
   }
 
-  private static long tell(Call call, byte[] name) throws BadAddressException {
+  private static long writeName(Call call, byte[] name) throws BadAddressException {
     SocketAddresses.write(call, SocketAddresses.ofPath(name), call.argument(1), call.argument(2));
     return 0;
   }
 
+  /** Implements connect(2). A blocking socket waits while the listener's backlog is full. */
   private long connect(Call call, OpenDescriptor file, UnixSocket socket)
       throws BadAddressException {
     byte[] data = SocketAddresses.read(call, call.argument(1), (int) call.argument(2));
@@ -107,21 +116,22 @@ final class UnixSocketCalls implements SyscallHandler {
       socket.disconnect();
       return 0;
     }
-    byte[] name = name(call, call.argument(1), (int) call.argument(2));
+    byte[] name = readName(call, call.argument(1), (int) call.argument(2));
     if (name == null || name.length == 0) {
       return -Errno.EINVAL;
     }
     UnixSocket to = names.get(call, socket, name);
     if (to == null) {
-      return names.missing(call, name);
+      return names.lookupError(call, name);
     }
-    int answer = socket.connect(to, identity(call));
-    if (answer != -Errno.EAGAIN || file.isNonBlocking()) {
-      return answer;
+    int result = socket.connect(to, credentials(call));
+    if (result != -Errno.EAGAIN || file.isNonBlocking()) {
+      return result;
     }
     return file.awaitOther(call, to);
   }
 
+  /** Implements accept(2) and accept4(2). */
   private static long accept(Call call, OpenDescriptor file, UnixSocket listener)
       throws BadAddressException {
     if (!listener.isListening()) {
@@ -129,10 +139,12 @@ final class UnixSocketCalls implements SyscallHandler {
     }
     UnixSocket next = listener.accept();
     if (next == null) {
-      return file.isNonBlocking() || call.isLate() ? -Errno.EAGAIN : file.await(call, POLLIN, 0);
+      return file.isNonBlocking() || call.isTimedOut()
+          ? -Errno.EAGAIN
+          : file.await(call, POLLIN, 0);
     }
     UnixSocket peer = next.peer();
-    tell(call, peer == null ? new byte[0] : peer.name());
-    return OpenDescriptor.open(call, next, call.kind() == ACCEPT4 ? call.argument(3) : 0);
+    writeName(call, peer == null ? new byte[0] : peer.name());
+    return OpenDescriptor.open(call, next, call.syscall() == ACCEPT4 ? call.argument(3) : 0);
   }
 }

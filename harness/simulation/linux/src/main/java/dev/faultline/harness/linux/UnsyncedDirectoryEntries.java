@@ -39,23 +39,23 @@ final class UnsyncedDirectoryEntries {
   private static final String OWNER = "unix:uid,gid,mode";
 
   /** Where files are kept that have no name any more; on the same disk, and not the program's. */
-  private final Path attic;
+  private final Path backupDirectory;
 
   private final List<Change> changes = new ArrayList<>();
 
   /** How many changes are durable, so that they are not in the list any more. */
   private long durable;
 
-  private int kept;
+  private int backups;
 
-  UnsyncedDirectoryEntries(Path attic) throws IOException {
-    this.attic = attic;
-    FileTree.delete(attic); // That of a node whose place another one takes.
+  UnsyncedDirectoryEntries(Path backupDirectory) throws IOException {
+    this.backupDirectory = backupDirectory;
+    FileTree.delete(backupDirectory); // That of a node whose place another one takes.
   }
 
   /** Notes that there was no {@code path} before. */
   void created(Path path) {
-    note(List.of(path), () -> FileTree.delete(path), Optional.empty());
+    record(List.of(path), () -> FileTree.delete(path), Optional.empty());
   }
 
   /**
@@ -63,51 +63,51 @@ final class UnsyncedDirectoryEntries {
    *
    * @return how to say that it was; not called if the kernel refuses
    */
-  Runnable removing(Path path) throws IOException {
+  Runnable beforeRemove(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) { // It is empty, or it stays.
       Map<String, Object> owner = Files.readAttributes(path, OWNER);
-      return () -> note(List.of(path), () -> createFolder(path, owner), Optional.empty());
+      return () -> record(List.of(path), () -> createDirectory(path, owner), Optional.empty());
     }
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return () -> {};
     }
-    Path old = keep(path);
+    Path old = backUp(path);
     return () ->
-        note(
+        record(
             List.of(path),
             () -> Files.move(old, path, StandardCopyOption.REPLACE_EXISTING),
             Optional.of(old));
   }
 
-  private static void createFolder(Path path, Map<String, Object> owner) throws IOException {
+  private static void createDirectory(Path path, Map<String, Object> owner) throws IOException {
     Files.createDirectory(path);
     for (Map.Entry<String, Object> each : owner.entrySet()) {
       Files.setAttribute(path, "unix:" + each.getKey(), each.getValue());
     }
   }
 
-  private Path keep(Path path) throws IOException {
-    Files.createDirectories(attic);
-    return Files.createLink(attic.resolve(Integer.toString(++kept)), path);
+  private Path backUp(Path path) throws IOException {
+    Files.createDirectories(backupDirectory);
+    return Files.createLink(backupDirectory.resolve(Integer.toString(++backups)), path);
   }
 
   /** Notes that {@code from} is about to be called {@code to}; as the other method. */
-  Runnable renaming(Path from, Path to) throws IOException {
-    Runnable removed = removing(to);
+  Runnable beforeRename(Path from, Path to) throws IOException {
+    Runnable removed = beforeRemove(to);
     return () -> {
       removed.run();
-      note(
+      record(
           List.of(from, to),
           () -> Files.move(to, from, StandardCopyOption.REPLACE_EXISTING),
           Optional.empty());
     };
   }
 
-  private void note(List<Path> names, Undo undo, Optional<Path> replaced) {
+  private void record(List<Path> names, Undo undo, Optional<Path> replaced) {
     changes.add(new Change(names, undo, replaced));
   }
 
-  /** Returns a mark for {@link #synced}: what a sync of {@code path} saves that begins now. */
+  /** Returns a mark for {@link #markDurable}: what a sync of {@code path} saves that begins now. */
   long mark(Path path) {
     for (int i = changes.size(); i > 0; i--) {
       if (changes.get(i - 1).names.stream()
@@ -118,13 +118,13 @@ final class UnsyncedDirectoryEntries {
     return durable;
   }
 
-  /** Returns a mark for {@link #synced}: all that was changed by now. */
+  /** Returns a mark for {@link #markDurable}: all that was changed by now. */
   long mark() {
     return durable + changes.size();
   }
 
   /** Notes that all before {@code mark} is durable. */
-  void synced(long mark) throws IOException {
+  void markDurable(long mark) throws IOException {
     List<Change> oldest = changes.subList(0, (int) Math.max(0, mark - durable));
     durable += oldest.size();
     for (Change change : oldest) {
@@ -158,7 +158,7 @@ final class UnsyncedDirectoryEntries {
           change.undo.run();
         }
       }
-      synced(durable + left);
+      markDurable(durable + left);
       durable += changes.size();
       changes.clear();
     }

@@ -40,7 +40,7 @@ final class UnsyncedFile {
   private final List<Mapping> mappings = new ArrayList<>();
 
   /** What the disk has in place of blocks whose sync has failed, by their numbers; whole blocks. */
-  private final Map<Long, byte[]> failed = new LinkedHashMap<>();
+  private final Map<Long, byte[]> failedBlocks = new LinkedHashMap<>();
 
   /** How long the file is on the disk after a sync that failed; null if none did. */
   private @Nullable Long failedSize;
@@ -55,11 +55,13 @@ final class UnsyncedFile {
   }
 
   /** Notes what {@code length} bytes at {@code position} are about to replace. */
-  void changing(long position, long length) throws IOException {
+  void beforeWrite(long position, long length) throws IOException {
     long from = position;
     long to = position + length;
-    for (long block = from / BLOCK_BYTES; !failed.isEmpty() && block * BLOCK_BYTES < to; block++) {
-      byte[] older = failed.remove(block);
+    for (long block = from / BLOCK_BYTES;
+        !failedBlocks.isEmpty() && block * BLOCK_BYTES < to;
+        block++) {
+      byte[] older = failedBlocks.remove(block);
       if (older != null) { // The whole block is written with this one.
         changes.add(new UnsyncedWrite(block * BLOCK_BYTES, older, size(), false));
       }
@@ -69,45 +71,45 @@ final class UnsyncedFile {
   }
 
   private byte[] read(long position, int length) throws IOException {
-    byte[] there = new byte[length];
+    byte[] data = new byte[length];
     if (length > 0) {
       file.seek(position);
-      file.readFully(there);
+      file.readFully(data);
     }
-    return there;
+    return data;
   }
 
   /** Notes that the program can write to this range from now on without a call. */
-  void mapping(long position, long length) throws IOException {
-    mappings.add(new Mapping(position, there(position, length)));
+  void addMapping(long position, long length) throws IOException {
+    mappings.add(new Mapping(position, readExisting(position, length)));
   }
 
-  private byte[] there(long position, long length) throws IOException {
+  private byte[] readExisting(long position, long length) throws IOException {
     return read(position, (int) Math.max(0, Math.min(length, size() - position)));
   }
 
-  /** Returns a mark for {@link #synced}: what was written by now. */
+  /** Returns a mark for {@link #markDurable}: what was written by now. */
   long mark() {
     return durable + changes.size();
   }
 
   /** Notes that all before {@code mark} is durable. */
-  void synced(long mark) throws IOException {
-    forget((int) Math.max(0, mark - durable)); // Another sync may have ended meanwhile.
+  void markDurable(long mark) throws IOException {
+    dropOldest((int) Math.max(0, mark - durable)); // Another sync may have ended meanwhile.
     failedSize = null;
     for (int i = 0; i < mappings.size(); i++) {
       Mapping old = mappings.get(i);
-      mappings.set(i, new Mapping(old.position, there(old.position, old.synced.length)));
+      mappings.set(i, new Mapping(old.position, readExisting(old.position, old.synced.length)));
     }
   }
 
-  private void forget(int oldest) {
+  private void dropOldest(int oldest) {
     changes.subList(0, oldest).clear();
     durable += oldest;
   }
 
   /** Notes that a sync has failed. */
-  void failed() throws IOException {
+  void onSyncFailure() throws IOException {
     if (changes.isEmpty()) {
       return;
     }
@@ -121,21 +123,21 @@ final class UnsyncedFile {
               ? Math.max(size(), change.sizeBefore())
               : change.position() + change.before().length;
       for (long block = change.position() / BLOCK_BYTES; block * BLOCK_BYTES < end; block++) {
-        now.putIfAbsent(block, there(block * BLOCK_BYTES, BLOCK_BYTES));
+        now.putIfAbsent(block, readExisting(block * BLOCK_BYTES, BLOCK_BYTES));
       }
     }
     long size = size();
-    takeBack(changes);
+    undo(changes);
     for (long block : now.keySet()) {
-      byte[] older = Arrays.copyOf(there(block * BLOCK_BYTES, BLOCK_BYTES), BLOCK_BYTES);
-      failed.putIfAbsent(block, older);
+      byte[] older = Arrays.copyOf(readExisting(block * BLOCK_BYTES, BLOCK_BYTES), BLOCK_BYTES);
+      failedBlocks.putIfAbsent(block, older);
     }
     for (Map.Entry<Long, byte[]> block : now.entrySet()) {
       file.seek(block.getKey() * BLOCK_BYTES);
       file.write(block.getValue());
     }
     file.setLength(size);
-    forget(changes.size());
+    dropOldest(changes.size());
   }
 
   /**
@@ -145,38 +147,38 @@ final class UnsyncedFile {
     if (!changes.isEmpty()) {
       int kept = losesAll || random.nextBoolean() ? 0 : random.nextInt(changes.size() + 1);
       boolean tears = !losesAll && kept < changes.size();
-      takeBack(changes.subList(tears ? kept + 1 : kept, changes.size()));
+      undo(changes.subList(tears ? kept + 1 : kept, changes.size()));
       if (tears) {
         changes.get(kept).tear(file, random);
       }
-      forget(changes.size());
+      dropOldest(changes.size());
     }
     for (Mapping mapping : mappings) {
-      loseMapped(mapping, random, losesAll);
+      loseMappedPages(mapping, random, losesAll);
     }
     mappings.clear();
     long size = size();
-    for (Map.Entry<Long, byte[]> block : failed.entrySet()) {
+    for (Map.Entry<Long, byte[]> block : failedBlocks.entrySet()) {
       file.seek(block.getKey() * BLOCK_BYTES);
       file.write(block.getValue());
     }
     file.setLength(failedSize == null ? size : failedSize);
-    failed.clear();
+    failedBlocks.clear();
     failedSize = null;
   }
 
-  private void takeBack(List<UnsyncedWrite> some) throws IOException {
+  private void undo(List<UnsyncedWrite> some) throws IOException {
     for (UnsyncedWrite change : some.reversed()) {
       change.takeBack(file);
     }
   }
 
   /** Each page that was written through memory is on the disk or not, in any order. */
-  private void loseMapped(Mapping mapping, RandomGenerator random, boolean losesAll)
+  private void loseMappedPages(Mapping mapping, RandomGenerator random, boolean losesAll)
       throws IOException {
     for (int from = 0; from < mapping.synced.length; from += BLOCK_BYTES) {
       int to = Math.min(from + BLOCK_BYTES, mapping.synced.length);
-      byte[] now = there(mapping.position + from, to - from);
+      byte[] now = readExisting(mapping.position + from, to - from);
       if (!Arrays.equals(now, 0, now.length, mapping.synced, from, to)
           && (losesAll || random.nextBoolean())) {
         file.seek(mapping.position + from);
@@ -187,7 +189,7 @@ final class UnsyncedFile {
 
   /** Tells whether there is nothing that could be taken back, now or later. */
   boolean isClean() {
-    return changes.isEmpty() && mappings.isEmpty() && failed.isEmpty() && failedSize == null;
+    return changes.isEmpty() && mappings.isEmpty() && failedBlocks.isEmpty() && failedSize == null;
   }
 
   void close() throws IOException {

@@ -19,47 +19,54 @@ final class UserCalls implements SyscallHandler {
   private static final List<Integer> VERSIONS =
       List.of(LINUX_CAPABILITY_VERSION_1, LINUX_CAPABILITY_VERSION_2, LINUX_CAPABILITY_VERSION_3);
 
-  void addTo(SyscallTable table) {
-    table.put(
+  void registerIn(SyscallTable table) {
+    table.register(
         this, GETUID, GETEUID, GETGID, GETEGID, GETRESUID, GETRESGID, GETGROUPS, SETUID, SETGID,
         SETREUID, SETREGID, SETRESUID, SETRESGID, SETFSUID, SETFSGID, SETGROUPS, CHOWN, LCHOWN,
         FCHOWN, FCHOWNAT, CAPGET, CAPSET);
   }
 
   @Override
-  public long answer(Call call) throws BadAddressException {
-    return switch (call.kind()) {
-      case GETRESUID, GETRESGID -> {
-        for (int i = 0; i < 3; i++) {
-          Structs.writeInt(call, call.argument(i), FileMetadata.USER);
-        }
-        yield 0;
-      }
-      case GETGROUPS -> {
-        if (call.argument(0) != 0) {
-          Structs.writeInt(call, call.argument(1), FileMetadata.USER);
-        }
-        yield 1;
-      }
-      case SETUID, SETGID -> become(call, 1);
-      case SETREUID, SETREGID -> become(call, 2);
-      case SETRESUID, SETRESGID -> become(call, 3);
+  public long handle(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
+      case GETRESUID, GETRESGID -> getresuid(call);
+      case GETGROUPS -> getgroups(call);
+      case SETUID, SETGID -> setIds(call, 1);
+      case SETREUID, SETREGID -> setIds(call, 2);
+      case SETRESUID, SETRESGID -> setIds(call, 3);
       case SETGROUPS -> -Errno.EPERM;
-      case CHOWN, LCHOWN, FCHOWN -> give(call, 1);
-      case FCHOWNAT -> give(call, 2);
+      case CHOWN, LCHOWN, FCHOWN -> chown(call, 1);
+      case FCHOWNAT -> chown(call, 2);
       case CAPGET, CAPSET -> capabilities(call);
-      default -> FileMetadata.USER;
+      default -> FileMetadata.UID;
     };
   }
 
-  /** Tells whether {@code number} is the program's own, or stands for no change. */
-  private static boolean isOwn(long number) {
-    return (int) number == FileMetadata.USER || (int) number == -1;
+  /** Implements getresuid(2) and getresgid(2). */
+  private static long getresuid(Call call) throws BadAddressException {
+    for (int i = 0; i < 3; i++) {
+      Structs.writeInt(call, call.argument(i), FileMetadata.UID);
+    }
+    return 0;
   }
 
-  private static long become(Call call, int count) {
+  /** Implements getgroups(2). The user belongs to exactly one group. */
+  private static long getgroups(Call call) throws BadAddressException {
+    if (call.argument(0) != 0) {
+      Structs.writeInt(call, call.argument(1), FileMetadata.UID);
+    }
+    return 1;
+  }
+
+  /** Tells whether {@code number} is the program's own, or stands for no change. */
+  private static boolean isUnchanged(long id) {
+    return (int) id == FileMetadata.UID || (int) id == -1;
+  }
+
+  /** Implements setuid(2) and its relatives, which take {@code count} ids. Any change fails. */
+  private static long setIds(Call call, int count) {
     for (int i = 0; i < count; i++) {
-      if (!isOwn(call.argument(i))) {
+      if (!isUnchanged(call.argument(i))) {
         return -Errno.EPERM;
       }
     }
@@ -67,13 +74,13 @@ final class UserCalls implements SyscallHandler {
   }
 
   /** Has the kernel look whether the file is there, and leaves its owner as it is. */
-  private static long give(Call call, int owner) {
-    if (!isOwn(call.argument(owner)) || !isOwn(call.argument(owner + 1))) {
+  private static long chown(Call call, int ownerIndex) {
+    if (!isUnchanged(call.argument(ownerIndex)) || !isUnchanged(call.argument(ownerIndex + 1))) {
       return -Errno.EPERM;
     }
-    return owner == 1
-        ? call.ask(call.kind(), call.argument(0), -1, -1)
-        : call.ask(call.kind(), call.argument(0), call.argument(1), -1, -1, call.argument(4));
+    return ownerIndex == 1
+        ? call.inject(call.syscall(), call.argument(0), -1, -1)
+        : call.inject(call.syscall(), call.argument(0), call.argument(1), -1, -1, call.argument(4));
   }
 
   /** It has none. */
@@ -85,11 +92,11 @@ final class UserCalls implements SyscallHandler {
       return data == 0 ? 0 : -Errno.EINVAL;
     }
     ByteBuffer none =
-        Structs.room(
+        Structs.allocate(
             version == LINUX_CAPABILITY_VERSION_1
                 ? SIZEOF_USER_CAP_DATA_STRUCT
                 : 2 * SIZEOF_USER_CAP_DATA_STRUCT);
-    if (call.kind() == CAPSET) {
+    if (call.syscall() == CAPSET) {
       return Structs.read(call, data, none.capacity()).equals(none) ? 0 : -Errno.EPERM;
     }
     if (data != 0) {

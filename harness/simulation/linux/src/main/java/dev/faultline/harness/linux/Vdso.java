@@ -22,9 +22,9 @@ import java.util.Map;
  * call; see vdso(7).
  *
  * @param functions where each function is
- * @param callPlace where there is an instruction that makes a system call
+ * @param syscallOffset where there is an instruction that makes a system call
  */
-record Vdso(Map<String, Integer> functions, int callPlace) {
+record Vdso(Map<String, Integer> functions, int syscallOffset) {
 
   /** Reads its image in a program's memory. */
   static Vdso of(byte[] image) {
@@ -46,11 +46,11 @@ record Vdso(Map<String, Integer> functions, int callPlace) {
         }
       }
     }
-    int place = 0;
-    while (image[place] != 0x0f || image[place + 1] != 0x05) {
-      place++;
+    int offset = 0;
+    while (image[offset] != 0x0f || image[offset + 1] != 0x05) {
+      offset++;
     }
-    return new Vdso(functions, place);
+    return new Vdso(functions, offset);
   }
 
   private static String name(byte[] image, int from) {

@@ -62,27 +62,27 @@ final class WriteMonitor {
     } catch (BadAddressException _) {
       result = -Errno.EFAULT;
     }
-    if (result == SyscallHandler.KERNEL) {
-      thread.end();
+    if (result == SyscallHandler.PASS_THROUGH) {
+      thread.endCall();
     } else {
-      thread.answer(result);
+      thread.complete(result);
     }
   }
 
   private long result(LinuxThread thread) throws BadAddressException {
-    SystemCall call = thread.kind();
+    SystemCall call = thread.syscall();
     boolean isEmulated = view.confinement() == Confinement.LANDLOCK;
     if (isEmulated && (call == EXECVE || call == EXECVEAT)) {
       return MountEmulation.redirectExec(thread);
     }
     boolean writes = PathArgument.writes(thread);
     if (!isEmulated && !writes) {
-      return SyscallHandler.KERNEL;
+      return SyscallHandler.PASS_THROUGH;
     }
     long[] arguments = DiskCalls.arguments(thread);
     boolean isRefused =
         writes && needsRefusal(PathArgument.of(call).getFirst().resolve(thread, call, arguments));
-    return observe(thread, isRefused ? -Errno.EROFS : thread.ask(call, arguments));
+    return observe(thread, isRefused ? -Errno.EROFS : thread.inject(call, arguments));
   }
 
   /**
@@ -104,7 +104,7 @@ final class WriteMonitor {
 
   /** Logs a call if its result is a refusal. Returns the result that the program gets. */
   long observe(Call call, long result) throws BadAddressException {
-    boolean isMkdir = call.kind() == MKDIR || call.kind() == MKDIRAT;
+    boolean isMkdir = call.syscall() == MKDIR || call.syscall() == MKDIRAT;
     if (isDataRemoved && isMkdir && result == -Errno.EEXIST && namesData(call)) {
       isDataRemoved = false;
       return 0;
@@ -118,8 +118,8 @@ final class WriteMonitor {
       isDataRemoved |= isEmpty;
       return isEmpty ? 0 : -Errno.ENOTEMPTY;
     }
-    for (PathArgument argument : PathArgument.of(call.kind())) {
-      refused(call.kind(), argument.resolve(call, call.kind(), DiskCalls.arguments(call)));
+    for (PathArgument argument : PathArgument.of(call.syscall())) {
+      refused(call.syscall(), argument.resolve(call, call.syscall(), DiskCalls.arguments(call)));
     }
     return result;
   }
@@ -150,15 +150,15 @@ final class WriteMonitor {
   }
 
   private static boolean removesDirectory(Call call) {
-    return call.kind() == RMDIR
-        || (call.kind() == UNLINKAT && (call.argument(2) & AT_REMOVEDIR) != 0);
+    return call.syscall() == RMDIR
+        || (call.syscall() == UNLINKAT && (call.argument(2) & AT_REMOVEDIR) != 0);
   }
 
   private boolean namesData(Call call) throws BadAddressException {
     Lookup file =
-        PathArgument.of(call.kind())
+        PathArgument.of(call.syscall())
             .getFirst()
-            .resolve(call, call.kind(), DiskCalls.arguments(call));
+            .resolve(call, call.syscall(), DiskCalls.arguments(call));
     return file != null && file.path().equals(view.data());
   }
 

@@ -17,8 +17,9 @@
  * is no other state of waiting.
  *
  * <p>Memory and files on the disk are the kernel's business. Sockets, pipes and all else that can
- * wait are made up. Their numbers begin at {@link dev.faultline.harness.linux.FdTable#FIRST}, and
- * the kernel is told to stay below, so that calls on files of the disk need not stop.
+ * wait are made up. Their numbers begin at {@link
+ * dev.faultline.harness.linux.FdTable#FIRST_EMULATED}, and the kernel is told to stay below, so
+ * that calls on files of the disk need not stop.
  *
  * <p>Processes and threads get numbers of our own, which are the same in each run of a seed.
  *

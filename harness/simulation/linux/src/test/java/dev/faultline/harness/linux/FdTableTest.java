@@ -20,20 +20,20 @@ class FdTableTest {
 
   @Test
   void aFileGetsTheLowestFreeNumber() {
-    int first = files.add(new Thing(), false, FdTable.FIRST);
-    int second = files.add(new Thing(), false, FdTable.FIRST);
-    int third = files.add(new Thing(), false, FdTable.FIRST);
+    int first = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
+    int second = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
+    int third = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
     files.close(second);
 
-    assertThat(first).isEqualTo(FdTable.FIRST);
-    assertThat(third).isEqualTo(FdTable.FIRST + 2);
-    assertThat(files.add(new Thing(), false, FdTable.FIRST)).isEqualTo(second);
+    assertThat(first).isEqualTo(FdTable.FIRST_EMULATED);
+    assertThat(third).isEqualTo(FdTable.FIRST_EMULATED + 2);
+    assertThat(files.add(new Thing(), false, FdTable.FIRST_EMULATED)).isEqualTo(second);
   }
 
   @Test
   void aFileEndsWithTheLastNumberThatStandsForIt() {
     Thing thing = new Thing();
-    int number = files.add(thing, false, FdTable.FIRST);
+    int number = files.add(thing, false, FdTable.FIRST_EMULATED);
     files.put(1, thing, false);
     FdTable child = files.fork();
 
@@ -48,7 +48,7 @@ class FdTableTest {
   @Test
   void aNumberCanBeGivenOnceMoreToItsOwnFile() {
     Thing thing = new Thing();
-    int number = files.add(thing, false, FdTable.FIRST);
+    int number = files.add(thing, false, FdTable.FIRST_EMULATED);
     files.put(number, thing, false);
     assertThat(thing.ends).isZero();
   }
@@ -57,9 +57,9 @@ class FdTableTest {
   void anotherProgramDoesNotGetAllFiles() {
     Thing kept = new Thing();
     Thing closed = new Thing();
-    int first = files.add(closed, true, FdTable.FIRST);
-    int second = files.add(kept, true, FdTable.FIRST);
-    files.closeAtExec(second, false);
+    int first = files.add(closed, true, FdTable.FIRST_EMULATED);
+    int second = files.add(kept, true, FdTable.FIRST_EMULATED);
+    files.setCloseOnExec(second, false);
 
     files.exec();
 

@@ -45,7 +45,7 @@ class LinuxDiskTest {
   void make() throws IOException {
     folder = Files.createDirectory(place.resolve("n1"));
     disk = disk(TAKES_ALL);
-    disk.become(FORGETFUL);
+    disk.setFaults(FORGETFUL);
   }
 
   private LinuxDisk disk(Random random) throws IOException {
@@ -58,9 +58,9 @@ class LinuxDiskTest {
     boolean isNew = !Files.exists(path);
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       if (isNew) {
-        disk.names().created(path);
+        disk.entries().created(path);
       }
-      disk.file(path).changing(position, text.length());
+      disk.file(path).beforeWrite(position, text.length());
       file.seek(position);
       file.write(text.getBytes(StandardCharsets.US_ASCII));
     }
@@ -71,7 +71,7 @@ class LinuxDiskTest {
   }
 
   private boolean sync(String name) throws IOException {
-    return disk.end(disk.sync(folder.resolve(name)));
+    return disk.finishSync(disk.beginSync(folder.resolve(name)));
   }
 
   @Test
@@ -91,12 +91,12 @@ class LinuxDiskTest {
   @Test
   void aSyncSavesWhatWasWrittenBeforeItBegan() throws IOException {
     write("log", 0, "a");
-    LinuxDisk.Sync first = disk.sync(folder.resolve("log"));
+    LinuxDisk.Sync first = disk.beginSync(folder.resolve("log"));
     write("log", 1, "b");
-    LinuxDisk.Sync second = disk.sync(folder.resolve("log"));
+    LinuxDisk.Sync second = disk.beginSync(folder.resolve("log"));
     write("log", 2, "c");
-    disk.end(second);
-    disk.end(first);
+    disk.finishSync(second);
+    disk.finishSync(first);
 
     disk.losePower();
 
@@ -127,7 +127,7 @@ class LinuxDiskTest {
     Set<Integer> left = new TreeSet<>();
     for (int seed = 0; seed < 100; seed++) {
       disk = disk(new Random(seed));
-      disk.become(FORGETFUL);
+      disk.setFaults(FORGETFUL);
       Files.deleteIfExists(folder.resolve("log"));
       write("log", 0, "first,");
       sync("log");
@@ -150,10 +150,10 @@ class LinuxDiskTest {
     Path temporary = folder.resolve("new.tmp");
     write("new.tmp", 0, "new");
     sync("new.tmp");
-    Runnable renamed = disk.names().renaming(temporary, folder.resolve("old"));
+    Runnable renamed = disk.entries().beforeRename(temporary, folder.resolve("old"));
     Files.move(temporary, folder.resolve("old"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     renamed.run();
-    Runnable removed = disk.names().removing(folder.resolve("other"));
+    Runnable removed = disk.entries().beforeRemove(folder.resolve("other"));
     Files.delete(folder.resolve("other"));
     removed.run();
     write("young", 0, "young");
@@ -187,10 +187,10 @@ class LinuxDiskTest {
     write("log", 0, "aaaa");
     sync("log");
     write("log", 0, "bb");
-    disk.become(FAILING);
+    disk.setFaults(FAILING);
     assertThat(sync("log")).isFalse();
     assertThat(read("log")).isEqualTo("bbaa");
-    disk.become(FORGETFUL);
+    disk.setFaults(FORGETFUL);
     assertThat(sync("log")).isTrue();
 
     disk.losePower();
@@ -203,9 +203,9 @@ class LinuxDiskTest {
     write("log", 0, "aaaa");
     sync("log");
     write("log", 0, "bb");
-    disk.become(FAILING);
+    disk.setFaults(FAILING);
     sync("log");
-    disk.become(FORGETFUL);
+    disk.setFaults(FORGETFUL);
     write("log", 3, "c");
     sync("log");
     write("log", 0, "d");
@@ -219,7 +219,7 @@ class LinuxDiskTest {
   void whatIsWrittenThroughMemoryIsLostToo() throws IOException {
     write("map", 0, "aaaa");
     sync("map");
-    disk.file(folder.resolve("map")).mapping(0, 4);
+    disk.file(folder.resolve("map")).addMapping(0, 4);
     try (RandomAccessFile file = new RandomAccessFile(folder.resolve("map").toFile(), "rw")) {
       MappedByteBuffer memory = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 4);
       memory.put(0, (byte) 'b');

@@ -66,7 +66,7 @@ record OneProgram(String output, int status, Duration time) {
                     scheduler, chance.fork("network").random(), WorldSettings.CALM),
                 scheduler::nowNanos));
     SyscallTable calls = new SyscallTable(files);
-    files.addTo(calls);
+    files.registerIn(calls);
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
@@ -84,10 +84,10 @@ record OneProgram(String output, int status, Duration time) {
               scheduler::nowNanos,
               log,
               code -> status[0] = code);
-      world.trace(() -> {
+      world.onTracerThread(() -> {
         try {
           world
-              .lives()
+              .lifecycle()
               .start(
                   node,
                   List.of(command),
@@ -101,8 +101,8 @@ record OneProgram(String output, int status, Duration time) {
         // Each call is a task.
       }
       if (options.losesPower) {
-        disk.names().losePower(chance.fork("power").random(), /* losesAll= */ true);
-        disk.become(new DiskState(Duration.ZERO, false, false, true));
+        disk.entries().losePower(chance.fork("power").random(), /* losesAll= */ true);
+        disk.setFaults(new DiskState(Duration.ZERO, false, false, true));
         disk.losePower();
       }
       disk.close();
