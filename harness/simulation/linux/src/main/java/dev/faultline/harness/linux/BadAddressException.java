@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-/** A program has named memory that it does not have. */
+/** Thrown when a program passes an address that it has not mapped. The call fails with EFAULT. */
 final class BadAddressException extends Exception {
 
   private static final long serialVersionUID = 1;

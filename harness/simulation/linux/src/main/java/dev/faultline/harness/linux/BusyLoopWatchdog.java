@@ -12,27 +12,29 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts a thread that makes no call for too long: it may wait in a loop for another one, which
- * does not run meanwhile. How often it goes round depends on the machine. So two runs are the same
- * only if that does not matter, which is why the node's log says it.
+ * Preempts a thread that uses too much CPU time without making a system call. It may be spinning
+ * until another thread acts, which cannot happen while it runs.
+ *
+ * <p>The number of iterations before the preemption depends on the host. The run is only
+ * reproducible if that number does not matter, so the node's log gets a warning.
  */
 final class BusyLoopWatchdog implements AutoCloseable {
 
   private static final long CHECK_INTERVAL_MILLIS = 200;
 
-  /** The same once a thread has been interrupted: its patience is shorter from then on. */
+  /** The check interval after the first preemption, when the budgets are shorter. */
   private static final long FAST_CHECK_INTERVAL_MILLIS = 20;
 
-  /** The processor time that a thread may take for a slice: programs also compute. */
+  /** The CPU time that a thread may use between two calls. It allows for real computation. */
   private static final long BUDGET_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** The same on a node where this has happened before. */
+  /** The budget on a node that has already had a busy loop. */
   private static final long REPEAT_BUDGET_NANOS = Duration.ofMillis(300).toNanos();
 
-  /** The same for a thread that was interrupted, and has made no call since. */
+  /** The budget of a thread that was preempted and has made no call since. */
   private static final long SPINNING_BUDGET_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** A thread that runs now. */
+  /** One uninterrupted run of a thread, with the host ids of its process and thread. */
   private record Slice(long number, int process, int thread, long budgetNanos) {}
 
   private final CLibrary library = new CLibrary();
@@ -47,7 +49,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
     watcher.start();
   }
 
-  /** Notes that {@code thread} is about to run; it belongs to {@code process}. */
+  /** Starts watching {@code thread}, which is about to be resumed. */
   void begin(LinuxThread thread) {
     long budgetNanos =
         thread.isSpinning()
@@ -60,13 +62,16 @@ final class BusyLoopWatchdog implements AutoCloseable {
     running = null;
   }
 
-  /** Returns the processor time of the thread that runs now; 0 if none does. */
+  /** Returns the CPU time of the running thread, or 0 if none is running. */
   long usedNanos() {
     Slice now = running;
     return now == null ? 0 : cpuNanos(now);
   }
 
-  /** Tells whether the signal that has stopped {@code thread} was sent from here. */
+  /**
+   * Returns whether this watchdog sent the SIGSTOP that stopped {@code thread}. If so, also records
+   * and logs the busy loop.
+   */
   boolean hasInterrupted(LinuxThread thread) {
     Slice last = interrupted;
     if (last == null || last.thread() != thread.tracee.tid()) {
@@ -97,7 +102,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
       if (!now.equals(before)) {
         before = now;
         usedNanos = -1;
-        continue; // Most slices are over before the next look.
+        continue; // Most slices end before the next check.
       }
       long used = cpuNanos(now);
       if (usedNanos < 0) {
@@ -117,7 +122,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);
       return Long.parseLong(text.substring(0, text.indexOf(' ')));
     } catch (IOException _) {
-      return 0; // It has ended.
+      return 0; // The thread has exited.
     }
   }
 

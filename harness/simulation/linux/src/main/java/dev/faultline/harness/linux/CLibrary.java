@@ -17,10 +17,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * The functions of the system's C library that stop programs and look into them. For one thread:
- * all have one place for errors.
+ * Makes system calls and spawns processes from this JVM, through the host's C library. An instance
+ * is not thread-safe, because its calls share one errno buffer.
  */
-@SuppressWarnings("restricted") // Every JVM of ours is started with the right to do this.
+@SuppressWarnings("restricted") // Faultline starts every JVM with native access enabled.
 final class CLibrary {
 
   private static final Linker LINKER = Linker.nativeLinker();
@@ -30,7 +30,7 @@ final class CLibrary {
       FunctionDescriptor.of(
           JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
-  /** Any call of the kernel by its number; with it no other function is needed but those below. */
+  /** A handle for syscall(2), which covers everything except posix_spawn(3). */
   private static final MethodHandle CALL =
       function("syscall", SYSCALL, Linker.Option.firstVariadicArg(1));
 
@@ -60,13 +60,13 @@ final class CLibrary {
       function("posix_spawnattr_setsigdefault", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
   /**
-   * POSIX_SPAWN_SETSIGDEF, _SETSIGMASK and _SETSID: signals do what they do by default, and those
-   * of the terminal go elsewhere.
+   * Gives the child default signal dispositions, an empty signal mask and a session of its own, so
+   * that it gets no signals from the terminal.
    */
   private static final short SPAWN_ATTR_FLAGS =
       POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID;
 
-  /** More than any of the structures of posix_spawn takes. */
+  /** An upper bound on the size of the opaque structures of posix_spawn(3). */
   private static final int STRUCTURE_BYTES = 1024;
 
   private final Arena arena = Arena.ofAuto();
@@ -91,7 +91,7 @@ final class CLibrary {
     return arena;
   }
 
-  /** Returns room for {@code length} bytes at least, which the next caller gets as well. */
+  /** Returns a native buffer of at least {@code length} bytes, which the next call reuses. */
   MemorySegment buffer(long length) {
     if (length > buffer.byteSize()) {
       buffer = arena.allocate(2 * length, Long.BYTES);
@@ -99,7 +99,7 @@ final class CLibrary {
     return buffer;
   }
 
-  /** Makes a system call, and returns what it returns, or the negated error. */
+  /** Makes a system call in this JVM. Returns its result or a negated errno. */
   long call(SystemCall call, long a, long b, long c, long d, long e, long f) {
     try {
       long result = (long) CALL.invokeExact(error, (long) call.number(), a, b, c, d, e, f);
@@ -114,10 +114,10 @@ final class CLibrary {
   }
 
   /**
-   * Starts a program with a standard input, and none of this JVM's other files.
+   * Starts a program with posix_spawn(3), with descriptor {@code input} as its standard input.
    *
-   * @param command its file, and what it is called with
-   * @return its number, or a negated error
+   * @param command the executable's path, followed by its arguments
+   * @return the host pid, or a negated errno
    */
   int spawn(String[] command, String[] environment, int input) {
     try (Arena temporary = Arena.ofConfined()) {

@@ -4,22 +4,21 @@ import dev.faultline.harness.linux.abi.SystemCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A system call that a thread of a program has made. The thread is stopped until the call is
- * answered. All methods are for the {@link SyscallHandler} that answers it, while it does, but for
- * {@link #wake}.
+ * A system call in progress. The calling thread stays stopped until the call completes. Except for
+ * {@link #wake}, these methods may only be used while a {@link SyscallHandler} handles the call.
  */
 interface Call {
 
-  /** Returns which call it is. */
+  /** Returns which system call this is. */
   SystemCall syscall();
 
-  /** Returns one of its six arguments, from 0 on; an {@code int} is the lower half of it. */
+  /** Returns the argument register with index 0 to 5. Cast it for an {@code int} argument. */
   long argument(int index);
 
-  /** Returns the process that the thread belongs to. */
+  /** Returns the calling process. */
   LinuxProcess process();
 
-  // Memory of the program.
+  // The program's memory.
 
   /** Reads {@code length} bytes at {@code address}. */
   byte[] read(long address, int length) throws BadAddressException;
@@ -27,69 +26,69 @@ interface Call {
   /** Writes {@code data} to {@code address}. */
   void write(long address, byte[] data) throws BadAddressException;
 
-  /** Reads a text that ends with a zero, such as a path. */
+  /** Reads a NUL-terminated string, such as a path, as ISO 8859-1. */
   String readString(long address) throws BadAddressException;
 
-  // Waiting: a family returns CallFamily.WAIT, and is asked once more after again().
+  // Blocking: a handler returns SyscallHandler.WAIT, and runs again after wake().
 
-  /** Tells whether it has been asked before and waits. */
+  /** Returns whether the call has already blocked, so that the handler is running again. */
   boolean isRetry();
 
   /**
-   * Limits how long it waits: it is asked again at this time of the world. Only what is said when
-   * it is asked first counts.
+   * Wakes the call at the given world time. Ignored on a retry, or if a deadline is already set.
    */
   void setDeadline(long worldNanos);
 
-  /** As {@link #setDeadline}, for a time that passes on the clock of its node. */
+  /** Like {@link #setDeadline}, for a duration on the node's monotonic clock. */
   void setTimeout(long nanos);
 
-  /** Tells whether the time of {@link #setDeadline} has come. */
+  /** Returns whether the deadline has passed. */
   boolean isTimedOut();
 
   /**
-   * Has it asked again as soon as possible. Any task of the loop may do so, as often as it likes;
-   * it does nothing while the call is not waiting.
+   * Schedules a retry of the handler. Any scheduler task may call this, any number of times. It has
+   * no effect unless the call is blocked.
    */
   void wake();
 
-  /** Returns what {@link #saveState} was told last for this call; null if that is nothing. */
+  /** Returns the object last passed to {@link #saveState} during this call, or null. */
   @Nullable Object savedState();
 
-  /** Keeps {@code thing} until the call is over, for when it is asked again. */
+  /** Stores handler state for retries. It is discarded when the call ends. */
   void saveState(Object state);
 
-  /** Has it answered with {@code partial} if a signal ends its wait: so much is done already. */
+  /** Sets the byte count that the call returns, instead of EINTR, if a signal interrupts it. */
   void setPartialResult(long partial);
 
   /**
-   * Lets in one of the signals that came and that the thread holds back.
+   * Delivers a pending signal that the thread normally blocks but a temporary mask allows, as in
+   * ppoll(2).
    *
-   * @param mask those that stay out, one bit each
-   * @return whether there was one, which ends the call with {@code EINTR}
+   * @param mask the signals that stay blocked, one bit each
+   * @return whether there was such a signal, in which case the call must fail with EINTR
    */
   boolean deliverUnmaskedSignal(long mask);
 
-  /** Sends a signal to the thread, as the kernel does for what it does wrong. */
+  /** Sends a kernel-generated signal, such as SIGPIPE, to the calling thread. */
   void raise(int number);
 
   /**
-   * Has {@code task} run once when the call is over: answered, interrupted by a signal, or gone
-   * with its thread. What was told to call {@link #wake} is told to stop here.
+   * Runs {@code task} once when the call completes, is interrupted by a signal, or ends with its
+   * thread. Handlers use this to unregister whatever would call {@link #wake}.
    */
   void onCompletion(Runnable task);
 
-  // The kernel's part.
+  // Access to the real kernel.
 
   /**
-   * Has the kernel make another call in this thread, such as one that puts a real file in a made-up
-   * one's place, and returns its result. It must be one that does not wait.
+   * Executes another system call in the calling thread, on the real kernel. That call must not
+   * block. Returns its result or a negated errno.
    */
   long inject(SystemCall other, long... arguments);
 
   /**
-   * Returns an address of {@code length} bytes that the program does not use while it is stopped
-   * here, for arguments of {@link #inject}.
+   * Returns the address of {@code length} bytes of scratch memory in the program, for the arguments
+   * of {@link #inject}. Every invocation returns the same address.
    */
   long scratch(int length);
 }

@@ -32,7 +32,7 @@ import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers calls by which processes wait for their children to end, to be stopped or to go on. */
+/** Handles wait4(2) and waitid(2), which wait for a child to exit, stop or continue. */
 final class ChildWaitCalls implements SyscallHandler {
 
   private static final int ANY_CHANGE = WEXITED | WSTOPPED | WCONTINUED;
@@ -54,8 +54,8 @@ final class ChildWaitCalls implements SyscallHandler {
   }
 
   /**
-   * Returns a child that has ended, or that was stopped or went on if {@code options} ask for that;
-   * null if there is none, {@code parent} if there is no child.
+   * Returns a matching child with a state change that {@code options} select. Returns null if no
+   * child has one yet, and the parent's own process if no child matches at all (ECHILD).
    */
   private static @Nullable LinuxProcess findChanged(
       LinuxThread parent, int idType, int id, int options) {
@@ -76,7 +76,10 @@ final class ChildWaitCalls implements SyscallHandler {
     return hasChild ? null : parent.process();
   }
 
-  /** The kernel forgets children at once if their parent ignores their signals. */
+  /**
+   * Returns whether the kernel still has an exited child as a zombie, and otherwise marks it as
+   * reaped. The kernel reaps children at once if their parent ignores SIGCHLD.
+   */
   private static boolean isZombie(LinuxThread parent, LinuxProcess child) {
     long scratch = parent.scratch(SIZEOF_SIGINFO);
     long found =
@@ -92,7 +95,7 @@ final class ChildWaitCalls implements SyscallHandler {
     return child.hasExited() ? child.status() : child.groupStop().unreportedStatus(~0);
   }
 
-  /** Notes that the parent knows of what has become of a child. */
+  /** Reaps an exited child, or marks its stop or continuation as reported. */
   private static void consumeStatus(LinuxThread parent, LinuxProcess child) {
     if (child.hasExited()) {
       parent.inject(WAIT4, child.hostPid(), 0, WNOHANG | __WALL, 0);
@@ -102,7 +105,7 @@ final class ChildWaitCalls implements SyscallHandler {
     }
   }
 
-  /** wait4(2). */
+  /** Implements wait4(2). The resource usage is reported as zero. */
   private static long wait4(LinuxThread parent, int pid) throws BadAddressException {
     int idType = pid > 0 ? P_PID : pid == -1 ? P_ALL : P_PGID;
     int id = pid == 0 ? parent.process().pgid() : Math.abs(pid);
@@ -124,7 +127,7 @@ final class ChildWaitCalls implements SyscallHandler {
     return changed.pid();
   }
 
-  /** waitid(2). */
+  /** Implements waitid(2), without P_PIDFD. */
   private static long waitid(LinuxThread parent) throws BadAddressException {
     int idType = (int) parent.argument(0);
     int options = (int) parent.argument(3);
@@ -151,7 +154,7 @@ final class ChildWaitCalls implements SyscallHandler {
     return 0;
   }
 
-  /** Fills a {@code struct siginfo} with what wait4(2) tells by one number. */
+  /** Converts a wait status to the {@code siginfo_t} that waitid(2) returns. */
   private static void fillSiginfo(ByteBuffer info, int child, int status) {
     int signal = status & 0x7f;
     int high = status >> Byte.SIZE & 0xff;

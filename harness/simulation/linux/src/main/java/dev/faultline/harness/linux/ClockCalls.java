@@ -12,20 +12,20 @@ import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Answers what programs ask of clocks, and lets them sleep. */
+/** Handles the system calls that read clocks or sleep, and sched_yield(2). */
 final class ClockCalls implements SyscallHandler {
 
   private static final int LAST_CLOCK = CLOCK_TAI;
 
-  /** A hundredth of a second, in which times(2) counts. */
+  /** The clock tick of times(2): 10 ms. */
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** A thread that sleeps for no longer, again and again, only looks after others. */
+  /** Relative sleeps up to this length count as polling, and may be extended. */
   private static final long POLLING_SLEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final LongSupplier now;
 
-  /** Makes them; {@code now} tells the time of the world. */
+  /** Creates the handler. {@code now} supplies the world time. */
   ClockCalls(LongSupplier now) {
     this.now = now;
   }
@@ -53,7 +53,7 @@ final class ClockCalls implements SyscallHandler {
     long time = now.getAsLong();
     long first = call.argument(0);
     long second = call.argument(1);
-    int clockId = (int) first; // Of the clock; those of single threads are below 0.
+    int clockId = (int) first; // The CPU clocks of specific threads have negative ids.
     return switch (call.syscall()) {
       case CLOCK_GETTIME -> clockGettime(call, clock, time, clockId, second);
       case CLOCK_GETRES -> clockGetres(call, clockId, second);
@@ -67,7 +67,7 @@ final class ClockCalls implements SyscallHandler {
               : clockNanosleep(
                   call, clockId, (second & TIMER_ABSTIME) != 0, call.argument(2), call.argument(3));
       case SCHED_YIELD -> YIELD;
-      default -> -Errno.EPERM; // None may set clocks.
+      default -> -Errno.EPERM; // Programs may not set or adjust a clock.
     };
   }
 
@@ -79,7 +79,7 @@ final class ClockCalls implements SyscallHandler {
       return -Errno.EINVAL;
     }
     TimeStructs.writeTimespec(call, address, clock.read(clockId, time));
-    return YIELD; // Most looks need no call: it may wait in a loop.
+    return YIELD; // Most reads avoid this call, so the thread may be spinning on the clock.
   }
 
   /** Implements clock_getres(2). Every clock has a resolution of one nanosecond. */
@@ -160,14 +160,14 @@ final class ClockCalls implements SyscallHandler {
     return WAIT;
   }
 
-  /** Tells a program that a signal has woken how long it wanted to sleep yet. */
+  /** Writes the remaining time of a sleep that a signal interrupted. */
   private void writeRemaining(Call call, long address, long due) {
     long remaining = due - call.process().clock().monotonic(now.getAsLong());
     if (!call.isTimedOut() && remaining > 0) {
       try {
         TimeStructs.writeTimespec(call, address, remaining);
       } catch (BadAddressException _) {
-        // The thread has gone, or never had a place for it.
+        // The thread has exited, or the address was invalid.
       }
     }
   }

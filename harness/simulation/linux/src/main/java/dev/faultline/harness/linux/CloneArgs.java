@@ -16,18 +16,18 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * What a thread has asked for that makes another thread, or a process.
+ * The decoded arguments of a fork(2), vfork(2), clone(2) or clone3(2) call.
  *
- * @param flags those of clone(2)
- * @param parentTidAddress where the number of the new thread is written, for who makes it
- * @param childTidAddress where it is written for the new one, or 0 when that ends
+ * @param flags the CLONE_* flags
+ * @param parentTidAddress where CLONE_PARENT_SETTID stores the new thread's id
+ * @param childTidAddress where CLONE_CHILD_SETTID stores it, and what CLONE_CHILD_CLEARTID clears
  */
 record CloneArgs(long flags, long parentTidAddress, long childTidAddress) {
 
-  /** The beginning of struct clone_args: flags, pidfd, child_tid, parent_tid. */
+  /** The number of leading members of struct clone_args: flags, pidfd, child_tid, parent_tid. */
   private static final int MEMBERS_READ = 4;
 
-  /** Reads the call that {@code thread} has made. */
+  /** Decodes the call that {@code thread} is stopped in. */
   static CloneArgs of(LinuxThread thread) throws BadAddressException {
     return switch (thread.syscall()) {
       case FORK -> new CloneArgs(0, 0, 0);
@@ -68,7 +68,7 @@ record CloneArgs(long flags, long parentTidAddress, long childTidAddress) {
     return has(CLONE_VM);
   }
 
-  /** Tells whether the one that asks waits until the new process runs another program, or ends. */
+  /** Returns whether the caller is suspended until the child calls execve(2) or exits. */
   boolean isVfork() {
     return has(CLONE_VFORK);
   }

@@ -27,23 +27,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The places in a program's file where other code takes the place of its own, in its memory.
+ * The instructions of an executable that the simulator replaces in memory after loading it.
  *
- * <p>Some read the processor's counter, by which programs draw chance. Not every machine can trap
- * that, so an instruction is put there which stops the program. And programs in Go make many calls
- * whose answers are known before: they call {@link SharedPage} instead, which saves stops. It would
- * overwrite what programs in C have below their stack.
+ * <p>RDTSC and RDTSCP are a source of randomness. Not every host can trap them, so they are
+ * replaced with UD2, whose SIGILL stops the thread.
  *
- * @param entry where the program begins, if it lies where its file has it
- * @param isGo whether it is written in Go
- * @param patches where the instructions are
+ * <p>In Go programs, system call instructions are replaced with calls into the {@link SharedPage},
+ * which can complete many of them without a stop. This is unsafe for C programs, because the call
+ * would overwrite the red zone below the stack pointer.
+ *
+ * @param entry the entry point in the ELF header, before relocation
+ * @param isGo whether the executable was built by Go
+ * @param patches the instructions to replace
  */
 record CodePatches(long entry, boolean isGo, List<Patch> patches) {
 
   /**
-   * Instructions at an address of the program's file.
+   * An instruction sequence to replace, at a virtual address before relocation.
    *
-   * @param function what is called in their place; {@link #RDTSC} if the program stops there
+   * @param function the offset of the shared page function to call instead, or {@link #RDTSC} to
+   *     trap
    */
   record Patch(long address, int length, int function) {
 
@@ -51,7 +54,10 @@ record CodePatches(long entry, boolean isGo, List<Patch> patches) {
       return function == RDTSC;
     }
 
-    /** Returns what takes their place when they are at {@code at}; nothing if it cannot. */
+    /**
+     * Returns the machine code to write at the relocated address {@code at}. It is empty if the
+     * shared page is out of reach of a 32-bit relative call.
+     */
     byte[] replacement(long at) {
       if (isRdtsc()) {
         return UD2.clone();
@@ -70,15 +76,18 @@ record CodePatches(long entry, boolean isGo, List<Patch> patches) {
 
   private static final int RDTSC = -1;
 
-  /** The instruction that no processor knows: ud2. */
+  /** The x86 instruction that always raises an invalid opcode exception. */
   private static final byte[] UD2 = {0x0f, 0x0b};
 
   private static final int CALL_BYTES = 5;
 
-  /** Instructions of each length that do nothing. */
+  /** No-op instructions, indexed by their length in bytes. */
   private static final byte[][] NOPS = {{}, {(byte) 0x90}, {0x66, (byte) 0x90}, {0x0f, 0x1f, 0x00}};
 
-  /** Each with its neighbours, since data may look like it: what stands there, and where it is. */
+  /**
+   * A byte pattern to search for. It includes neighboring instructions to avoid matching data. Only
+   * the {@code length} bytes at offset {@code at} are replaced.
+   */
   private static final class Signature {
 
     final byte[] code;
@@ -110,18 +119,18 @@ record CodePatches(long entry, boolean isGo, List<Patch> patches) {
   private static final List<Signature> ALL =
       Stream.concat(RDTSC_SIGNATURES.stream(), GO_SYSCALL_SIGNATURES.stream()).toList();
 
-  /** What all forms begin with, and more than any has. */
+  /** Every signature starts with this byte or with {@link #MOV_EAX_OPCODE}. */
   private static final byte TWO_BYTE_OPCODE = 0x0f;
 
   private static final byte MOV_EAX_OPCODE = (byte) 0xb8;
   private static final int MAX_SIGNATURE_BYTES = 16;
 
-  /** The beginning of the note by which Go marks its programs. */
+  /** The type and name of the ELF note that holds a Go build id. */
   private static final byte[] GO_NOTE = HexFormat.of().parseHex("04000000476f0000");
 
   private static final int HEAD_BYTES = 1 << 14;
 
-  /** Looks through a program's file. */
+  /** Scans the executable segments of an ELF file. Any other file has no patches. */
   static CodePatches of(Path file) {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       MappedByteBuffer elf = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
@@ -148,7 +157,9 @@ record CodePatches(long entry, boolean isGo, List<Patch> patches) {
     }
   }
 
-  /** Programs have tens of megabytes of code, which are looked through once. */
+  /**
+   * Adds all matches to {@code patches}. It makes one pass, since code can be tens of megabytes.
+   */
   private static void find(
       byte[] code, List<Signature> signatures, long address, List<Patch> patches) {
     Signature[] wanted = signatures.toArray(Signature[]::new);

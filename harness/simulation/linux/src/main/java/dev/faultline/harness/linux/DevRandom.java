@@ -6,7 +6,10 @@ import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import java.nio.ByteBuffer;
 
-/** What {@code /dev/urandom} stands for: it never ends, and is the same in each run of a seed. */
+/**
+ * An emulated {@code /dev/urandom} or {@code /dev/random} that reads from the node's seeded
+ * generator. See random(4).
+ */
 final class DevRandom extends Descriptor {
 
   private final LinuxNode node;
@@ -29,7 +32,7 @@ final class DevRandom extends Descriptor {
     return bytes.length;
   }
 
-  /** Takes what a program adds to the system's chance, and forgets it. */
+  /** Accepts and discards the entropy that a program contributes. */
   @Override
   public int write(ByteBuffer from) {
     int length = from.remaining();

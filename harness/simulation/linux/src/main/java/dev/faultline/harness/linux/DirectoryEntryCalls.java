@@ -15,10 +15,13 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Notes what programs do to the names of files, which the kernel carries out. */
+/**
+ * Records the creation, removal and renaming of files, so that a power loss can undo them. The
+ * kernel performs the operations. See {@link UnsyncedDirectoryEntries}.
+ */
 final class DirectoryEntryCalls implements SyscallHandler {
 
-  /** The calls that only a {@linkplain LinuxDisk#tracksWrites watched} disk has. */
+  /** The calls that change directories. They are recorded if {@link LinuxDisk#tracksWrites}. */
   static final Set<SystemCall> CHANGES =
       EnumSet.of(
           OPEN, OPENAT, CREAT, RENAME, RENAMEAT, RENAMEAT2, UNLINK, UNLINKAT, RMDIR, MKDIR, MKDIRAT,
@@ -76,7 +79,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
     return disk(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;
   }
 
-  /** Has the kernel make something new, and notes its name. */
+  /** Runs a call that creates {@code path}, and records it. Fails with ENOSPC on a full disk. */
   private static long runCreate(Call call, Path path) {
     if (disk(call).rejectsWrite()) {
       return -ENOSPC;

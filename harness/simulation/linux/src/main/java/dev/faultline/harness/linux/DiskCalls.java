@@ -23,18 +23,18 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Answers calls that sync files: they take the time of a made-up disk. Of calls that change files
- * it tells that disk first, and then lets the kernel carry them out.
+ * Handles fsync(2) and the other calls that make real files durable, and observes writes to them.
+ *
+ * <p>Syncs never reach the host's disk. They block for a latency that {@link LinuxDisk} chooses,
+ * and can fail with EIO. Before the kernel performs a write, the old contents are saved so that a
+ * power loss can restore them.
  */
 final class DiskCalls implements SyscallHandler {
 
-  /** The calls that sync. */
   private static final Set<SystemCall> SYNCS =
       EnumSet.of(FSYNC, FDATASYNC, SYNC_FILE_RANGE, SYNCFS, SYNC, MSYNC);
 
-  /**
-   * The calls that change files, which only a {@linkplain LinuxDisk#tracksWrites watched} disk has.
-   */
+  /** The calls that change file contents. They are recorded if {@link LinuxDisk#tracksWrites}. */
   static final Set<SystemCall> WRITES =
       EnumSet.of(
           WRITE,
@@ -81,9 +81,9 @@ final class DiskCalls implements SyscallHandler {
   // Syncs.
 
   /**
-   * A sync that a call waits for.
+   * The saved state of a call that is blocked in a sync.
    *
-   * @param result what the call returns after it
+   * @param result what the call returns if the sync succeeds
    */
   private record PendingSync(LinuxDisk.Sync sync, long startNanos, long result) {}
 
@@ -100,7 +100,7 @@ final class DiskCalls implements SyscallHandler {
       return beginSync(call, disk.beginSyncAll(), 0);
     }
     if (call.syscall() == SYNC_FILE_RANGE) {
-      return 0; // It promises nothing about what is durable.
+      return 0; // It guarantees no durability; see sync_file_range(2).
     }
     Path file = fdLink(call, call.argument(0));
     return Files.exists(file) ? beginSync(call, disk.beginSync(file), 0) : -Errno.EBADF;
@@ -113,7 +113,10 @@ final class DiskCalls implements SyscallHandler {
     return awaitSync(call, pending);
   }
 
-  /** A plan can make the disk slow, or end that, while a sync is under way. */
+  /**
+   * Finishes the sync if its time has elapsed, and otherwise blocks. The end time is recomputed on
+   * every retry, because a slow-disk fault can begin or heal during the sync.
+   */
   private long awaitSync(Call call, PendingSync pending) throws IOException {
     LinuxDisk disk = disk(call);
     long due = pending.startNanos + pending.sync.nanos() + disk.faults().syncDelay().toNanos();
@@ -130,7 +133,7 @@ final class DiskCalls implements SyscallHandler {
     return WAIT;
   }
 
-  // Changes.
+  // Writes.
 
   private long recordChange(Call call) throws BadAddressException, IOException {
     return switch (call.syscall()) {
@@ -174,10 +177,10 @@ final class DiskCalls implements SyscallHandler {
   }
 
   /**
-   * Tells the disk that an open file is about to be written to, if that is its own.
+   * Records an imminent write to {@code fd}, if the file is in the node's data directory.
    *
-   * @param offset where; -1 for its position
-   * @return 0, or a negative error if the disk takes nothing
+   * @param offset the file offset, or -1 for the descriptor's current position
+   * @return 0, or {@code -ENOSPC} if the disk is full
    */
   static long beforeWrite(Call call, long fd, long offset, long length) throws IOException {
     Path file = fdLink(call, fd);
@@ -203,7 +206,7 @@ final class DiskCalls implements SyscallHandler {
       case WRITE, PWRITE64 -> call.argument(2);
       case COPY_FILE_RANGE -> call.argument(4);
       default -> {
-        long sum = 0; // struct iovec: an address and a length.
+        long sum = 0;
         for (long i = 0; i < call.argument(2); i++) {
           sum += Structs.readLong(call, call.argument(1) + SIZEOF_IOVEC * i + IOV_LEN);
         }
@@ -241,7 +244,9 @@ final class DiskCalls implements SyscallHandler {
       UnsyncedFile unsynced = disk(call).file(file);
       if (mode == 0) {
         recordResize(unsynced, Math.max(unsynced.size(), call.argument(2) + call.argument(3)));
-      } else if (mode != FALLOC_FL_KEEP_SIZE) { // It makes holes, or moves what is there.
+      } else if (mode
+          != FALLOC_FL_KEEP_SIZE) { // Other modes can punch holes or shift data, so save the whole
+                                    // file.
         unsynced.beforeWrite(0, unsynced.size());
       }
     }
@@ -249,8 +254,8 @@ final class DiskCalls implements SyscallHandler {
   }
 
   /**
-   * Makes a file longer without room for what it will have. Servers ask for many megabytes before
-   * they write, which a short run never fills, and the kernel would make and clear each page.
+   * Turns a fallocate(2) that grows a file into an ftruncate(2). Servers preallocate many megabytes
+   * that a short run never fills, and the kernel would allocate and zero every page.
    */
   private static long extendSparsely(Call call) throws IOException {
     Path file = fdLink(call, call.argument(0));
@@ -278,7 +283,7 @@ final class DiskCalls implements SyscallHandler {
     return PASS_THROUGH;
   }
 
-  // Where files are.
+  // Helpers.
 
   static long[] arguments(Call call) {
     long[] arguments = new long[6];
@@ -288,7 +293,7 @@ final class DiskCalls implements SyscallHandler {
     return arguments;
   }
 
-  /** Returns the way to an open file that the kernel shows to us. */
+  /** Returns {@code /proc/PID/fd/FD}, through which this JVM can reach a program's open file. */
   static Path fdLink(Call call, long fd) {
     return FdInfo.procPath(call.process(), "fd").resolve(Integer.toString((int) fd));
   }

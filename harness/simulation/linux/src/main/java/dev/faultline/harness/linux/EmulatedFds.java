@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 
-/** Answers all calls on made-up files, and those that make them or wait for them. */
+/** Routes the system calls that create, use or poll emulated file descriptors to their handlers. */
 final class EmulatedFds implements SyscallHandler {
 
   private final SyscallHandler files;
@@ -34,7 +34,7 @@ final class EmulatedFds implements SyscallHandler {
     this.messages = new MessageCalls(transfers, new UnixMessages(transfers, names));
   }
 
-  /** Has {@code table} ask this also where no made-up file is the first argument. */
+  /** Registers the calls that need a handler even if their first argument is not an emulated fd. */
   void registerIn(SyscallTable table) {
     table.register(locks, FLOCK, FCNTL);
     table.register(

@@ -40,25 +40,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a program's time and chance ours, right after the kernel has loaded it and before its first
- * instruction.
+ * Makes a program's clocks and randomness deterministic. It runs after each execve(2), before the
+ * program's first instruction.
  */
 final class ExecSetup {
 
   private static final int AT_RANDOM_BYTES = 16;
 
-  /** Input, output and errors, which programs most often put other files in the place of. */
+  /** The number of standard streams, which are the usual targets of dup2(2). */
   private static final int STANDARD_FDS = 3;
 
   private static final int MAX_VDSO_PAGES = 8;
 
-  /** Below a program's stack when it begins; it has room for all that calls here need. */
+  /** How far below the initial stack pointer the arguments of injected calls are placed. */
   private static final int SCRATCH_OFFSET = 16 * PAGE_SIZE;
 
   private final SharedPage page;
   private @Nullable Vdso vdso;
 
-  /** By the files of programs that have been started. */
+  /** The patches of each executable started so far, by its host path. */
   private final Map<Path, CodePatches> patchCache = new LinkedHashMap<>();
 
   ExecSetup(SharedPage page) {
@@ -66,15 +66,15 @@ final class ExecSetup {
   }
 
   /**
-   * Prepares the program that {@code thread} has just begun to run.
+   * Rewrites the auxiliary vector, maps the shared page, and patches the vDSO and the executable.
+   * For a node's main process it also installs the seccomp filters.
    *
-   * @param directory where it works, if it is the first one of a node; others have that of their
-   *     parent
+   * @param directory the working directory for a node's main process, or null for a descendant
    */
   void prepare(LinuxThread thread, @Nullable Path directory) {
     try {
       Tracee tracee = thread.tracee;
-      tracee.resume(Tracee.Until.SYSCALL, 0); // The end of execve.
+      tracee.resume(Tracee.Until.SYSCALL, 0); // Let execve return.
       tracee.readRegisters();
       long[] addresses = rewriteAuxv(tracee, thread.process().node().random());
       long vdsoBase = addresses[0];
@@ -103,7 +103,7 @@ final class ExecSetup {
     }
   }
 
-  /** Closes what a program has got of this JVM's files, beside input, output and errors. */
+  /** Closes the descriptors inherited from this JVM, except the standard streams. */
   private static void closeInheritedFds(Tracee tracee, Calls calls) {
     try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.tid(), "fd"))) {
       open.mapToInt(file -> Integer.parseInt(file.getFileName().toString()))
@@ -114,7 +114,10 @@ final class ExecSetup {
     }
   }
 
-  /** Has a process stop at calls on numbers that stood for files of the disk, and no longer do. */
+  /**
+   * Adds a seccomp filter that traces calls on low descriptors, after one of them has become
+   * emulated.
+   */
   static void traceLowFds(LinuxThread thread) {
     boolean isStandard = thread.process().fds().lowFdLimit() <= STANDARD_FDS;
     int end = isStandard ? STANDARD_FDS : FdTable.FIRST_EMULATED;
@@ -137,15 +140,15 @@ final class ExecSetup {
   }
 
   /**
-   * Replaces the kernel's chance, and returns where the functions of the kernel are, and the
-   * program's first instruction.
+   * Replaces the AT_RANDOM bytes and the user and group ids in the auxiliary vector. Returns the
+   * vDSO's address and the program's entry point. See getauxval(3).
    */
   private static long[] rewriteAuxv(Tracee tracee, RandomGenerator random)
       throws BadAddressException {
     long at = tracee.get(RSP);
-    at += Long.BYTES * (readLong(tracee, at) + 2); // Arguments, and the zero after them.
+    at += Long.BYTES * (readLong(tracee, at) + 2); // Skip argc, argv and its terminator.
     while (readLong(tracee, at) != 0) {
-      at += Long.BYTES; // Environment.
+      at += Long.BYTES; // Skip envp.
     }
     at += Long.BYTES;
     long vdsoBase = 0;
@@ -191,7 +194,7 @@ final class ExecSetup {
     return known;
   }
 
-  /** Puts our code and the node's data into the program's memory. */
+  /** Maps the code of the {@link SharedPage} and the node's data area into the program. */
   private void mapSharedPage(Tracee tracee, Calls calls, int slot) throws BadAddressException {
     calls.inject(
         SystemCall.MMAP,
@@ -215,7 +218,7 @@ final class ExecSetup {
     calls.inject(SystemCall.CLOSE, file);
   }
 
-  /** Changes a program's code: see {@link CodePatches}. */
+  /** Applies the executable's {@link CodePatches}, relocated to the actual entry point. */
   private void patchProgram(LinuxThread thread, long entry) {
     Tracee tracee = thread.tracee;
     Path file = Path.of("/proc", "" + tracee.tid(), "exe");
@@ -238,7 +241,10 @@ final class ExecSetup {
     }
   }
 
-  /** Has the kernel's functions jump to ours, make a call that we answer, or refuse. */
+  /**
+   * Overwrites each vDSO function with a jump to the shared page, a real system call, or a stub
+   * that returns ENOSYS.
+   */
   private static void patchVdso(Tracee tracee, long vdsoBase, Vdso functions) {
     functions
         .functions()
@@ -261,7 +267,7 @@ final class ExecSetup {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** movabs rax, function; jmp rax. */
+  /** Assembles {@code movabs rax, function; jmp rax}. */
   private static byte[] jump(int function) {
     return code(12)
         .putShort((short) 0xb848)
@@ -270,7 +276,7 @@ final class ExecSetup {
         .array();
   }
 
-  /** mov eax, number; syscall; ret. */
+  /** Assembles {@code mov eax, number; syscall; ret}. */
   private static byte[] call(SystemCall call) {
     return code(8)
         .put((byte) 0xb8)
@@ -280,7 +286,7 @@ final class ExecSetup {
         .array();
   }
 
-  /** mov rax, -ENOSYS; ret. */
+  /** Assembles {@code mov rax, -ENOSYS; ret}. */
   private static byte[] returnEnosys() {
     return code(8)
         .put((byte) 0x48)
@@ -290,7 +296,7 @@ final class ExecSetup {
         .array();
   }
 
-  /** Calls that we make in the program's place, before it runs. */
+  /** Injects system calls before the program starts, using a syscall instruction in the vDSO. */
   private static final class Calls {
 
     private final Tracee tracee;

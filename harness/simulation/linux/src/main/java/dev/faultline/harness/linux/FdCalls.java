@@ -45,7 +45,10 @@ import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
 import dev.faultline.harness.unmodified.descriptors.PipeEnd;
 import java.nio.ByteBuffer;
 
-/** Answers what programs do with the numbers of made-up files, and ask of them. */
+/**
+ * Handles the generic calls on emulated file descriptors: read, write, close, dup, fcntl, ioctl,
+ * lseek and the stat family.
+ */
 final class FdCalls implements SyscallHandler {
 
   private static final int SOCKET_MODE = S_IFSOCK | 0777;
@@ -105,7 +108,7 @@ final class FdCalls implements SyscallHandler {
         : transfers.write(call, file, parts, 0);
   }
 
-  /** Fills a {@code struct statx}. */
+  /** Implements statx(2). Only the block size, link count and mode are filled in. */
   private static long statx(Call call, OpenDescriptor file) throws BadAddressException {
     ByteBuffer stat = Structs.allocate(SIZEOF_STATX);
     stat.putInt(STX_MASK, STATX_BASIC_STATS)
@@ -116,7 +119,7 @@ final class FdCalls implements SyscallHandler {
     return 0;
   }
 
-  /** What is neither a pipe nor a socket takes a new position, and has none. */
+  /** Returns whether lseek(2) succeeds. It does so, without effect, except on pipes and sockets. */
   private static boolean isSeekable(Descriptor descriptor) {
     return !(descriptor instanceof PipeEnd || isSocket(descriptor));
   }
@@ -127,7 +130,7 @@ final class FdCalls implements SyscallHandler {
         || descriptor instanceof NetlinkSocket;
   }
 
-  // Numbers.
+  // Closing and duplicating descriptors.
 
   /** Implements close(2). A low descriptor also has a placeholder that the kernel must close. */
   private static long close(Call call, int fd) {
@@ -135,7 +138,7 @@ final class FdCalls implements SyscallHandler {
     return fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
   }
 
-  /** Closes all files from one number to another, or has them closed at exec. */
+  /** Implements close_range(2). The kernel handles the real descriptors in the range. */
   private static long closeRange(Call call) {
     int first = (int) Math.min(call.argument(0) & 0xffffffffL, FdTable.LIMIT);
     int last = (int) Math.min(call.argument(1) & 0xffffffffL, FdTable.LIMIT);
@@ -154,7 +157,7 @@ final class FdCalls implements SyscallHandler {
     return first >= FdTable.FIRST_EMULATED ? 0 : PASS_THROUGH;
   }
 
-  /** Has a file of the disk take a number that may have stood for a made-up one. */
+  /** Implements dup2(2) and dup3(2) of a real file, closing any emulated file at the target. */
   private static long dup2RealFile(Call call) {
     int newFd = (int) call.argument(1);
     if (newFd >= FdTable.FIRST_EMULATED) {
@@ -165,7 +168,11 @@ final class FdCalls implements SyscallHandler {
     return PASS_THROUGH;
   }
 
-  /** Has one more number stand for {@code file}: a low one is taken from the kernel's. */
+  /**
+   * Implements dup2(2) and dup3(2) of an emulated file. If the target is in the kernel's range,
+   * {@code /dev/null} is opened there as a placeholder, so that the kernel does not reuse the
+   * number.
+   */
   private static long dup2(Call call, OpenDescriptor file, int fd) throws BadAddressException {
     int newFd = (int) call.argument(1);
     long flags = call.syscall() == DUP3 ? call.argument(2) : 0;
@@ -191,7 +198,7 @@ final class FdCalls implements SyscallHandler {
     return newFd;
   }
 
-  // What is asked of a file.
+  // Flags and metadata.
 
   /** Implements fcntl(2). Of the status flags, only O_NONBLOCK can be changed. */
   private static long fcntl(Call call, OpenDescriptor file, int fd) {

@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the kernel tells of a real file that a process has open.
+ * The state of a real file descriptor, read from {@code /proc/PID/fdinfo}. See proc(5).
  *
- * @param position where it is read and written next
- * @param flags what it was opened with, as in {@code fcntl.h}
+ * @param position the file offset
+ * @param flags the access mode and status flags of open(2)
  */
 record FdInfo(long position, int flags) {
 
@@ -26,7 +26,7 @@ record FdInfo(long position, int flags) {
     return new FdInfo(position, flags);
   }
 
-  /** Returns what the kernel has of a process under {@code name}. */
+  /** Returns the host path {@code /proc/PID/name} of a process. */
   static Path procPath(LinuxProcess process, String name) {
     return Path.of("/proc", Integer.toString(process.hostPid()), name);
   }

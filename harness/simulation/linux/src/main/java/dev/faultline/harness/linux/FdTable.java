@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The made-up files that a process has open, by their numbers. */
+/** The emulated part of a process's file descriptor table. */
 final class FdTable {
 
-  /** The lowest number of a made-up file; the kernel gives files of the disk those below. */
+  /** The lowest descriptor allocated to an emulated file. The kernel allocates those below it. */
   static final int FIRST_EMULATED = 512;
 
-  /** The number after the highest one that a file can have. */
+  /** The exclusive upper bound of all descriptors. */
   static final int LIMIT = 1 << 20;
 
   private static final class Entry {
@@ -30,24 +30,24 @@ final class FdTable {
   private int version;
   private int lowFdLimit;
 
-  /** How many processes have this very table. */
+  /** The number of processes that share this table through CLONE_FILES. */
   private int references = 1;
 
-  /** Returns what {@code number} stands for; null if it is no made-up file. */
+  /** Returns the file that {@code fd} refers to, or null if it is not an emulated descriptor. */
   @Nullable OpenFile get(int fd) {
     Entry entry = entries.get(fd);
     return entry == null ? null : entry.file;
   }
 
-  /** Returns a number that is another one whenever a file's number may stand for something else. */
+  /** Returns a counter that increases whenever a descriptor is opened, replaced or closed. */
   int version() {
     return version;
   }
 
   /**
-   * Gives {@code file} the lowest free number from {@code from} on.
+   * Installs {@code file} at the lowest free descriptor, and returns that descriptor.
    *
-   * @param from {@link #FIRST_EMULATED} at least
+   * @param from the lowest acceptable descriptor, at least {@link #FIRST_EMULATED}
    */
   int add(OpenFile file, boolean isCloseOnExec, int from) {
     int fd = from;
@@ -61,7 +61,7 @@ final class FdTable {
     return fd;
   }
 
-  /** Has {@code number} stand for {@code file}, and for nothing that it stood for before. */
+  /** Installs {@code file} at {@code fd}, closing the emulated file that was there. */
   void put(int fd, OpenFile file, boolean isCloseOnExec) {
     file.retain();
     close(fd);
@@ -69,7 +69,10 @@ final class FdTable {
     changed(fd);
   }
 
-  /** Returns the number after the highest one that the kernel could give to a file of the disk. */
+  /**
+   * Returns one more than the highest emulated descriptor below {@link #FIRST_EMULATED}, or 0 if
+   * there is none. Only dup2(2) and dup3(2) create such descriptors.
+   */
   int lowFdLimit() {
     return lowFdLimit;
   }
@@ -82,7 +85,7 @@ final class FdTable {
     }
   }
 
-  /** Tells whether {@code number} stands for nothing after the process runs another program. */
+  /** Returns whether {@code fd} has FD_CLOEXEC set. */
   boolean isCloseOnExec(int fd) {
     Entry entry = entries.get(fd);
     return entry != null && entry.isCloseOnExec;
@@ -95,7 +98,7 @@ final class FdTable {
     }
   }
 
-  /** Takes a number away; false if it stood for nothing. */
+  /** Closes {@code fd}. Returns false if it was not an emulated descriptor. */
   boolean close(int fd) {
     Entry closed = entries.remove(fd);
     if (closed == null) {
@@ -106,27 +109,27 @@ final class FdTable {
     return true;
   }
 
-  /** Returns the numbers from {@code first} to {@code last} that stand for files here. */
+  /** Returns the open descriptors from {@code first} to {@code last}, inclusive. */
   List<Integer> fds(int first, int last) {
     return first > last ? List.of() : List.copyOf(entries.subMap(first, true, last, true).keySet());
   }
 
-  // The life of its process.
+  // Fork, exec and exit.
 
-  /** Returns this table, for a process that has it in common with others. */
+  /** Returns this table with one more reference, for a child created with CLONE_FILES. */
   FdTable share() {
     references++;
     return this;
   }
 
-  /** Returns the table of a process that begins with the same files. */
+  /** Returns a copy for a child process. Both tables refer to the same open files. */
   FdTable fork() {
     FdTable copy = new FdTable();
     entries.forEach((fd, entry) -> copy.put(fd, entry.file, entry.isCloseOnExec));
     return copy;
   }
 
-  /** Closes what does not outlast the start of another program. */
+  /** Closes the descriptors that have FD_CLOEXEC set. */
   void exec() {
     entries.entrySet().stream()
         .filter(entry -> entry.getValue().isCloseOnExec)
@@ -135,7 +138,7 @@ final class FdTable {
         .forEach(this::close);
   }
 
-  /** Closes all that a process has open which has ended. */
+  /** Drops an exiting process's reference, and closes all descriptors if it was the last one. */
   void closeAll() {
     references--;
     while (references == 0 && !entries.isEmpty()) {

@@ -37,46 +37,46 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What a machine tells of its files beside their contents: the same in each run of a seed, whoever
- * makes it, and whenever.
+ * Makes the metadata of real files deterministic: inode and device numbers, owners, block counts
+ * and timestamps do not depend on the host, the user or the date.
  *
- * <p>A real disk gives a file the real time when it is written to. We give it the time of the node
- * when a program looks, and write that to the disk. So a real time says that the file was written
- * to since the last look.
+ * <p>The kernel stamps a modified file with the host's time. When a program next calls stat(2),
+ * that mtime is replaced with the node's time, on disk as well. An mtime from the host's clock
+ * therefore means that the file has changed since the last stat.
  */
 final class FileMetadata {
 
-  /** The user and the group that programs have, whoever has started them. */
+  /** The user and group id that programs see, whoever started Faultline. */
   static final int UID = 1000;
 
   private static final int BLOCKS_PER_PAGE = 8;
 
-  /** No node has such a late time by itself, and the real time is later. */
+  /** Timestamps from here on come from the host's clock. Node clocks normally stay earlier. */
   private static final long HOST_TIME_THRESHOLD_NANOS =
       nanos(Instant.parse("2026-01-01T00:00:00Z"));
 
-  /** The major number of a disk. */
+  /** The major device number reported for all files. */
   private static final int DISK_MAJOR = 8;
 
-  /** A file as the kernel knows it. */
+  /** The host's identity of a file. */
   private record Key(long device, long inode) {}
 
-  /** What programs know a file by, and when one of them has seen it first. */
+  /** A file's virtual inode number, and its timestamp when a program first saw it. */
   private record Seen(long inode, long nanos) {}
 
   private final long createdNanos;
   private final int owner;
 
-  /** The folders that it is in, which may have been made at the same moment. */
+  /** The parents of the data directory, whose creation time may equal its own. */
   private final Set<Key> ancestors = new LinkedHashSet<>();
 
   private final Map<Key, Seen> seen = new LinkedHashMap<>();
   private final Map<Long, Integer> devices = new LinkedHashMap<>();
 
-  /** Late times that programs have given to files themselves. */
+  /** The mtimes that programs set explicitly, which must not be mistaken for host time. */
   private final Map<Key, Long> explicitMtimes = new LinkedHashMap<>();
 
-  /** Makes one for the machine whose programs write to {@code folder}. */
+  /** Creates the metadata for the machine whose data directory is {@code directory}. */
   FileMetadata(Path directory) throws IOException {
     this.createdNanos =
         nanos(((FileTime) Files.getAttribute(directory, "creationTime")).toInstant());
@@ -89,7 +89,7 @@ final class FileMetadata {
     }
   }
 
-  /** Gives what is in {@code folder} the permissions that most users give what they make. */
+  /** Sets all permissions below {@code directory} to 755 or 644, as with umask 022. */
   static void normalizePermissions(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path each : (Iterable<Path>) all::iterator) {
@@ -115,7 +115,9 @@ final class FileMetadata {
     return TimeUnit.SECONDS.toNanos(statx.getLong(offset)) + statx.getInt(offset + Long.BYTES);
   }
 
-  /** Returns in one number, as struct stat has it, the major and minor one at {@code at}. */
+  /**
+   * Combines the major and minor number at {@code offset} into a {@code dev_t}, like makedev(3).
+   */
   private static long device(ByteBuffer statx, int offset) {
     long minor = statx.getInt(offset + Integer.BYTES);
     return (minor & 0xff) | ((long) statx.getInt(offset) << 8) | ((minor & ~0xffL) << 12);
@@ -125,12 +127,12 @@ final class FileMetadata {
     return new Key(device(statx, STX_DEV_MAJOR), statx.getLong(STX_INO));
   }
 
-  /** Tells whether a program of this machine has made the file; {@code state} is its statx. */
+  /** Returns whether the file was created after the data directory, and so counts as the node's. */
   private boolean isCreatedByNode(ByteBuffer statx) {
     return nanos(statx, STX_BTIME) >= createdNanos && !ancestors.contains(key(statx));
   }
 
-  /** Tells whether the file was written to since a program looked at it. */
+  /** Returns whether the file has been modified since a program last read its metadata. */
   boolean hasHostMtime(ByteBuffer statx) {
     long nanos = nanos(statx, STX_MTIME);
     return isCreatedByNode(statx)
@@ -138,12 +140,12 @@ final class FileMetadata {
         && explicitMtimes.getOrDefault(key(statx), 0L) != nanos;
   }
 
-  /** Notes that a program has given the file its time itself. */
+  /** Remembers the file's current mtime as one that a program set with utimensat(2). */
   void recordExplicitMtime(ByteBuffer statx) {
     explicitMtimes.put(key(statx), nanos(statx, STX_MTIME));
   }
 
-  /** Returns the number that programs know a file by. */
+  /** Returns a file's virtual inode number. Numbers are assigned in the order of first use. */
   long virtualInode(long onDevice, long inode, long nowNanos) {
     return seen(new Key(onDevice, inode), nowNanos).inode;
   }
@@ -153,16 +155,16 @@ final class FileMetadata {
   }
 
   /**
-   * Makes {@code state} what programs are told.
+   * Rewrites the kernel's {@code struct statx} in place with the values that programs see.
    *
-   * @param nowNanos the time of the node
+   * @param nowNanos the node's CLOCK_REALTIME
    */
   void virtualize(ByteBuffer statx, long nowNanos) {
     boolean isCreatedByNode = isCreatedByNode(statx);
     long nanos = hasHostMtime(statx) ? nowNanos : nanos(statx, STX_MTIME);
     int type = statx.getShort(STX_MODE) & S_IFMT;
     if (!isCreatedByNode && (type != S_IFREG || nanos >= createdNanos)) {
-      nanos = 0; // Others write there, too, or the kernel.
+      nanos = 0; // The kernel or other host processes may change this timestamp.
     }
     Seen known = seen(key(statx), nanos);
     int minor = devices.computeIfAbsent(device(statx, STX_DEV_MAJOR), _ -> devices.size() + 1);
@@ -175,7 +177,7 @@ final class FileMetadata {
           .putInt(STX_NLINK, isCreatedByNode ? statx.getInt(STX_NLINK) : 2);
     }
     if (type == S_IFDIR
-        || isCreatedByNode) { // How much a file takes depends on the disk, and on the moment.
+        || isCreatedByNode) { // The real block count depends on the file system and on writeback.
       statx.putLong(STX_BLOCKS, Math.ceilDiv(statx.getLong(STX_SIZE), PAGE_SIZE) * BLOCKS_PER_PAGE);
     }
     statx
@@ -195,7 +197,7 @@ final class FileMetadata {
     statx.putInt(offset + Long.BYTES, (int) Math.floorMod(nanos, second));
   }
 
-  /** Returns as struct stat what {@code state} tells as struct statx. */
+  /** Converts a {@code struct statx} to a {@code struct stat}. */
   static ByteBuffer toStat(ByteBuffer statx) {
     ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
     stat.putLong(device(statx, STX_DEV_MAJOR))

@@ -36,26 +36,33 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Words in memory that threads wait at, by which programs make their locks; see futex(2). The
- * kernel knows nothing of them.
+ * Implements futex(2) entirely in the simulator. Waiters are woken in FIFO order.
  *
- * <p>Those with priorities ({@code FUTEX_LOCK_PI}) are refused, as by a kernel without them.
+ * <p>The arguments are {@code (uaddr, futex_op, val, timeout or val2, uaddr2, val3)}.
+ * Priority-inheritance operations such as FUTEX_LOCK_PI fail with ENOSYS, as on a kernel built
+ * without them.
  */
 final class Futexes implements SyscallHandler {
 
-  /** How late the end of a timeout may come that nothing depends on. */
+  /**
+   * How much a timeout of Go's idle sysmon thread may be extended. See {@link
+   * LinuxThread#withSlack}.
+   */
   private static final long TIMER_SLACK_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** Where a word is: in the memory of a process, or in what the processes of a node share. */
+  /**
+   * Identifies a futex word. A private futex belongs to one address space. A shared futex has
+   * address space 0 and is matched by virtual address across all processes of the node.
+   */
   private record Key(LinuxNode node, int addressSpace, long address) {
 
-    /** As the compiler has it, but for a JVM that does not optimize much: it is asked each time. */
+    /** Written by hand, because the generated method is slow under C1 and runs on every call. */
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Key key
           && address == key.address
           && addressSpace == key.addressSpace
-          && node == key.node; // Test commands have a node each, and one place in common.
+          && node == key.node; // Test commands have different nodes but share a slot.
     }
 
     @Override
@@ -80,10 +87,10 @@ final class Futexes implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** In the order in which they came. */
+  /** The wait queue of each futex, oldest waiter first. */
   private final Map<Key, List<Waiter>> waiters = new LinkedHashMap<>();
 
-  /** Makes one without waiters; {@code now} tells the time of the world. */
+  /** Creates the handler. {@code now} supplies the world time. */
   Futexes(LongSupplier now) {
     this.now = now;
   }
@@ -177,7 +184,7 @@ final class Futexes implements SyscallHandler {
   private int futexWake(Key key, int maxWoken, int bitset) {
     int woken = 0;
     for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
-      if (woken >= Math.max(maxWoken, 1)) { // The kernel wakes one, too, if it is told none.
+      if (woken >= Math.max(maxWoken, 1)) { // Like Linux, wake one waiter even if val is 0.
         break;
       }
       if ((each.bitset & bitset) != 0) {
@@ -190,7 +197,7 @@ final class Futexes implements SyscallHandler {
     return woken;
   }
 
-  /** Wakes all that wait at an address of a process, because a thread of it has ended. */
+  /** Wakes all private and shared waiters at {@code address}, for CLONE_CHILD_CLEARTID. */
   void wakeAll(LinuxProcess process, long address) {
     futexWake(
         key(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
@@ -198,12 +205,15 @@ final class Futexes implements SyscallHandler {
         key(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
   }
 
-  /** Wakes up to {@code most} threads of a process that wait at an address of its own memory. */
+  /** Performs a FUTEX_WAKE_PRIVATE that a Go program queued in the shared page. */
   void wakePrivate(LinuxProcess process, long address, int maxWoken) {
     futexWake(key(process, address, /* isPrivate= */ true), maxWoken, FUTEX_BITSET_MATCH_ANY);
   }
 
-  /** Wakes some, and has others wait at the second address. */
+  /**
+   * Implements FUTEX_REQUEUE, and FUTEX_CMP_REQUEUE after its comparison. Wakes up to {@code val}
+   * waiters, moves up to {@code val2} others to {@code uaddr2}, and returns the sum.
+   */
   private long futexRequeue(Call call, Key key, boolean isPrivate) {
     int maxWoken = (int) call.argument(2);
     int maxRequeued = (int) call.argument(3);
@@ -225,7 +235,14 @@ final class Futexes implements SyscallHandler {
     return (long) woken + requeued;
   }
 
-  /** Changes the second word, and wakes there too if what it was compares as told. */
+  /**
+   * Implements FUTEX_WAKE_OP. Updates the word at {@code uaddr2} and wakes up to {@code val}
+   * waiters at {@code uaddr}. If the old value passes the comparison, also wakes up to {@code val2}
+   * waiters at {@code uaddr2}.
+   *
+   * <p>From the top, {@code val3} holds FUTEX_OP_OPARG_SHIFT (1 bit), op (3), cmp (4), oparg (12)
+   * and cmparg (12).
+   */
   private long futexWakeOp(Call call, Key key, boolean isPrivate) throws BadAddressException {
     int encoded = (int) call.argument(5);
     int oparg = encoded << 8 >> 20;

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Lists folders in the order of their names. A disk has an order of its own, which differs from run
- * to run. The position in a folder is how many entries were told.
+ * Implements getdents64(2) with entries sorted by name, because the file system's own order differs
+ * between runs. A directory's file offset is the number of entries returned so far.
  */
 final class GetdentsCalls implements SyscallHandler {
 
@@ -31,7 +31,7 @@ final class GetdentsCalls implements SyscallHandler {
 
   private static final Path PROC = Path.of("/proc");
 
-  /** An entry of a folder. */
+  /** A directory entry, with its {@code d_ino} and {@code d_type}. */
   record Entry(String name, long inode, byte type) {
 
     int length() {
@@ -51,7 +51,7 @@ final class GetdentsCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Makes them; {@code now} tells the time of the world. */
+  /** Creates the handler. {@code now} supplies the world time. */
   GetdentsCalls(LongSupplier now) {
     this.now = now;
   }
@@ -89,7 +89,10 @@ final class GetdentsCalls implements SyscallHandler {
     return data.length;
   }
 
-  /** Reads all entries; returns a negative error if that is refused. */
+  /**
+   * Fills {@code entries} with the sorted listing and virtual inode numbers. Returns 0 or a negated
+   * errno.
+   */
   private long readAll(Call call, int fd, List<Entry> entries) throws BadAddressException {
     long scratch = call.scratch(CHUNK_BYTES);
     long length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);

@@ -17,15 +17,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The files that a Go program has used last. It reads and writes them without a stop: the code that
- * it has in {@link SharedPage} knows what there is to read, and keeps what is written until the
- * program stops next. Nobody else runs until then, so nobody can tell the difference.
+ * Lets a Go program read and write its most recently used non-blocking descriptors without a ptrace
+ * stop.
+ *
+ * <p>Before a thread runs, the readable data is copied to the {@link SharedPage}. The code there
+ * serves reads from that copy and queues writes. Both take effect at the thread's next stop. No
+ * other thread runs in between, so the delay cannot be observed.
  */
 final class GoIoFastPath {
 
   private static final int MAX_FDS = 16;
 
-  // Where the page has them; see page.s.
+  // Offsets and sizes in the node's data area. They must match page.s.
   private static final int QUEUED = 96;
   private static final int FILES = 3072;
   private static final int QUEUE = 1 << 15;
@@ -33,7 +36,7 @@ final class GoIoFastPath {
   private static final int INPUT = 1 << 16;
   private static final int INPUT_BYTES = 1 << 12;
 
-  // What the page says of a file: its number, how much there is to read, and these.
+  // A table entry has four ints: the descriptor, readable bytes, read state and writability.
   private static final int LENGTH = 1;
   private static final int STATE = 2;
   private static final int ACCEPTS_WRITES = 3;
@@ -51,25 +54,25 @@ final class GoIoFastPath {
     Arrays.fill(NO_FILES, NONE);
   }
 
-  /** Hears of what was written. */
+  /** Receives each queued write after it has been applied. */
   interface Writes {
     void written(int fd, byte[] data);
   }
 
-  /** A file by one of its numbers. */
+  /** A cached descriptor and the file that it referred to. */
   private record Used(int number, OpenDescriptor file) {}
 
   private final FdTable files;
 
-  /** The one that was used last at the end. */
+  /** The cached descriptors, least recently used first. */
   private final List<Used> used = new ArrayList<>(MAX_FDS + 1);
 
-  /** The state of {@link #files} when it was looked last whether numbers mean what they did. */
+  /** The version of {@link #files} against which the cache was last validated. */
   private int seenVersion;
 
   /**
-   * What the page says of all files. It is copied as a whole: each access to memory that is not the
-   * JVM's costs about as much.
+   * A heap copy of the page's descriptor table. It is copied in bulk, which costs about as much as
+   * a single off-heap access.
    */
   private final int[] table = new int[MAX_FDS * ENTRY];
 
@@ -77,7 +80,7 @@ final class GoIoFastPath {
     this.files = files;
   }
 
-  /** Notes that the program uses a file, and will most likely do so again. */
+  /** Marks {@code fd} as most recently used. Only non-blocking emulated files are cached. */
   void use(int fd) {
     int last = used.size() - 1;
     if (last >= 0 && used.get(last).number == fd && seenVersion == files.version()) {
@@ -97,7 +100,7 @@ final class GoIoFastPath {
     }
   }
 
-  /** Tells {@code page} what is known when the program goes on. */
+  /** Writes the state and readable data of the cached descriptors to {@code page}. */
   void publish(MemorySegment page) {
     if (seenVersion != files.version()) {
       seenVersion = files.version();
@@ -136,12 +139,12 @@ final class GoIoFastPath {
     return HAS_DATA;
   }
 
-  /** Forgets what {@code page} was told, as for another program. */
+  /** Empties the descriptor table in {@code page}, so that every read and write stops. */
   static void clear(MemorySegment page) {
     MemorySegment.copy(NO_FILES, 0, page, JAVA_INT, FILES, NO_FILES.length);
   }
 
-  /** Does what the program has done without a stop. */
+  /** Applies the reads and writes that the program made through {@code page} to the files. */
   void apply(MemorySegment page, Writes writes) {
     MemorySegment.copy(page, JAVA_INT, FILES, table, 0, table.length);
     for (int entry = 0; entry < table.length; entry += ENTRY) {

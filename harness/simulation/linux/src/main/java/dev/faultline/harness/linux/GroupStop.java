@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether a signal has stopped a process, as SIGSTOP does until SIGCONT comes, and what its parent
- * has not heard of that.
+ * The job-control state of a process: whether a signal such as SIGSTOP has stopped it, and which
+ * change its parent has not yet waited for. ptrace(2) calls this state group-stop.
  */
 final class GroupStop {
 
@@ -22,7 +22,7 @@ final class GroupStop {
     return isStopped;
   }
 
-  /** Keeps a thread that could go on until the process does. */
+  /** Holds a runnable thread until the process continues. */
   void park(LinuxThread thread) {
     parked.add(thread);
   }
@@ -32,7 +32,7 @@ final class GroupStop {
     status = signal << Byte.SIZE | W_STOPPED;
   }
 
-  /** Ends it; returns the threads that can go on. */
+  /** Continues the process, and returns the threads that were parked. */
   List<LinuxThread> end() {
     isStopped = false;
     status = W_CONTINUED;
@@ -41,15 +41,18 @@ final class GroupStop {
     return runnable;
   }
 
-  // What the parent hears.
+  // Reporting to the parent.
 
-  /** Returns what a parent that waits with {@code options} is told of it; 0 for nothing. */
+  /**
+   * Returns the unreported wait status if WSTOPPED or WCONTINUED in {@code options} selects it,
+   * else 0.
+   */
   int unreportedStatus(int options) {
     int option = status == W_CONTINUED ? WCONTINUED : WSTOPPED;
     return (options & option) != 0 ? status : 0;
   }
 
-  /** Notes that the parent knows. */
+  /** Clears the status after the parent has waited for it. */
   void markReported() {
     status = 0;
   }

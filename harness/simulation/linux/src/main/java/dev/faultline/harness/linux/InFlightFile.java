@@ -16,12 +16,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of the disk that is on its way from one process to another through a local socket. This
- * JVM has it open meanwhile, and hands it over by a socket of the kernel's.
+ * A real file that is being passed over an emulated Unix socket with SCM_RIGHTS. This JVM keeps a
+ * duplicate open while it is in flight, and delivers it through a real Unix socket. See unix(7).
  */
 final class InFlightFile extends OpenFile {
 
-  // A message for the kernel: struct msghdr, and what that points to.
+  // The layout of one buffer that holds a struct msghdr and everything that it points to.
   private static final int NAME_AT = SIZEOF_MSGHDR;
   private static final int NAME_BYTES = 112;
   private static final int IOVEC_AT = NAME_AT + NAME_BYTES;
@@ -38,7 +38,7 @@ final class InFlightFile extends OpenFile {
     this.fd = fd;
   }
 
-  /** Takes the file that {@code number} stands for in a process; null if there is none. */
+  /** Duplicates the sender's {@code fd} with pidfd_getfd(2). Returns null if that fails. */
   static @Nullable InFlightFile of(LinuxProcess sender, int fd) {
     CLibrary library = new CLibrary();
     long process = library.call(PIDFD_OPEN, sender.hostPid(), 0, 0);
@@ -55,7 +55,7 @@ final class InFlightFile extends OpenFile {
     return file < 0 ? null : new InFlightFile(library, (int) file);
   }
 
-  /** Opens it for the process of {@code call}; returns its number there, or a negative error. */
+  /** Installs the file in the calling process. Returns the new descriptor or a negated errno. */
   long install(Call call, boolean isCloseOnExec) throws BadAddressException {
     long at = call.scratch(BYTES);
     long socket = call.inject(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
@@ -63,7 +63,7 @@ final class InFlightFile extends OpenFile {
       return socket;
     }
     Structs.write(call, at, message(at, NAME_BYTES));
-    call.inject(BIND, socket, at + NAME_AT, SIZEOF_SA_FAMILY); // The kernel makes a name up.
+    call.inject(BIND, socket, at + NAME_AT, SIZEOF_SA_FAMILY); // Autobind to an abstract address.
     call.inject(GETSOCKNAME, socket, at + NAME_AT, at + Long.BYTES);
     send(Structs.read(call, at, IOVEC_AT));
     long received = call.inject(RECVMSG, socket, at, isCloseOnExec ? MSG_CMSG_CLOEXEC : 0);
@@ -71,7 +71,7 @@ final class InFlightFile extends OpenFile {
     return received < 0 ? received : Structs.readInt(call, at + FD_AT);
   }
 
-  /** Returns a message of one byte, which is at {@code at} in the memory of who sends it. */
+  /** Builds a one-byte message that carries the file, with pointers valid at address {@code at}. */
   private ByteBuffer message(long at, int nameLength) {
     ByteBuffer message = Structs.allocate(BYTES);
     message.putLong(at + NAME_AT).putLong(nameLength);
@@ -84,7 +84,7 @@ final class InFlightFile extends OpenFile {
     return message.putInt(SOL_SOCKET).putInt(SCM_RIGHTS).putInt(fd);
   }
 
-  /** Sends it to the socket whose name stands in {@code there}, the beginning of a message. */
+  /** Sends the file to the socket address in {@code receiver}, a buffer in the layout above. */
   private void send(ByteBuffer receiver) {
     int length = receiver.getInt(Long.BYTES);
     long socket = library.call(SOCKET, AF_UNIX, SOCK_DGRAM, 0);

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Tells of changes in folders, as an inotify does. It stands on one of the kernel's, which is
- * looked at from time to time: programs change the disk without asking us.
+ * An emulated inotify(7) descriptor, backed by a real one in this JVM. Programs change files
+ * without stopping, so the real descriptor is polled every virtual millisecond.
  */
 final class Inotify extends Descriptor {
 
@@ -29,7 +29,7 @@ final class Inotify extends Descriptor {
   private int reportedBytes;
   private boolean isPolling;
 
-  /** Makes one that watches nothing yet. */
+  /** Creates an instance without watches. */
   Inotify(LinuxNode owner, Scheduler scheduler) {
     super(owner);
     this.scheduler = scheduler;
@@ -42,7 +42,7 @@ final class Inotify extends Descriptor {
     }
   }
 
-  /** Watches a file or folder. Returns the number that events have, or a negative error. */
+  /** Implements inotify_add_watch(2). Returns the watch descriptor or a negated errno. */
   long inotifyAddWatch(LinuxThread thread, String path, int mask) {
     String prefix = "/proc/" + thread.tracee.tid() + (path.startsWith("/") ? "/root" : "/cwd/");
     byte[] name = (prefix + path + '\0').getBytes(StandardCharsets.ISO_8859_1);

@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 
-/** Tells programs of changes in folders, as inotify(7) does. */
+/** Handles inotify_init(2), inotify_add_watch(2) and inotify_rm_watch(2). See {@link Inotify}. */
 final class InotifyCalls implements SyscallHandler {
 
   private final Scheduler scheduler;

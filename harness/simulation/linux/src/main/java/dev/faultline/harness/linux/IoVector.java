@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The places in a program's memory that one call reads or fills, one after the other. */
+/** The buffers in a program's memory that one call reads or fills, in order. See readv(2). */
 record IoVector(List<Part> parts) {
 
-  /** One place. */
+  /** One {@code struct iovec}. */
   record Part(long address, long length) {}
 
   static IoVector of(long address, long length) {
     return new IoVector(List.of(new Part(address, length)));
   }
 
-  /** Reads a list of {@code struct iovec}. */
+  /** Reads an array of {@code count} {@code struct iovec} from the program. */
   static IoVector read(Call call, long address, int count) throws BadAddressException {
     ByteBuffer data = Structs.read(call, address, count * SIZEOF_IOVEC);
     List<Part> parts = new ArrayList<>(count);
@@ -31,7 +31,7 @@ record IoVector(List<Part> parts) {
     return parts.stream().mapToLong(Part::length).sum();
   }
 
-  /** Reads up to {@code most} bytes, after the first {@code skipped}. */
+  /** Copies up to {@code maxBytes} out of the buffers, starting {@code skip} bytes in. */
   byte[] gather(Call call, long skip, int maxBytes) throws BadAddressException {
     if (parts.size() == 1) {
       Part only = parts.getFirst();
@@ -52,7 +52,9 @@ record IoVector(List<Part> parts) {
     return data;
   }
 
-  /** Writes the first {@code count} bytes of {@code data}, after the first {@code skipped}. */
+  /**
+   * Copies {@code count} bytes of {@code data} into the buffers, starting {@code skip} bytes in.
+   */
   void scatter(Call call, long skip, byte[] data, int count) throws BadAddressException {
     int done = 0;
     long left = skip;

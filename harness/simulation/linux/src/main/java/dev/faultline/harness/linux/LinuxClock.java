@@ -12,21 +12,26 @@ import dev.faultline.harness.simulation.UnmodifiedServers;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The clocks of a node by the numbers that programs know them by; none ever shows less again. */
+/**
+ * The POSIX clocks of one node, derived from world time. All values are in nanoseconds. The
+ * monotonic clock never goes backwards. See clock_gettime(2).
+ */
 final class LinuxClock {
 
-  /** For how long a machine has run when a simulation begins; programs expect some time. */
+  /** The uptime at the start of a simulation. Programs do not expect it to be near zero. */
   private static final long INITIAL_UPTIME_NANOS = Duration.ofSeconds(1000).toNanos();
 
   private static final long EPOCH_NANOS =
       TimeUnit.SECONDS.toNanos(UnmodifiedServers.EPOCH.getEpochSecond());
 
-  /** Programs are said to use an eighth of the time; how much it is must not be told. */
+  /**
+   * CPU time is reported as an eighth of world time, because the real value is not deterministic.
+   */
   private static final int CPU_TIME_DIVISOR = 8;
 
   private final SimulatedClock clock;
 
-  /** The latest time that a program was shown. */
+  /** The latest monotonic time that a program may have read from the shared page. */
   private long lastObservedNanos;
 
   LinuxClock(SimulatedClock clock) {
@@ -40,22 +45,22 @@ final class LinuxClock {
         || clockId == CLOCK_TAI;
   }
 
-  /** Returns what the monotonic clock shows at a time of the world. */
+  /** Returns CLOCK_MONOTONIC at the given world time. */
   long monotonic(long worldNanos) {
     return Math.max(clock.at(worldNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
   }
 
-  /** Returns what the clock on the wall shows. */
+  /** Returns CLOCK_REALTIME at the given world time. */
   long realtime(long worldNanos) {
     return clock.wallAt(worldNanos) + EPOCH_NANOS;
   }
 
-  /** Notes what a program has seen. */
+  /** Records a monotonic time that a program has seen. Later readings are never lower. */
   void markObserved(long monotonicNanos) {
     lastObservedNanos = monotonicNanos;
   }
 
-  /** Returns what the clock with {@code number} shows at a time of the world. */
+  /** Returns the value of a clock at the given world time. */
   long read(int clockId, long worldNanos) {
     return isRealtime(clockId)
         ? realtime(worldNanos)
@@ -64,17 +69,17 @@ final class LinuxClock {
             : monotonic(worldNanos);
   }
 
-  /** Returns how much processor time a program has used; as much in each run of a seed. */
+  /** Returns the deterministic CPU time reported for every process and thread. */
   static long cpuNanos(long worldNanos) {
     return worldNanos / CPU_TIME_DIVISOR;
   }
 
-  /** Returns the time of the world at which {@code nanos} have passed on the monotonic clock. */
+  /** Returns the world time at which the monotonic clock will have advanced by {@code nanos}. */
   long deadlineAfter(long nanos, long worldNanos) {
     return Math.max(worldNanos, clock.whenItShows(clock.at(worldNanos) + Math.max(nanos, 0)));
   }
 
-  /** Returns when the clock with {@code number} shows {@code timeNanos}, if it goes on so. */
+  /** Returns the world time at which a clock will reach {@code timeNanos}, at its current rate. */
   long deadlineAt(int clockId, long timeNanos, long worldNanos) {
     return deadlineAfter(timeNanos - read(clockId, worldNanos), worldNanos);
   }

@@ -14,25 +14,25 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The disk of a machine that runs Linux programs. Files are real ones. If power can fail, it is
- * known of all that was changed and not synced how to take it back, names of files and what was
- * written through mapped memory too.
+ * The disk model of one machine: sync latency, injected faults and power loss.
  *
- * <p>Only what is in the machine's own folder counts.
+ * <p>Files are real. If the run can lose power, the disk keeps an undo log of all unsynced changes,
+ * including directory entries and writes through memory mappings. Only files in the machine's data
+ * directory are covered.
  */
 final class LinuxDisk {
 
   private static final long LONGEST_STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
   /**
-   * How long one in so many stalls can be: others have elected a new leader by then, and leases
-   * that the old one remembers would have ended.
+   * The limit for one in {@link #OUTAGES_ONE_IN} stalls. It is long enough for the other nodes to
+   * elect a new leader, and for the old leader's leases to expire.
    */
   private static final long LONGEST_OUTAGE_NANOS = Duration.ofSeconds(15).toNanos();
 
   private static final int OUTAGES_ONE_IN = 4;
 
-  /** After how many writes without a sync the power may fail at the next write, too. */
+  /** After this many writes without a sync, each further write can trigger a power loss. */
   private static final int MAX_UNSYNCED_WRITES = 16;
 
   private static final String INODE = "unix:ino";
@@ -46,7 +46,7 @@ final class LinuxDisk {
   private final FileMetadata metadata;
   private final SharedMemory sharedMemory = new SharedMemory();
 
-  /** What hears that the disk has changed: syncs that wait. */
+  /** Wakes blocked syncs when the injected faults change. */
   private final List<Runnable> faultListeners = new ArrayList<>();
 
   private WorldSettings world;
@@ -55,12 +55,12 @@ final class LinuxDisk {
   private boolean hasReturnedError;
 
   /**
-   * Makes one.
+   * Creates a disk without faults.
    *
-   * @param directory where the machine keeps its files; it is there
-   * @param tracksWrites whether the disk is told of writes, which takes time: only then it can take
-   *     them back, or refuse them
-   * @param onPowerLoss called when the power is about to fail by chance
+   * @param directory the machine's data directory, which must exist
+   * @param tracksWrites whether writes are intercepted, which is slower but necessary to undo or
+   *     reject them
+   * @param onPowerLoss called to request a randomly chosen power loss
    */
   LinuxDisk(
       Path directory,
@@ -80,7 +80,7 @@ final class LinuxDisk {
             this.directory.resolveSibling(directory.getFileName() + ".attic"));
   }
 
-  /** Tells whether it has to be told of what is written. */
+  /** Returns whether writes must be reported to this disk before they happen. */
   boolean tracksWrites() {
     return tracksWrites;
   }
@@ -89,12 +89,12 @@ final class LinuxDisk {
     return path.startsWith(directory);
   }
 
-  /** Returns what is told of files beside their contents. */
+  /** Returns the deterministic metadata of the machine's files. */
   FileMetadata metadata() {
     return metadata;
   }
 
-  /** Returns what programs of the machine share in memory, which it keeps as long as its power. */
+  /** Returns the machine's System V shared memory, which lasts until a power loss. */
   SharedMemory sharedMemory() {
     return sharedMemory;
   }
@@ -103,7 +103,7 @@ final class LinuxDisk {
     return entries;
   }
 
-  /** Makes the disk as bad as {@code settings} say. What was written by now is durable. */
+  /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
   void applySettings(WorldSettings settings) throws IOException {
     world = settings;
     for (UnsyncedFile file : files.values()) {
@@ -113,7 +113,7 @@ final class LinuxDisk {
     closeClean();
   }
 
-  /** Makes the disk as bad as a plan has it, beside what goes wrong by itself. */
+  /** Sets the faults that the fault plan injects, in addition to the random ones. */
   void setFaults(DiskState state) {
     faults = state;
     List<Runnable> all = List.copyOf(faultListeners);
@@ -125,15 +125,17 @@ final class LinuxDisk {
     return faults;
   }
 
-  /** Tells whether it takes nothing more; the program is refused what it is about to write. */
+  /** Returns whether the disk is full. If so, the caller must fail the write with ENOSPC. */
   boolean rejectsWrite() {
     hasReturnedError |= faults.full();
     return faults.full();
   }
 
-  // What is changed.
+  // Writes.
 
-  /** Returns what is known of the file that {@code path} leads to; it is in the folder. */
+  /**
+   * Returns the undo log of the file at {@code path} in the data directory, creating it if needed.
+   */
   UnsyncedFile file(Path path) throws IOException {
     Object inode = Files.getAttribute(path, INODE);
     UnsyncedFile known = files.get(inode);
@@ -144,7 +146,7 @@ final class LinuxDisk {
     return known;
   }
 
-  /** Takes notice of a write that is not synced. */
+  /** Counts an unsynced write, which may trigger a random power loss. */
   void countWrite() {
     writesSinceSync++;
     if (writesSinceSync > MAX_UNSYNCED_WRITES && world.brings(WorldFault.FLICKER, random)) {
@@ -152,18 +154,21 @@ final class LinuxDisk {
     }
   }
 
-  // What is synced.
+  // Syncs.
 
   /**
-   * A sync that has begun.
+   * A sync in progress. It covers only the changes made before it began.
    *
-   * @param nanos how long it takes if the plan does not make the disk slow
-   * @param marks what is durable at its end, of each file
-   * @param entries what is durable of names
+   * @param nanos its latency, not counting an injected slow-disk fault
+   * @param marks for each file, the position in its undo log up to which it becomes durable
+   * @param entries the same position in the log of directory entries
    */
   record Sync(long nanos, Map<UnsyncedFile, Long> marks, long entries) {}
 
-  /** Begins to sync the file or folder that {@code path} leads to; power may fail meanwhile. */
+  /**
+   * Begins an fsync(2) of a file or directory, which may trigger a random power loss. It also
+   * covers directory entries, as {@link UnsyncedDirectoryEntries} describes.
+   */
   Sync beginSync(Path path) throws IOException {
     Map<UnsyncedFile, Long> marks = new LinkedHashMap<>();
     if (!tracksWrites) {
@@ -178,7 +183,7 @@ final class LinuxDisk {
     return beginSync(marks, entries.mark(name));
   }
 
-  /** Begins to sync all that there is. */
+  /** Begins a sync of all files and directory entries, as sync(2) does. */
   Sync beginSyncAll() {
     Map<UnsyncedFile, Long> marks = new LinkedHashMap<>();
     files.values().forEach(file -> marks.put(file, file.mark()));
@@ -199,7 +204,7 @@ final class LinuxDisk {
         random.nextInt(OUTAGES_ONE_IN) == 0 ? LONGEST_OUTAGE_NANOS : LONGEST_STALL_NANOS);
   }
 
-  /** Has {@code again} run once when the plan has changed what is wrong with the disk. */
+  /** Runs {@code listener} once, at the next call of {@link #setFaults}. */
   void addFaultListener(Runnable listener) {
     faultListeners.add(listener);
   }
@@ -208,7 +213,7 @@ final class LinuxDisk {
     faultListeners.remove(listener);
   }
 
-  /** Ends a sync; returns false if it has failed. */
+  /** Makes the changes that a sync covers durable. Returns false if an injected fault fails it. */
   boolean finishSync(Sync sync) throws IOException {
     if (faults.failing()) {
       hasReturnedError = true;
@@ -234,18 +239,18 @@ final class LinuxDisk {
     }
   }
 
-  // The end of a life.
+  // Program exit and power loss.
 
   void onProgramStart() {
     hasReturnedError = false;
   }
 
-  /** Tells whether it has refused anything to the program since that began. */
+  /** Returns whether a write or a sync has failed since the program started. */
   boolean hasReturnedError() {
     return hasReturnedError;
   }
 
-  /** Notes that the program has exited. Returns whether a planned power loss followed. */
+  /** Applies a power loss if the fault plan asks for one after an exit. Returns whether it did. */
   boolean onProgramExit() throws IOException {
     faultListeners.clear();
     if (faults.forgetful()) {
@@ -255,8 +260,8 @@ final class LinuxDisk {
   }
 
   /**
-   * Takes back what chance wants of that was not synced. Half of the planned power cuts take all of
-   * it.
+   * Undoes a random part of the unsynced changes, and discards shared memory. Half of the planned
+   * power losses undo all unsynced changes.
    */
   void losePower() throws IOException {
     sharedMemory.close();
@@ -269,7 +274,7 @@ final class LinuxDisk {
     entries.losePower(random, losesAll);
   }
 
-  /** Lets go of all files, and of what is in memory. */
+  /** Closes the tracked files and releases the shared memory. */
   void close() throws IOException {
     sharedMemory.close();
     for (UnsyncedFile file : files.values()) {

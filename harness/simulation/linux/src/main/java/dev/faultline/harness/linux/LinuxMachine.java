@@ -11,10 +11,12 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The machine of a node that is a Linux program. */
+/**
+ * The simulated machine of a node that runs a Linux program. Its clock and disk survive restarts.
+ */
 final class LinuxMachine implements NodeMachine {
 
-  /** Returns the world that all machines share. */
+  /** Supplies the world that all machines share, creating it on first use. */
   interface Worlds {
     LinuxWorld world() throws IOException;
   }
@@ -33,10 +35,10 @@ final class LinuxMachine implements NodeMachine {
   private @Nullable String missed;
 
   /**
-   * Makes one.
+   * Creates a machine whose program has not started.
    *
-   * @param slot its number among the machines of the world
-   * @param incarnations how many others of its name had before
+   * @param slot its slot in the {@link SharedPage}
+   * @param incarnations how many times a program has already been started under this name
    */
   LinuxMachine(
       Setup setup,
@@ -114,7 +116,9 @@ final class LinuxMachine implements NodeMachine {
     }
   }
 
-  /** Tells of the end of a program, unless it was killed meanwhile. */
+  /**
+   * Reports a program's exit code, as a shell would, unless it has been killed or restarted since.
+   */
   private void exited(int incarnation, int status) {
     if (node != null && incarnation == incarnations) {
       int signal = status & 0x7f;
@@ -150,7 +154,7 @@ final class LinuxMachine implements NodeMachine {
     }
   }
 
-  /** Lets go of what it has of this machine; its program has ended. */
+  /** Releases the machine's host resources. Its program must have exited. */
   void close() throws IOException {
     disk.close();
   }
@@ -185,7 +189,7 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void setDisk(DiskState state) {
     disk.setFaults(state);
-    if (node == null) { // It may have been killed before its power fails.
+    if (node == null) { // The kill may come before the planned power loss.
       try {
         onProgramExit();
       } catch (IOException e) {

@@ -16,12 +16,10 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One life of a node: the program that it was started with, and all processes that come from it.
- */
+/** One incarnation of a node, from start to exit: its main process and all descendants. */
 final class LinuxNode implements Owner {
 
-  /** Programs take low numbers for those of the system. */
+  /** Virtual pids start above this, because programs take low pids for system processes. */
   private static final int FIRST_PID = 100;
 
   private final String name;
@@ -43,15 +41,14 @@ final class LinuxNode implements Owner {
   private boolean isTerminating;
 
   /**
-   * Makes a node without processes.
+   * Creates a node without processes.
    *
-   * @param slot its number among the nodes of the world
-   * @param incarnation which of its lives this is, from 1: numbers of processes are not used again
-   *     soon
-   * @param random what its programs get when they ask for chance
-   * @param nowNanos returns the virtual time
-   * @param log the file that takes what they print
-   * @param exited told of the first program's exit code if it ends by itself
+   * @param slot its slot in the {@link SharedPage}
+   * @param incarnation which start of the node this is, from 1; each gets a different range of pids
+   * @param random the source of all randomness that its programs read
+   * @param nowNanos supplies the world time
+   * @param log the file that receives standard output and standard error
+   * @param exited receives the main process's wait status if it exits by itself
    */
   LinuxNode(
       String name,
@@ -109,7 +106,7 @@ final class LinuxNode implements Owner {
     return log;
   }
 
-  /** Returns a number that no process or thread had before. */
+  /** Allocates a virtual process or thread id. */
   int newPid() {
     return ++lastPid;
   }
@@ -118,12 +115,12 @@ final class LinuxNode implements Owner {
     return ++lastAddressSpace;
   }
 
-  /** Returns the processes that have not been forgotten, in the order of their births. */
+  /** Returns all processes in order of creation, including those that have exited. */
   List<LinuxProcess> processes() {
     return processes;
   }
 
-  /** Returns the process that programs know by {@code number}; null if it has ended. */
+  /** Returns the running process with this virtual pid, or null. */
   @Nullable LinuxProcess process(int id) {
     for (LinuxProcess each : processes) {
       if (each.pid() == id && !each.hasExited()) {
@@ -133,7 +130,7 @@ final class LinuxNode implements Owner {
     return null;
   }
 
-  /** Returns the thread that programs know by {@code number}; null if it has ended. */
+  /** Returns the running thread with this virtual thread id, or null. */
   @Nullable LinuxThread thread(int id) {
     for (LinuxProcess process : processes) {
       for (LinuxThread each : process.threads()) {
@@ -145,12 +142,12 @@ final class LinuxNode implements Owner {
     return null;
   }
 
-  /** Tells whether a process is the one that the node was started with. */
+  /** Returns whether the node was started with this process. */
   boolean isMainProcess(LinuxProcess process) {
     return processes.getFirst() == process;
   }
 
-  /** Returns how programs know what the kernel knows by {@code kernelNumber}; 0 for nothing. */
+  /** Translates a host pid to a virtual pid. Returns 0 if the process is not on this node. */
   int virtualPid(int hostPid) {
     for (LinuxProcess each : processes) {
       if (each.hostPid() == hostPid) {
@@ -160,7 +157,7 @@ final class LinuxNode implements Owner {
     return 0;
   }
 
-  /** Tells whether all of it ends: processes hear nothing of one another any more. */
+  /** Returns whether all processes are being killed. Parents are then not notified of exits. */
   boolean isTerminating() {
     return isTerminating;
   }
@@ -179,7 +176,7 @@ final class LinuxNode implements Owner {
     return isPaused;
   }
 
-  /** Keeps a thread that could go on until the pause ends. */
+  /** Holds a runnable thread until the node is resumed. */
   void park(LinuxThread thread) {
     parked.add(thread);
   }
@@ -188,7 +185,7 @@ final class LinuxNode implements Owner {
     isPaused = true;
   }
 
-  /** Ends the pause; returns the threads that can go on. */
+  /** Ends the pause, and returns the threads that were parked. */
   List<LinuxThread> resume() {
     isPaused = false;
     List<LinuxThread> runnable = List.copyOf(parked);
@@ -196,9 +193,9 @@ final class LinuxNode implements Owner {
     return runnable;
   }
 
-  // What it misses.
+  // Diagnostics.
 
-  /** Writes into the log what a program wanted and cannot have, once for each thing. */
+  /** Logs that a program used a feature that the simulator lacks, once per feature. */
   void reportUnsupported(String what) {
     if (unsupported.add(what)) {
       appendToLog("the simulator does not provide " + what);
@@ -218,12 +215,12 @@ final class LinuxNode implements Owner {
     }
   }
 
-  /** Tells whether a thread has waited for another one in a loop without a call. */
+  /** Returns whether {@link BusyLoopWatchdog} has preempted a thread of this node. */
   boolean hasBusyLoops() {
     return hasBusyLoops;
   }
 
-  /** Notes such a loop by its address, and writes the first one into the log. */
+  /** Records a busy loop at a hexadecimal instruction address. Only the first is logged. */
   void reportBusyLoop(String address) {
     if (!hasBusyLoops) {
       hasBusyLoops = true;
@@ -234,7 +231,10 @@ final class LinuxNode implements Owner {
     }
   }
 
-  /** Returns what programs wanted last and could not have; null if they got all. */
+  /**
+   * Describes a recently refused write, or else the last unsupported feature, as a possible cause
+   * of an exit. Returns null if there is neither.
+   */
   @Nullable String lastUnsupported() {
     String refusal = writeMonitor.recentRefusal();
     return refusal != null || unsupported.isEmpty() ? refusal : List.copyOf(unsupported).getLast();

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A process of a node: what its threads have in common. */
+/** A simulated process: the state that its threads share. */
 final class LinuxProcess {
 
   private final LinuxNode node;
@@ -18,7 +18,7 @@ final class LinuxProcess {
   private final @Nullable LinuxProcess parent;
   private final FdTable fds;
 
-  /** The number of its memory in its node; it may share that with the process that started it. */
+  /** Identifies the address space within the node. After CLONE_VM it equals the parent's. */
   private int addressSpace;
 
   private final List<LinuxThread> threads = new ArrayList<>();
@@ -58,12 +58,12 @@ final class LinuxProcess {
     this.limits = parent == null ? new ResourceLimits() : new ResourceLimits(parent.limits);
   }
 
-  /** Makes the first process of a node. */
+  /** Creates the main process of a node. */
   static LinuxProcess createMain(LinuxNode node) {
     return new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpace());
   }
 
-  /** Makes a process that this one has started. */
+  /** Creates a child process. The arguments correspond to CLONE_FILES and CLONE_VM. */
   LinuxProcess child(boolean sharesFdTable, boolean sharesMemory) {
     return new LinuxProcess(
         node,
@@ -73,7 +73,6 @@ final class LinuxProcess {
         sharesMemory ? addressSpace : node.newAddressSpace());
   }
 
-  /** Returns the name of the node that it runs on. */
   String nodeName() {
     return node.name();
   }
@@ -82,32 +81,31 @@ final class LinuxProcess {
     return node;
   }
 
-  /** Returns how the programs of its node know it. */
+  /** Returns the virtual pid, which programs see. */
   int pid() {
     return pid;
   }
 
-  /** Returns the clocks of its node. */
+  /** Returns the clocks of the process's node. */
   LinuxClock clock() {
     return node.clock();
   }
 
-  /** Returns the made-up files that it has open. */
+  /** Returns the table of emulated file descriptors. */
   FdTable fds() {
     return fds;
   }
 
-  /** Returns how much it may use. */
   ResourceLimits limits() {
     return limits;
   }
 
-  /** Returns what it has been told of folders that it reads, by their numbers. */
+  /** Returns the cached listings of the directories being read, by file descriptor. */
   Map<Integer, List<GetdentsCalls.Entry>> listings() {
     return listings;
   }
 
-  /** Returns below which number calls on files of the disk stop it, too. */
+  /** Returns the bound below which the seccomp filters also trace calls on real descriptors. */
   int tracedFdLimit() {
     return tracedFdLimit;
   }
@@ -120,14 +118,14 @@ final class LinuxProcess {
     return addressSpace;
   }
 
-  /** Notes that it runs another program. */
+  /** Applies an execve(2): starts a new address space and closes the close-on-exec descriptors. */
   void exec() {
     addressSpace = node.newAddressSpace();
     fds.exec();
     listings.clear();
   }
 
-  /** Returns the process that started it; null if that has ended, or is not of this node. */
+  /** Returns the parent, or null if it has exited or this is the main process. */
   @Nullable LinuxProcess parent() {
     return parent == null || parent.hasExited ? null : parent;
   }
@@ -136,33 +134,36 @@ final class LinuxProcess {
     return parent == other;
   }
 
-  /** Returns its threads that have not ended, the first one first. */
+  /** Returns the running threads in order of creation. */
   List<LinuxThread> threads() {
     return threads;
   }
 
-  /** Returns the files that tell it of signals. */
+  /** Returns the signalfd(2) files that this process created. */
   List<SignalFd> signalFds() {
     return signalFds;
   }
 
-  /** Returns the number by which the kernel knows it, which is that of its first thread. */
+  /** Returns the pid on the host, which is also the host id of the thread group leader. */
   int hostPid() {
     return hostPid;
   }
 
-  /** Notes what the kernel has of it. */
+  /** Sets the thread group leader, and with it the host pid. */
   void setLeader(Tracee firstThread) {
     leader = firstThread;
     hostPid = firstThread.tid();
   }
 
-  /** Returns its first thread, as the kernel has it until the process has ended. */
+  /** Returns the thread group leader, which the kernel keeps until the whole process has exited. */
   Tracee leader() {
     return Objects.requireNonNull(leader);
   }
 
-  /** Notes a signal that is on its way; the kernel keeps only one of most. */
+  /**
+   * Remembers the details of a signal until its delivery. As in the kernel, only real-time signals
+   * are queued more than once.
+   */
   void recordSent(SignalInfo signal) {
     if (!signal.isRealTime()) {
       takeSent(signal.signal());
@@ -170,7 +171,7 @@ final class LinuxProcess {
     sentSignals.add(signal);
   }
 
-  /** Returns what is known of a signal that arrives; null if the kernel knows all. */
+  /** Removes and returns the details of a signal that the simulator sent, or returns null. */
   @Nullable SignalInfo takeSent(int signal) {
     for (SignalInfo each : sentSignals) {
       if (each.signal() == signal) {
@@ -181,33 +182,32 @@ final class LinuxProcess {
     return null;
   }
 
-  /** Returns its timers by their numbers. */
+  /** Returns the POSIX timers and the ITIMER_REAL timer, by id. */
   NavigableMap<Integer, SignalTimers.Timer> timers() {
     return timers;
   }
 
-  /** Notes the epoll that it has asked last. */
+  /** Remembers the epoll instance that the process most recently waited on. */
   void setLastEpoll(int fd, EventChoice epoll) {
     lastEpoll = epoll;
     lastEpollFd = fd;
   }
 
-  /** Returns the number of the epoll that it has asked last if that has nothing new; else -1. */
+  /** Returns the descriptor of the last epoll instance used if it has no ready events, else -1. */
   int idleEpollFd() {
     return lastEpoll == null || lastEpoll.isClosed() || lastEpoll.ready() != 0 ? -1 : lastEpollFd;
   }
 
-  /** Returns the files that it has used last. */
+  /** Returns the cache of descriptors that a Go program can use without a stop. */
   GoIoFastPath goFastPath() {
     return goFastPath;
   }
 
   /**
-   * Notes what its program is.
+   * Records the properties of a newly loaded executable.
    *
-   * @param lengths where it stops instead of reading the processor's counter, and the lengths of
-   *     those instructions
-   * @param isGo whether it is written in Go
+   * @param lengths the length of each replaced RDTSC or RDTSCP instruction, by address
+   * @param isGo whether the executable was built by Go
    */
   void setProgram(Map<Long, Integer> lengths, boolean isGo) {
     this.rdtscLengths = lengths;
@@ -218,19 +218,23 @@ final class LinuxProcess {
     return isGo;
   }
 
-  /** Returns the length of the instruction at an address that reads the counter; 0 if none does. */
+  /**
+   * Returns the length of the replaced RDTSC or RDTSCP at {@code address}, or 0 if there is none.
+   */
   int rdtscLengthAt(long address) {
     return rdtscLengths.getOrDefault(address, 0);
   }
 
   // Stops and pauses.
 
-  /** Returns whether a signal has stopped it. */
+  /** Returns the job-control state. */
   GroupStop groupStop() {
     return groupStop;
   }
 
-  /** Keeps a thread that could go on if this process is stopped, or its node paused; else false. */
+  /**
+   * Parks a runnable thread if the process is stopped or its node paused. Returns whether it did.
+   */
   boolean parkIfStopped(LinuxThread thread) {
     if (groupStop.isStopped()) {
       groupStop.park(thread);
@@ -242,7 +246,7 @@ final class LinuxProcess {
     return true;
   }
 
-  // Groups that get signals together.
+  // Process groups and sessions.
 
   int pgid() {
     return pgid;
@@ -262,7 +266,10 @@ final class LinuxProcess {
     pgid = pid;
   }
 
-  /** Tells whether no process outside of its group could let that go on: no terminal stops it. */
+  /**
+   * Returns whether the process group is orphaned: no member has a parent in another group of the
+   * same session. Terminal stop signals do not stop such a group. See setpgid(2).
+   */
   boolean isInOrphanedGroup() {
     for (LinuxProcess each : node.processes()) {
       LinuxProcess itsParent = each.parent();
@@ -275,14 +282,14 @@ final class LinuxProcess {
     return true;
   }
 
-  // Its end.
+  // Exit.
 
-  /** Tells whether it has ended; its parent may still ask how. */
+  /** Returns whether the process has exited. It may still be a zombie. */
   boolean hasExited() {
     return hasExited;
   }
 
-  /** Notes that it has ended, with what wait(2) tells of it. */
+  /** Stores the wait(2) status and closes the emulated descriptors. */
   void markExited(int status) {
     this.hasExited = true;
     this.status = status;
@@ -293,7 +300,7 @@ final class LinuxProcess {
     return status;
   }
 
-  /** Tells whether its parent knows of its end. */
+  /** Returns whether the exited process has been waited for, or was reaped by the kernel. */
   boolean isReaped() {
     return isReaped;
   }

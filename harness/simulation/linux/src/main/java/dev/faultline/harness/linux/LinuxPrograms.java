@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs any Linux program as a node of a simulated cluster. */
 public final class LinuxPrograms implements NodePrograms {
 
-  /** For ServiceLoader. */
+  /** Creates the provider. Called by {@code ServiceLoader}. */
   public LinuxPrograms() {}
 
   @Override
@@ -38,7 +38,7 @@ public final class LinuxPrograms implements NodePrograms {
     return new LinuxMachines(surroundings, network);
   }
 
-  /** The machines of one cluster, which have a world in common. */
+  /** The machines of one cluster, which share a {@link LinuxWorld}. */
   private static final class LinuxMachines implements Machines {
 
     private final Surroundings surroundings;
@@ -55,7 +55,7 @@ public final class LinuxPrograms implements NodePrograms {
 
     @Override
     public NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
-      if (!names.contains(setup.node())) { // Else it stands in the place of one that is gone.
+      if (!names.contains(setup.node())) { // A replacement node reuses its predecessor's slot.
         names.add(setup.node());
       }
       createDirectories(setup);
@@ -109,7 +109,9 @@ public final class LinuxPrograms implements NodePrograms {
       return created;
     }
 
-    /** Returns the world, which has a thread of its own from the first program on. */
+    /**
+     * Returns the world. It is created when the first program starts, because it starts threads.
+     */
     private LinuxWorld world(Path folder) throws IOException {
       LinuxWorld present = world;
       if (present == null) {

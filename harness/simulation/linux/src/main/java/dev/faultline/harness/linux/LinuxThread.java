@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A thread of a program, and the call that it is stopped at. */
+/** A simulated thread, and the system call that it is stopped in. */
 final class LinuxThread implements Call {
 
   private static final Set<SystemCall> IDLE_CALLS =
@@ -34,11 +34,13 @@ final class LinuxThread implements Call {
   private static final long SHORT_SLACK_NANOS = Duration.ofMillis(1).toNanos();
   private static final long LONG_SLACK_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** Where a thread is stopped. */
+  /** Where the tracee is stopped, relative to its current call. */
   private enum StopPoint {
-    /** Before the kernel has looked at its call. */
+    /** At the seccomp stop, before the kernel executes the call. */
     BEFORE_CALL,
-    /** After another call that it was asked to make; its own is still to be made. */
+    /**
+     * At the exit of an injected call. Passing the original call through requires restarting it.
+     */
     AFTER_CALL
   }
 
@@ -57,25 +59,27 @@ final class LinuxThread implements Call {
   private Scheduler.@Nullable Timer deadline;
   private @Nullable Object savedState;
 
-  /** What its call has done already; 0 if that is nothing. */
+  /** The bytes that the blocked call has transferred so far. */
   private long partialResult;
 
   private final List<Runnable> completionTasks = new ArrayList<>();
 
   private long clearChildTid;
 
-  /** The one whose number is the result of its call, as long as it does not know that. */
+  /** The child whose id the thread's clone, fork or vfork call has yet to return. */
   private @Nullable LinuxThread child;
 
   private int signal;
   private boolean isSpinning;
 
-  /** How many short sleeps it has taken since it waited for a file. */
+  /**
+   * The number of polling sleeps since the thread blocked in a call other than nanosleep or futex.
+   */
   private int pollingSleeps;
 
   private boolean isBackingOff;
 
-  /** How often another thread has looked after it since its call began to wait. */
+  /** How often Go's sysmon thread has checked on this thread since its call blocked. */
   private int polls;
 
   private boolean hasExited;
@@ -87,14 +91,16 @@ final class LinuxThread implements Call {
     this.tracee = tracee;
   }
 
-  /** Returns how the programs of its node know it. */
+  /** Returns the virtual thread id, which programs see. */
   int tid() {
     return tid;
   }
 
-  // Its life in the world.
+  // Lifecycle and scheduling.
 
-  /** Returns where the kernel writes 0 when the thread ends, for those who wait; 0 for nowhere. */
+  /**
+   * Returns the address that the kernel zeroes when the thread exits, or 0. See set_tid_address(2).
+   */
   long clearChildTid() {
     return clearChildTid;
   }
@@ -103,7 +109,9 @@ final class LinuxThread implements Call {
     clearChildTid = address;
   }
 
-  /** Keeps the thread from going on until it knows the number of {@code made}. */
+  /**
+   * Keeps the thread from being scheduled until its clone call returns the id of {@code created}.
+   */
   void awaitChild(LinuxThread created) {
     child = created;
   }
@@ -112,12 +120,12 @@ final class LinuxThread implements Call {
     return Objects.requireNonNull(child);
   }
 
-  /** Tells whether it waits until {@code process} runs another program, or ends. */
+  /** Returns whether the thread is suspended in vfork(2) until {@code process} execs or exits. */
   boolean awaits(LinuxProcess process) {
     return child != null && child.process() == process;
   }
 
-  /** Tells whether it can take turns. */
+  /** Returns whether the thread is alive and not suspended in a clone or vfork call. */
   boolean isSchedulable() {
     return !hasExited && child == null;
   }
@@ -127,30 +135,35 @@ final class LinuxThread implements Call {
     endCall();
   }
 
-  /** Tells whether it is about to end together with its process. */
+  /**
+   * At an exit stop, returns whether the whole process exits. Only exit(2) ends a single thread.
+   */
   boolean exitsWholeProcess() {
     return syscall != SystemCall.EXIT;
   }
 
-  /** Tells whether it is to run a program that takes the place of its process's other threads. */
+  /** Returns whether the thread is entering an execve(2) that will kill its sibling threads. */
   boolean isMultithreadedExec() {
     return process.threads().size() > 1
         && (syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT);
   }
 
-  /** Notes a signal that comes while it is looked whether its call still waits. */
+  /**
+   * Remembers a signal that arrives while a retry is scheduled. If the retry blocks again, the
+   * signal interrupts the call.
+   */
   void noteSignal(int signalNumber) {
     signal = signalNumber;
   }
 
-  /** Returns the signal that came meanwhile, once; 0 for none. */
+  /** Returns and clears the signal from {@link #noteSignal}, or returns 0. */
   int takeSignal() {
     int taken = signal;
     signal = 0;
     return taken;
   }
 
-  /** Tells whether it is stopped at a call that waits. */
+  /** Returns whether the thread is in a call whose handler returned {@link SyscallHandler#WAIT}. */
   boolean isBlocked() {
     return isInCall && hasBlocked;
   }
@@ -159,7 +172,7 @@ final class LinuxThread implements Call {
     return deadline != null;
   }
 
-  /** Lets it go on after its wait has been ended. */
+  /** Puts the thread on the run queue. */
   void makeReady() {
     world.makeReady(this);
   }
@@ -172,12 +185,12 @@ final class LinuxThread implements Call {
     this.isReady = isReady;
   }
 
-  /** Tells whether it has made a call that has no answer yet. */
+  /** Returns whether the thread is stopped in a system call that has not completed. */
   boolean isInCall() {
     return isInCall;
   }
 
-  /** Tells whether it was interrupted in a loop, and has made no call since. */
+  /** Returns whether the thread was preempted in a busy loop and has made no call since. */
   boolean isSpinning() {
     return isSpinning;
   }
@@ -187,7 +200,7 @@ final class LinuxThread implements Call {
     process.threads().forEach(LinuxThread::cutBackoffShort);
   }
 
-  /** The filter has stopped it: it has made a call. */
+  /** Reads the call's number and arguments at a seccomp stop. */
   void beginCall() {
     tracee.readRegisters();
     syscall = SystemCall.of((int) tracee.get(ORIG_RAX));
@@ -196,12 +209,12 @@ final class LinuxThread implements Call {
     isSpinning = false;
   }
 
-  /** Returns the number of its call, also if no call is known by that. */
+  /** Returns the raw system call number, which may be unknown to the simulator. */
   int callNumber() {
     return (int) tracee.get(ORIG_RAX);
   }
 
-  /** Its call waits; true if it did not do so before. */
+  /** Marks the call as blocked. Returns true unless it was blocked already. */
   boolean markBlocked() {
     boolean isNew = !hasBlocked;
     hasBlocked = true;
@@ -211,7 +224,7 @@ final class LinuxThread implements Call {
     return isNew;
   }
 
-  /** Gives the call its result: the kernel passes over it. */
+  /** Makes the call return {@code result} without the kernel executing it. */
   void complete(long result) {
     child = null;
     tracee.set(RAX, result);
@@ -220,7 +233,10 @@ final class LinuxThread implements Call {
     endCall();
   }
 
-  /** Leaves the call to the kernel; true if the thread has to make it once more for that. */
+  /**
+   * Leaves the call to the kernel. Returns true if the thread must first re-enter it, because
+   * another call was injected in between.
+   */
   boolean passThrough() {
     hasDeferredCall = needsMonitor();
     boolean isRepeated = stopPoint == StopPoint.AFTER_CALL;
@@ -252,7 +268,7 @@ final class LinuxThread implements Call {
     return taken;
   }
 
-  /** Has the thread make its call anew when it goes on. */
+  /** Rewinds the instruction pointer, so that the thread repeats the call when it resumes. */
   void restartCall() {
     tracee.set(RAX, Objects.requireNonNull(syscall).number());
     tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_BYTES);
@@ -261,7 +277,7 @@ final class LinuxThread implements Call {
     endCall();
   }
 
-  /** Forgets the call: it is over, or the thread is. */
+  /** Runs the completion tasks and resets all per-call state. */
   void endCall() {
     if (!completionTasks.isEmpty()) {
       List<Runnable> tasks = List.copyOf(completionTasks);
@@ -282,7 +298,7 @@ final class LinuxThread implements Call {
     }
   }
 
-  // What a family sees.
+  // The Call interface.
 
   @Override
   public SystemCall syscall() {
@@ -358,9 +374,9 @@ final class LinuxThread implements Call {
   }
 
   /**
-   * Returns when a short sleep ends: as late as a busy machine may have it, if the thread does
-   * nothing else. One of Go's sleeps for 20 us again and again, to see whether another one is held
-   * up in the kernel, and each sleep costs a stop.
+   * Counts a very short sleep and returns its deadline, which may be late as on a busy machine.
+   * Go's sysmon thread sleeps for 20 microseconds in a loop, looking for threads that are blocked
+   * in the kernel, and each sleep costs a ptrace stop.
    */
   long pollingSleepDeadline(long endNanos) {
     pollingSleeps++;
@@ -368,7 +384,8 @@ final class LinuxThread implements Call {
   }
 
   /**
-   * Returns when a wait of Go's thread ends that looks after others; {@code endNanos} for others.
+   * Extends a deadline by {@code maxSlackNanos} if this thread behaves like Go's sysmon, or by only
+   * a millisecond if a sibling needs its attention. Other threads get {@code endNanos} unchanged.
    */
   long withSlack(long endNanos, long maxSlackNanos) {
     isBackingOff = process.isGo() && pollingSleeps >= POLLS_BEFORE_BACKOFF;
@@ -384,14 +401,14 @@ final class LinuxThread implements Call {
   }
 
   /**
-   * Tells whether it is held up, and others do not know yet: if the kernel does it, they do at the
-   * second look.
+   * Returns whether this thread is spinning or blocked and sysmon has yet to react. Sysmon notices
+   * a blocked call at its second check. Each invocation counts as a check.
    */
   private boolean needsSysmon() {
     return isSpinning || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
   }
 
-  /** Wakes it soon if it takes a long nap: another thread is held up. */
+  /** Ends an extended sleep within a millisecond, because a sibling has blocked or is spinning. */
   void cutBackoffShort() {
     if (isBackingOff && isBlocked() && deadline != null) {
       deadline.cancel();
@@ -399,7 +416,9 @@ final class LinuxThread implements Call {
     }
   }
 
-  /** Tells whether it waits for something that is no work of the kernel's. */
+  /**
+   * Returns whether the call waits for an event or a timeout, rather than for I/O in the kernel.
+   */
   boolean isIdleWait() {
     return syscall != null && IDLE_CALLS.contains(syscall);
   }
@@ -460,7 +479,7 @@ final class LinuxThread implements Call {
         : injectDirectly(other, arguments);
   }
 
-  /** Like {@link #ask}, but without {@link MountEmulation}. */
+  /** Like {@link #inject}, but without {@link MountEmulation}. */
   long injectDirectly(SystemCall other, long... arguments) {
     long result = tracee.inject(stopPoint == StopPoint.BEFORE_CALL, other, arguments);
     stopPoint = StopPoint.AFTER_CALL;

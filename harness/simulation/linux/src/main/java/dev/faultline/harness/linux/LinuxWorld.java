@@ -11,18 +11,22 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets the threads of programs run one at a time, as tasks of the run's loop. Which of those that
- * are ready goes on is drawn. It runs until it makes a call that waits.
+ * Schedules the threads of all Linux programs in a simulation, one at a time, as tasks of the
+ * virtual scheduler. It picks a runnable thread at random and gives it a <em>turn</em>, which lasts
+ * until the thread blocks, yields or is preempted at a system call.
  */
 final class LinuxWorld implements AutoCloseable {
 
-  /** How much time a call takes. */
+  /** The virtual time that one system call takes. */
   private static final long CALL_NANOS = 200;
 
-  /** After how many calls, on average, a thread loses its turn that need not wait. */
+  /** The mean number of non-blocking calls after which a thread is preempted. */
   private static final int MEAN_CALLS_PER_TURN = 64;
 
-  /** After how many tasks the loop looks whether the run is over. */
+  /**
+   * The most tasks that the tracer thread runs before the scheduler can check for the end of the
+   * run.
+   */
   private static final int MAX_BATCHED_TASKS = 256;
 
   private final VirtualScheduler scheduler;
@@ -41,11 +45,11 @@ final class LinuxWorld implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * Makes a world without programs.
+   * Creates a world without programs, and registers its handlers in {@code calls}.
    *
-   * @param random decides whose turn it is
-   * @param watch told of each turn
-   * @param folder has room for a file that programs open
+   * @param random makes the scheduling decisions
+   * @param watch receives an event for each system call
+   * @param folder where the file of the {@link SharedPage} is created
    */
   LinuxWorld(
       VirtualScheduler scheduler,
@@ -94,14 +98,14 @@ final class LinuxWorld implements AutoCloseable {
     return lifecycle;
   }
 
-  /** Runs {@code task} on the thread that may stop programs. */
+  /** Runs {@code task} on the only thread that may use ptrace, and waits for it. */
   void onTracerThread(Runnable task) {
     tracer.run(task);
   }
 
-  // Whose turn it is.
+  // Scheduling.
 
-  /** Lets {@code thread} have a turn as soon as possible. */
+  /** Puts {@code thread} on the run queue, or parks it if it is stopped or paused. */
   void makeReady(LinuxThread thread) {
     if (!thread.isReady() && thread.isSchedulable()) {
       thread.setReady(true);
@@ -112,13 +116,13 @@ final class LinuxWorld implements AutoCloseable {
     }
   }
 
-  /** Lets threads go on that a pause has held. */
+  /** Ends a node's pause and puts its parked threads on the run queue. */
   void resume(LinuxNode node) {
     ready.addAll(node.resume());
     scheduleTurn();
   }
 
-  /** Forgets a thread that has ended. */
+  /** Removes an exited thread from the run queue and ends its call. */
   void forget(LinuxThread thread) {
     thread.markExited();
     ready.remove(thread);
@@ -132,14 +136,14 @@ final class LinuxWorld implements AutoCloseable {
   }
 
   private void takeTurns() {
-    if (!isClosed) { // Another thread may end a cluster that does not start.
+    if (!isClosed) { // Another thread may close a cluster that fails to start.
       tracer.run(this::turns);
     }
   }
 
   /**
-   * Takes a turn, and runs what comes after it as long as that needs no thread of the loop's own:
-   * each change to that one and back costs as much as a call.
+   * Runs a turn, and then further scheduler tasks that may run on any thread. Batching pays off
+   * because each switch to the scheduler's thread and back costs as much as a system call.
    */
   private void turns() {
     if (isInTurns) {
@@ -150,14 +154,14 @@ final class LinuxWorld implements AutoCloseable {
     try {
       turn();
       for (int i = 0; i < MAX_BATCHED_TASKS && scheduler.runNextForAnyThread(); i++) {
-        // Each call is a task.
+        // The condition runs one task.
       }
     } finally {
       isInTurns = false;
     }
   }
 
-  /** Lets threads run until something else is due, or all wait. */
+  /** Gives threads turns until a scheduler task is due or none is runnable. */
   private void turn() {
     isTurnScheduled = false;
     do {
@@ -187,7 +191,7 @@ final class LinuxWorld implements AutoCloseable {
           emitEvent(thread, SyscallFormatter.of(thread, result));
         }
         if (!thread.isSchedulable()) {
-          return; // It has killed itself.
+          return; // The call killed its own thread.
         }
         if (result == SyscallHandler.WAIT) {
           if (thread.markBlocked() && !thread.isIdleWait()) {
@@ -225,7 +229,7 @@ final class LinuxWorld implements AutoCloseable {
             scheduler.nowNanos(), thread.process().nodeName(), "" + thread.tid(), call));
   }
 
-  /** Does what a thread has done since it went on, without a stop. */
+  /** Applies the reads, writes and futex wakes that a thread made through the shared page. */
   void applyFastPathEffects(LinuxThread thread) {
     LinuxProcess process = thread.process();
     int slot = process.node().slot();
@@ -243,14 +247,17 @@ final class LinuxWorld implements AutoCloseable {
     page.takeWakes(slot, (address, maxWoken) -> futexes.wakePrivate(process, address, maxWoken));
   }
 
-  /** Has a thread stop at all calls on files until it goes on next: others may have theirs now. */
+  /** Makes all reads and writes stop until the next slice, since descriptors may have changed. */
   void disableFastPath(LinuxThread thread) {
     if (thread.process().isGo()) {
       GoIoFastPath.clear(page.data(thread.process().node().slot()));
     }
   }
 
-  /** Lets a thread run until its next call; false if it has ended, or waits for something else. */
+  /**
+   * Publishes the clocks and runs a thread until its next system call. Returns false if the thread
+   * exited, was preempted or was suspended instead.
+   */
   private boolean runToNextCall(LinuxThread thread) {
     LinuxNode node = thread.process().node();
     long wallNanos = node.clock().realtime(scheduler.nowNanos());
@@ -270,7 +277,7 @@ final class LinuxWorld implements AutoCloseable {
     return keepsRunning;
   }
 
-  /** Answers the call of a thread; true if others go first after that. */
+  /** Completes a call with its handler's result. Returns true if the thread yields. */
   private boolean deliverResult(LinuxThread thread, long result) {
     if (result == SyscallHandler.PASS_THROUGH) {
       if (thread.passThrough()) {

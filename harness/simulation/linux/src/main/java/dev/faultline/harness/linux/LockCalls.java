@@ -13,8 +13,11 @@ import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.time.Duration;
 
 /**
- * Has programs wait for locks of files. The kernel keeps the locks and is asked from time to time:
- * it would stop everything if a thread waited there.
+ * Handles flock(2) and the record locks of fcntl(2) on real files.
+ *
+ * <p>The kernel holds the locks, but a thread that blocked there would halt the simulation. A
+ * blocking request is therefore retried as a non-blocking one every virtual millisecond. F_SETLK
+ * and F_OFD_SETLK are each one less than their blocking command.
  */
 final class LockCalls implements SyscallHandler {
 
@@ -48,7 +51,7 @@ final class LockCalls implements SyscallHandler {
     return WAIT;
   }
 
-  /** The kernel knows processes by other numbers. */
+  /** Implements F_GETLK and F_OFD_GETLK, translating the holder's pid to a virtual one. */
   private static long fcntlGetlk(Call call, int command) throws BadAddressException {
     long result = call.inject(SystemCall.FCNTL, call.argument(0), command, call.argument(2));
     long pidAddress = call.argument(2) + L_PID;

@@ -14,7 +14,7 @@ import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** Answers the calls that only sockets have for what goes through them. */
+/** Handles the send(2) and recv(2) families of calls on all kinds of sockets. */
 final class MessageCalls implements SyscallHandler {
 
   private final ReadWriteCalls transfers;
@@ -134,7 +134,10 @@ final class MessageCalls implements SyscallHandler {
         : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
   }
 
-  /** Hands over a message, or as much of it as there is room for. */
+  /**
+   * Copies a datagram to the caller, truncating it to fit. Returns the bytes copied, or the full
+   * length if the caller passed MSG_TRUNC.
+   */
   private static long copyOut(
       Call call,
       MessageHeader header,
@@ -150,7 +153,7 @@ final class MessageCalls implements SyscallHandler {
     return (flags & MSG_TRUNC) != 0 ? data.length : count;
   }
 
-  /** Receives into what a {@code struct msghdr} describes. */
+  /** Implements recvmsg(2) for the {@code struct msghdr} at {@code address}. */
   private long recvmsg(Call call, OpenDescriptor file, long address, int flags)
       throws BadAddressException {
     MessageHeader header = MessageHeader.read(call, address);
@@ -165,7 +168,7 @@ final class MessageCalls implements SyscallHandler {
     return result;
   }
 
-  /** Sends or receives a list of messages, as far as that goes without waiting for the next one. */
+  /** Implements sendmmsg(2) and recvmmsg(2). Only the first message may block. */
   private long transferMultiple(Call call, OpenDescriptor file, boolean sends)
       throws BadAddressException {
     int flags = (int) call.argument(3);

@@ -14,27 +14,29 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call says of one message, as {@code struct msghdr} does.
+ * A decoded {@code struct msghdr}. See recvmsg(2).
  *
- * @param name where the address of the other end is, or goes; 0 for nowhere
- * @param data where the message is, or goes
- * @param control where that is which is no part of the message, such as files
+ * @param name the address of the buffer for the peer's socket address, or 0
+ * @param data the payload buffers
+ * @param control the address of the buffer for ancillary data, or 0
  */
 record MessageHeader(long name, int nameLength, IoVector data, long control, long controlLength) {
 
-  /** What there is to tell of a message that was received. */
+  /**
+   * The outputs of a receive: the sender's address, {@code msg_controllen} and {@code msg_flags}.
+   */
   static final class Received {
     byte[] sender = {};
     long controlLength;
     int flags;
   }
 
-  /** Describes a message that has nothing but an address with it. */
+  /** Creates a header with one buffer and no ancillary data, for sendto(2) and recvfrom(2). */
   static MessageHeader of(long address, long length, long name, int nameLength) {
     return new MessageHeader(name, nameLength, IoVector.of(address, length), 0, 0);
   }
 
-  /** Reads one; null if it cannot be right. */
+  /** Reads a {@code struct msghdr}. Returns null if {@code msg_iovlen} is out of range. */
   static @Nullable MessageHeader read(Call call, long address) throws BadAddressException {
     ByteBuffer header = Structs.read(call, address, SIZEOF_MSGHDR);
     long count = header.getLong(MSG_IOVLEN);
@@ -48,7 +50,7 @@ record MessageHeader(long name, int nameLength, IoVector data, long control, lon
             header.getLong(MSG_CONTROLLEN));
   }
 
-  /** Tells the program what has come; this was read at {@code address}. */
+  /** Stores the outputs of a receive in the program's {@code struct msghdr} at {@code address}. */
   void writeBack(Call call, long address, Received received) throws BadAddressException {
     if (name != 0) {
       SocketAddresses.write(call, received.sender, name, address + MSG_NAMELEN);

@@ -12,7 +12,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A socket by which a program asks the kernel about interfaces, as netlink(7) has it. */
+/**
+ * An emulated NETLINK_ROUTE socket, which reports the {@link NetworkInterfaces}. See netlink(7).
+ */
 final class NetlinkSocket extends Descriptor {
 
   private final int portId;
@@ -23,7 +25,7 @@ final class NetlinkSocket extends Descriptor {
     this.portId = portId.pid();
   }
 
-  /** Returns a {@code struct sockaddr_nl}; the kernel's number is 0. */
+  /** Returns a {@code struct sockaddr_nl}. The kernel's port id is 0. */
   private static byte[] address(int pid) {
     return Structs.allocate(SIZEOF_SOCKADDR_NL).putInt(AF_NETLINK).putInt(pid).array();
   }
@@ -56,7 +58,7 @@ final class NetlinkSocket extends Descriptor {
     return length;
   }
 
-  /** Returns the next message; null if there is none. */
+  /** Returns the next reply, or null. It stays queued if {@code peek} is set. */
   byte @Nullable [] next(boolean peek) {
     return peek ? replies.peek() : replies.poll();
   }

@@ -48,8 +48,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node knows of its network interfaces: it has the loopback interface alone. Programs ask by
- * ioctl(2), or send messages to a socket; see netdevice(7) and rtnetlink(7).
+ * Answers queries about a node's network interfaces, of which loopback is the only one. See
+ * netdevice(7) for the ioctl requests and rtnetlink(7) for the netlink messages.
  */
 final class NetworkInterfaces {
 
@@ -57,7 +57,6 @@ final class NetworkInterfaces {
   private static final int INDEX = 1;
   private static final int MTU = 65_536;
 
-  /** It is up, runs, and is the loopback interface. */
   private static final short FLAGS = IFF_UP | IFF_LOOPBACK | IFF_RUNNING;
 
   private static final byte[] IPV4 = {127, 0, 0, 1};
@@ -69,9 +68,9 @@ final class NetworkInterfaces {
     return (NAME + '\0').getBytes(StandardCharsets.US_ASCII);
   }
 
-  // By ioctl.
+  // netdevice(7).
 
-  /** Answers one question; {@code ENOTTY} says that it is none of these. */
+  /** Implements the SIOCGIF* requests of ioctl(2). Other requests fail with ENOTTY. */
   static long ioctl(Call call, int request, long argument) throws BadAddressException {
     if (request == SIOCGIFCONF) {
       ByteBuffer list = Structs.read(call, argument, 2 * Long.BYTES);
@@ -118,9 +117,12 @@ final class NetworkInterfaces {
         .put(IFNAMSIZ + 4, address);
   }
 
-  // By messages.
+  // rtnetlink(7).
 
-  /** Returns the messages that answer {@code question}, each of which is read by itself. */
+  /**
+   * Returns the replies to a dump request for links, addresses or routes, one datagram each. Any
+   * other request gets an EOPNOTSUPP error message.
+   */
   static List<byte[]> replies(ByteBuffer request, int portId) {
     if (request.remaining() < SIZEOF_NLMSGHDR) {
       return List.of();
@@ -177,10 +179,7 @@ final class NetworkInterfaces {
     boolean isIpv4 = address.length == IPV4.length;
     ByteBuffer entry = Structs.allocate(80);
     entry.put((byte) (isIpv4 ? AF_INET : AF_INET6)).put((byte) length);
-    entry
-        .put((byte) IFA_F_PERMANENT)
-        .put((byte) RT_SCOPE_HOST)
-        .putInt(INDEX); // For ever, and for this node alone.
+    entry.put((byte) IFA_F_PERMANENT).put((byte) RT_SCOPE_HOST).putInt(INDEX);
     attribute(entry, IFA_ADDRESS, address);
     if (isIpv4) {
       attribute(entry, IFA_LOCAL, address);

@@ -8,14 +8,17 @@ import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import org.jspecify.annotations.Nullable;
 
-/** A made-up file that is open: all numbers that stand for it have its state in common. */
+/**
+ * The open file description of an emulated file: the state that duplicated descriptors share. See
+ * open(2).
+ */
 final class OpenDescriptor extends OpenFile {
 
   static final int CREATION_FLAGS = O_NONBLOCK | O_CLOEXEC;
 
   private final Descriptor descriptor;
 
-  /** Whether calls on it never wait. */
+  /** The O_NONBLOCK status flag. */
   private boolean isNonBlocking;
 
   OpenDescriptor(Descriptor descriptor, boolean isNonBlocking) {
@@ -23,7 +26,10 @@ final class OpenDescriptor extends OpenFile {
     this.isNonBlocking = isNonBlocking;
   }
 
-  /** Returns the number that stands for {@code made} from now on. */
+  /**
+   * Allocates a descriptor for {@code created}, honoring O_NONBLOCK and O_CLOEXEC in {@code flags}.
+   * The SOCK_*, EFD_* and similar flags have the same values.
+   */
   static int open(Call call, Descriptor created, long flags) {
     return call.process()
         .fds()
@@ -33,7 +39,7 @@ final class OpenDescriptor extends OpenFile {
             FdTable.FIRST_EMULATED);
   }
 
-  /** What a call that waits has asked for, and how much of it is done. */
+  /** The saved state of a blocked call: its file and the bytes transferred so far. */
   private static final class Pending {
 
     final OpenDescriptor file;
@@ -45,8 +51,8 @@ final class OpenDescriptor extends OpenFile {
   }
 
   /**
-   * Returns what the first argument of {@code call} stands for: for one that waits, what it stood
-   * for when it began. Null if that is no made-up file.
+   * Returns the emulated file that the call's first argument refers to, or null. A blocked call
+   * keeps its original file, even if the descriptor has since been closed or reused.
    */
   static @Nullable OpenDescriptor of(Call call) {
     return call.savedState() instanceof Pending pending
@@ -54,7 +60,7 @@ final class OpenDescriptor extends OpenFile {
         : find(call, (int) call.argument(0));
   }
 
-  /** Returns what {@code number} stands for; null if that is no made-up file. */
+  /** Returns the emulated file that {@code fd} refers to, or null. */
   static @Nullable OpenDescriptor find(Call call, int fd) {
     return call.process().fds().get(fd) instanceof OpenDescriptor file ? file : null;
   }
@@ -71,14 +77,14 @@ final class OpenDescriptor extends OpenFile {
     this.isNonBlocking = isNonBlocking;
   }
 
-  // Waiting.
+  // Blocking.
 
-  /** Returns how much a call that waits has done already. */
+  /** Returns the bytes that the call transferred before it last blocked. */
   static long transferred(Call call) {
     return call.savedState() instanceof Pending pending ? pending.transferred : 0;
   }
 
-  /** Notes how much {@code call} has done, which is its answer if a signal ends its wait. */
+  /** Saves the call's progress, which becomes its result if a signal interrupts it. */
   void setTransferred(Call call, long transferred) {
     if (transferred > 0) {
       pending(call).transferred = transferred;
@@ -96,10 +102,10 @@ final class OpenDescriptor extends OpenFile {
   }
 
   /**
-   * Has {@code call} wait for one of {@code events}. The file stays open for it, whoever closes it
-   * meanwhile.
+   * Blocks the call until this file reports one of the poll(2) {@code events}, and returns {@link
+   * SyscallHandler#WAIT}. The file stays open meanwhile, even if its descriptors are closed.
    *
-   * @param timeoutNanos 0 for no end
+   * @param timeoutNanos the timeout, or 0 for none
    */
   long await(Call call, int events, long timeoutNanos) {
     if (!call.isRetry()) {
@@ -118,7 +124,7 @@ final class OpenDescriptor extends OpenFile {
     return SyscallHandler.WAIT;
   }
 
-  /** As {@link #await}, for something to read here, or for room in {@code other}. */
+  /** Like {@link #await}, until this file is readable or {@code other} is writable. */
   long awaitEither(Call call, Descriptor other) {
     Descriptor.Watcher watcher = waker(call, POLLOUT);
     other.watch(watcher);
@@ -126,7 +132,7 @@ final class OpenDescriptor extends OpenFile {
     return await(call, POLLIN, 0);
   }
 
-  /** As {@link #await}, for room that {@code other} has to make. */
+  /** Like {@link #await}, until {@code other} reports free buffer space with POLLOUT. */
   long awaitOther(Call call, Descriptor other) {
     if (!call.isRetry()) {
       Descriptor.Watcher watcher = waker(call, POLLOUT);
@@ -136,7 +142,7 @@ final class OpenDescriptor extends OpenFile {
     return await(call, 0, 0);
   }
 
-  /** Returns what has {@code call} asked again when one of {@code events} comes. */
+  /** Returns a watcher that wakes {@code call} on any of {@code events}, POLLERR or POLLHUP. */
   static Descriptor.Watcher waker(Call call, int events) {
     return ready -> {
       if ((ready & (events | Descriptor.ALWAYS)) != 0) {

@@ -1,20 +1,20 @@
 package dev.faultline.harness.linux;
 
 /**
- * What the number of an open file stands for if the kernel does not know it, such as a socket. More
- * than one number can stand for the same, in more than one process.
+ * A reference-counted open file that the simulator manages, such as a socket. Several descriptors
+ * in several processes can refer to it.
  */
 abstract class OpenFile {
 
-  /** How many numbers stand for it, in all processes, and calls that wait for it. */
+  /** The number of descriptors, blocked calls and in-flight messages that refer to this file. */
   private int references;
 
-  /** Keeps it open for one more that uses it: a number, or a call that waits. */
+  /** Adds a reference. */
   final void retain() {
     references++;
   }
 
-  /** Ends one use, and the file with the last one. */
+  /** Drops a reference, and closes the file if it was the last. */
   final void release() {
     references--;
     if (references == 0) {
@@ -22,6 +22,6 @@ abstract class OpenFile {
     }
   }
 
-  /** Ends it: no number stands for it any more. */
+  /** Releases the file's resources after its last reference is gone. */
   abstract void close();
 }

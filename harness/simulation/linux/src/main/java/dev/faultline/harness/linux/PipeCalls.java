@@ -9,7 +9,7 @@ import dev.faultline.harness.unmodified.descriptors.EventCounter;
 import dev.faultline.harness.unmodified.descriptors.PipeEnd;
 import java.nio.ByteBuffer;
 
-/** Makes what wakes threads and processes of a program: pipes, counters, and files of signals. */
+/** Handles the calls that create pipes, eventfds and signalfds. */
 final class PipeCalls implements SyscallHandler {
 
   @Override

@@ -24,24 +24,27 @@ import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Answers the calls by which programs wait for many files: epoll, poll and select. */
+/**
+ * Handles epoll(7), poll(2) and select(2). The epoll instance itself, with its interest list and
+ * the EPOLLET and EPOLLONESHOT modes, is an {@link EventChoice}.
+ */
 final class PollCalls implements SyscallHandler {
 
   /**
-   * How late the end of a timeout is noticed. Programs round down what they wait for to
-   * milliseconds, and would look once more for what is left.
+   * Added to the timeout of epoll_wait(2) and epoll_pwait(2). Programs round their timeout down to
+   * milliseconds, and would otherwise poll again for the remainder.
    */
   private static final long TIMER_SLACK_NANOS = 900_000;
 
   private static final int MAX_EVENTS = 1 << 16;
   private static final int MAX_SELECT_FDS = 1 << 16;
 
-  /** What select(2) means by reading, writing and exceptions. */
+  /** The poll events that correspond to {@code readfds}, {@code writefds} and {@code exceptfds}. */
   private static final int[] SETS = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
 
   private final LongSupplier now;
 
-  /** Makes them; {@code now} tells the time of the world. */
+  /** Creates the handler. {@code now} supplies the world time. */
   PollCalls(LongSupplier now) {
     this.now = now;
   }
@@ -78,10 +81,7 @@ final class PollCalls implements SyscallHandler {
     return address == 0 ? -1 : TimeStructs.readTimespec(call, address);
   }
 
-  /**
-   * Returns where the signals are that a call holds back while it waits, in place of those that the
-   * thread always does; 0 for nowhere.
-   */
+  /** Returns the address of the signal mask that applies while the call blocks, or 0 for none. */
   private static long sigmaskAddress(Call call) throws BadAddressException {
     return switch (call.syscall()) {
       case PPOLL -> call.argument(3);
@@ -91,13 +91,16 @@ final class PollCalls implements SyscallHandler {
     };
   }
 
-  /** Tells whether a signal has come that only this wait lets in. */
+  /** Delivers a pending signal that the call's own mask unblocks. Returns whether there was one. */
   private static boolean isInterrupted(Call call) throws BadAddressException {
     long maskAddress = sigmaskAddress(call);
     return maskAddress != 0 && call.deliverUnmaskedSignal(Structs.readLong(call, maskAddress));
   }
 
-  /** Tells whether a call that found nothing is over; else it waits, for the timeout at most. */
+  /**
+   * For a call that found nothing ready, returns true if it has timed out or must not block.
+   * Otherwise arms the timeout, unless that is negative, and returns false.
+   */
   private static boolean expireOrArmTimeout(Call call, long timeoutNanos) {
     if (call.isTimedOut() || timeoutNanos == 0) {
       return true;
@@ -223,7 +226,7 @@ final class PollCalls implements SyscallHandler {
     return found;
   }
 
-  /** Returns which events a file has. One of the disk is always ready. */
+  /** Returns the {@code revents} of a descriptor. An open real file is always ready. */
   private static int readyEvents(Call call, int fd, int events) {
     OpenDescriptor file = OpenDescriptor.find(call, fd);
     if (file != null) {
@@ -235,7 +238,7 @@ final class PollCalls implements SyscallHandler {
 
   // select(2).
 
-  /** Also tells how much of the time is left. */
+  /** Implements select(2) and pselect(2). Like Linux, it writes the remaining time back. */
   private long select(Call call, long timeoutNanos) throws BadAddressException {
     long timeoutAddress = call.argument(4);
     if (timeoutAddress != 0 && timeoutNanos < 0) {

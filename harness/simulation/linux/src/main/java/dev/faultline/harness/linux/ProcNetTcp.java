@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The sockets of a node that listen or are connected, as /proc/net/tcp has them. */
+/** Generates the rows of {@code /proc/net/tcp} and {@code /proc/net/tcp6}. See proc(5). */
 final class ProcNetTcp {
 
   private static final String ESTABLISHED = "01";
@@ -16,7 +16,7 @@ final class ProcNetTcp {
 
   private ProcNetTcp() {}
 
-  /** Returns a line for each, of IPv4 or of IPv6. */
+  /** Returns one line for each listening or connected socket of the node in one address family. */
   static String of(LinuxNode node, boolean isIpv6) {
     StringBuilder lines = new StringBuilder();
     int number = 0;
@@ -50,7 +50,7 @@ final class ProcNetTcp {
     return sockets;
   }
 
-  /** Writes the words of an address as the processor has them, and the port as people do. */
+  /** Formats an address as hexadecimal 32-bit words in host byte order, followed by the port. */
   private static String address(@Nullable InetSocketAddress of, boolean isIpv6) {
     if (of == null) {
       return "00000000".repeat(isIpv6 ? 4 : 1) + ":0000";

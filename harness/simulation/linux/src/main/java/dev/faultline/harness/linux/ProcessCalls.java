@@ -12,10 +12,13 @@ import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers calls by which processes make, find and signal one another. */
+/**
+ * Handles the calls for process creation, ids, groups and sessions, and for sending and awaiting
+ * signals.
+ */
 final class ProcessCalls implements SyscallHandler {
 
-  /** What is the parent of those that have none. */
+  /** The parent pid reported for the main process and for orphans. */
   private static final int INIT_PID = 1;
 
   private final ProcessLifecycle lifecycle;
@@ -184,12 +187,12 @@ final class ProcessCalls implements SyscallHandler {
     return resultAfterSending(sender);
   }
 
-  /** Returns the answer to one that has sent a signal, which may have stopped itself with that. */
+  /** Returns success, as a yield if the sender has just stopped itself. */
   private static long resultAfterSending(LinuxProcess sender) {
     return sender.groupStop().isStopped() ? YIELD : 0;
   }
 
-  /** Takes a signal that is there; else waits for one. */
+  /** Implements sigtimedwait(2). */
   private static long rtSigtimedwait(LinuxThread thread) throws BadAddressException {
     ByteBuffer info = Signals.dequeue(thread, readSigset(thread, thread.argument(0)));
     if (info != null) {

@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Follows processes and threads from their births to their ends, by what the kernel tells of them
- * while they run.
+ * Resumes traced threads, and tracks the creation, exec and exit of processes and threads from
+ * ptrace events.
  */
 final class ProcessLifecycle {
 
-  /** How long a thread is said to have run that was interrupted in a loop. */
+  /** The virtual time charged to a thread that was preempted in a busy loop. */
   private static final long LOOP_NANOS = Duration.ofMillis(1).toNanos();
 
   private final LinuxWorld world;
@@ -40,8 +40,8 @@ final class ProcessLifecycle {
   }
 
   /**
-   * Keeps this thread, and all programs that it starts from now on, on the processor that it is on:
-   * only one of them runs at a time, and a change between processors costs more than one on them.
+   * Pins the calling thread, and the programs that it starts later, to its current CPU. Only one of
+   * them runs at a time, and a context switch on one CPU is cheaper than a wakeup across two.
    */
   void pinToCurrentCpu() {
     MemorySegment buffer = library.arena().allocate(Long.BYTES);
@@ -57,7 +57,7 @@ final class ProcessLifecycle {
     return signals;
   }
 
-  /** Starts a program on {@code node}; it takes its first turn as soon as possible. */
+  /** Starts the main process of {@code node} in directory {@code folder}, and makes it runnable. */
   void start(LinuxNode node, List<String> command, List<String> environment, Path folder)
       throws IOException {
     Tracee tracee =
@@ -79,9 +79,12 @@ final class ProcessLifecycle {
     return thread;
   }
 
-  // What happens while a thread runs.
+  // Running a thread.
 
-  /** Lets a thread run until its next call; false if it has ended, or waits for something else. */
+  /**
+   * Runs a thread until its next scheduled system call, handling other ptrace stops on the way.
+   * Returns false if the thread exited, was preempted or was suspended instead.
+   */
   boolean runToNextCall(LinuxThread thread) {
     LinuxNode node = thread.process().node();
     if (thread.takeDeferredCall()) {
@@ -130,7 +133,7 @@ final class ProcessLifecycle {
             world.makeReady(thread);
             return false;
           }
-          if (stop <= SIGRTMAX) { // Others are of no interest, such as that it has stopped.
+          if (stop <= SIGRTMAX) { // Higher values are ptrace events, such as a group-stop.
             signal = signals.onDeliveryStop(thread, stop);
             if (thread.process().groupStop().isStopped()) {
               world.makeReady(thread);
@@ -143,8 +146,8 @@ final class ProcessLifecycle {
   }
 
   /**
-   * Lets a thread go on that is about to run another program. The kernel ends all others of its
-   * process first, which have to run for that.
+   * Resumes a thread into an execve(2), and returns the next stop. The kernel first kills the
+   * sibling threads, which must be resumed so that they can exit.
    */
   private static int resumeIntoExec(LinuxThread thread) {
     thread.tracee.resumeWithoutWaiting();
@@ -155,7 +158,7 @@ final class ProcessLifecycle {
       }
       for (LinuxThread each : thread.process().threads()) {
         int other = each.equals(thread) ? 0 : each.tracee.poll();
-        if (other == Tracee.EXEC_STOP) { // It has taken the place of the first thread.
+        if (other == Tracee.EXEC_STOP) { // The thread has taken over the leader's id.
           return other;
         }
         if (other > 0) {
@@ -166,7 +169,7 @@ final class ProcessLifecycle {
     }
   }
 
-  /** Lets a thread make a call once more that the kernel is to answer. */
+  /** Runs a restarted call up to its seccomp stop, so that it can be passed to the kernel. */
   void reenterCall(LinuxThread thread) {
     int stop = thread.tracee.resume(Tracee.Until.SECCOMP, 0);
     if (stop != Tracee.SECCOMP_STOP) {
@@ -175,9 +178,9 @@ final class ProcessLifecycle {
     }
   }
 
-  // Births.
+  // Creation and exec.
 
-  /** A thread has made another one, or a process; false if it waits for that. */
+  /** Registers a new thread or process. Returns false if the parent is suspended by vfork(2). */
   private boolean onClone(LinuxThread parent) {
     try {
       Tracee tracee = new Tracee(library, (int) parent.tracee.eventMessage());
@@ -209,7 +212,7 @@ final class ProcessLifecycle {
     }
   }
 
-  /** Gives a thread the number of its child: the result of its call. */
+  /** Lets the parent's clone call return, with the child's virtual id as its result. */
   private static void finishClone(LinuxThread parent) {
     int stop = parent.tracee.resume(Tracee.Until.SYSCALL, 0);
     if (stop != Tracee.SYSCALL_STOP) {
@@ -219,7 +222,7 @@ final class ProcessLifecycle {
     parent.complete(parent.awaitedChild().tid());
   }
 
-  /** Lets the thread go on that has waited until {@code child} runs another program, or ends. */
+  /** Resumes the thread that vfork(2) suspended until {@code child} execs or exits. */
   private void releaseVforkParent(LinuxProcess child) {
     LinuxProcess parent = child.parent();
     if (parent != null) {
@@ -246,9 +249,9 @@ final class ProcessLifecycle {
     releaseVforkParent(process);
   }
 
-  // Ends.
+  // Exit.
 
-  /** A thread is about to end, alone or with its process. */
+  /** Handles PTRACE_EVENT_EXIT, for a single thread or its whole process. */
   private void onExit(LinuxThread thread) {
     LinuxProcess process = thread.process();
     int status = (int) thread.tracee.eventMessage();
@@ -263,12 +266,15 @@ final class ProcessLifecycle {
       thread.tracee.runToExit();
     }
     forget(thread);
-    if (thread.clearChildTid() != 0) { // The kernel wakes those that wait in it: none does.
+    if (thread.clearChildTid() != 0) { // The kernel's own futex wake misses the emulated waiters.
       world.futexes().wakeAll(process, thread.clearChildTid());
     }
   }
 
-  /** The kernel does not tell of the end of a first thread while others run. */
+  /**
+   * Spins until a thread group leader is a zombie. wait4(2) does not report its exit while other
+   * threads are alive.
+   */
   private static void awaitZombieLeader(int id) {
     Path status = Path.of("/proc", "" + id, "task", "" + id, "stat");
     try {
@@ -285,7 +291,10 @@ final class ProcessLifecycle {
     world.forget(thread);
   }
 
-  /** Ends what is left of a process of which one thread is about to end. */
+  /**
+   * Lets all threads of a dying process exit, then notifies the parent. If it was the main process,
+   * kills the rest of the node.
+   */
   private void terminate(LinuxProcess process, int status) {
     for (LinuxThread each : List.copyOf(process.threads())) {
       forget(each);
@@ -293,7 +302,7 @@ final class ProcessLifecycle {
         each.tracee.runToExit();
       }
     }
-    process.leader().runToExit(); // The kernel tells of it last.
+    process.leader().runToExit(); // The kernel reports the leader's exit last.
     process.markExited(status);
     LinuxNode node = process.node();
     if (node.isTerminating()) {
@@ -301,7 +310,7 @@ final class ProcessLifecycle {
     }
     releaseVforkParent(process);
     LinuxProcess parent = process.parent();
-    if (parent != null) { // The kernel has sent it a signal.
+    if (parent != null) { // The kernel has already sent it SIGCHLD.
       signals.onChildExit(parent);
       return;
     }
@@ -311,7 +320,7 @@ final class ProcessLifecycle {
     }
   }
 
-  /** Ends a process at once. */
+  /** Kills a process with SIGKILL and waits for it to exit. */
   void kill(LinuxProcess process) {
     if (!process.hasExited()) {
       library.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
@@ -319,7 +328,7 @@ final class ProcessLifecycle {
     }
   }
 
-  /** Ends all processes of a node at once, without a word to them. */
+  /** Kills all processes of a node, youngest first, without letting any of them react. */
   void killAll(LinuxNode node) {
     node.markTerminating();
     for (LinuxProcess each : List.copyOf(node.processes()).reversed()) {

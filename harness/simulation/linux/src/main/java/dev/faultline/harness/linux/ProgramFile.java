@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A program that can be started, and what it gets from outside: the same for each user of a
- * machine.
+ * The command line and environment of a program. They do not depend on the user's environment,
+ * except that PATH is used to find the executable.
  *
- * @param command its file, and its arguments
- * @param environment each as {@code NAME=value}
+ * @param command the executable's absolute path, followed by its arguments
+ * @param environment the variables, each as {@code NAME=value}
  */
 record ProgramFile(List<String> command, List<String> environment) {
 
@@ -28,9 +28,9 @@ record ProgramFile(List<String> command, List<String> environment) {
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /**
-   * Finds the program of a launch.
+   * Resolves the executable of {@code launch} and builds its environment.
    *
-   * @throws EnvironmentException if it is not there
+   * @throws EnvironmentException if the executable is not found
    */
   static ProgramFile of(Launch launch) throws EnvironmentException {
     Path file = find(launch.words().getFirst());

@@ -52,8 +52,8 @@ final class ProgramLauncher {
   /**
    * Starts a program and stops it before its first instruction.
    *
-   * @param command its name or file, and its arguments
-   * @param log the file that takes what it prints
+   * @param command the executable, followed by its arguments
+   * @param log the file to which standard output and standard error are appended
    * @param writableFiles single files that it may write to, besides what {@code view} allows
    */
   Tracee start(

@@ -21,30 +21,33 @@ import dev.faultline.harness.unmodified.descriptors.StreamSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Moves bytes between the memory of programs and what their made-up files stand for. */
+/**
+ * Copies data between a program's memory and its emulated files, blocking as needed. The {@code
+ * flags} parameters take the MSG_* flags of recv(2) and send(2).
+ */
 final class ReadWriteCalls {
 
-  /** What one look at a file moves at most; calls for more look again. */
+  /** The most bytes copied in one step. Larger transfers take several steps. */
   private static final int CHUNK_BYTES = 1 << 18;
 
-  /** All that is read comes through here: programs run one at a time. */
+  /** Shared by all reads, which is safe because only one thread runs at a time. */
   private final ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
-  /** Tells whether a call on {@code file} returns at once. */
+  /** Returns whether O_NONBLOCK or MSG_DONTWAIT applies. */
   static boolean isNonBlocking(OpenDescriptor file, int flags) {
     return file.isNonBlocking() || (flags & MSG_DONTWAIT) != 0;
   }
 
-  /** Returns for how long a socket waits; 0 for no end. */
+  /** Returns a TCP or UDP socket's SO_SNDTIMEO or SO_RCVTIMEO, or 0 for no timeout. */
   static long timeoutNanos(OpenDescriptor file, boolean sends) {
     return file.descriptor() instanceof NetworkSocket socket
         ? 1_000L * socket.get(SOL_SOCKET, sends ? SO_SNDTIMEO : SO_RCVTIMEO)
         : 0;
   }
 
-  // Reading.
-
-  /** Reads what there is, and waits if that is nothing. */
+  /**
+   * Implements read(2) and recv(2). Blocks until there is some data, or all of it with MSG_WAITALL.
+   */
   long read(Call call, OpenDescriptor file, IoVector to, int flags) throws BadAddressException {
     if ((flags & MSG_OOB) != 0) {
       return -Errno.EINVAL;
@@ -83,9 +86,10 @@ final class ReadWriteCalls {
     }
   }
 
-  // Writing.
-
-  /** Writes all, and waits for room, or writes what there is room for if it must not wait. */
+  /**
+   * Implements write(2) and send(2). A blocking call writes everything, a non-blocking one what
+   * fits.
+   */
   long write(Call call, OpenDescriptor file, IoVector from, int flags) throws BadAddressException {
     long size = from.size();
     long done = OpenDescriptor.transferred(call);
@@ -107,7 +111,7 @@ final class ReadWriteCalls {
     return done;
   }
 
-  /** Sends the signal that tells programs of a broken pipe, unless they ask for none. */
+  /** Raises SIGPIPE for an EPIPE error unless MSG_NOSIGNAL is set. Returns {@code error}. */
   static long raiseIfBrokenPipe(Call call, int error, int flags) {
     if (error == -Errno.EPIPE && (flags & MSG_NOSIGNAL) == 0) {
       call.raise(SIGPIPE);

@@ -15,15 +15,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * How much a process may use, as it is told: the same for each user. The kernel has limits of its
- * own, a lower one for open files.
+ * The resource limits that a process sees, which are the same on every host. They are not enforced.
+ * The kernel applies its own, including a lower RLIMIT_NOFILE. See getrlimit(2).
  */
 final class ResourceLimits {
 
   private final long[] softLimits = new long[RLIM_NLIMITS];
   private final long[] hardLimits = new long[RLIM_NLIMITS];
 
-  /** Makes those that the first process of a node has. */
+  /** Creates the limits of a node's main process. */
   ResourceLimits() {
     Arrays.fill(softLimits, RLIM_INFINITY);
     Arrays.fill(hardLimits, RLIM_INFINITY);
@@ -35,7 +35,7 @@ final class ResourceLimits {
     set(RLIMIT_RTPRIO, 0);
   }
 
-  /** Makes those of a child. */
+  /** Copies the parent's limits for a child. */
   ResourceLimits(ResourceLimits parent) {
     System.arraycopy(parent.softLimits, 0, softLimits, 0, RLIM_NLIMITS);
     System.arraycopy(parent.hardLimits, 0, hardLimits, 0, RLIM_NLIMITS);
@@ -46,7 +46,7 @@ final class ResourceLimits {
     hardLimits[resource] = value;
   }
 
-  /** Tells a limit where {@code oldAt} is not 0, and takes a new one from {@code newAt}. */
+  /** Implements prlimit(2), getrlimit(2) and setrlimit(2). Either address may be 0. */
   long prlimit(Call call, int resource, long newAddress, long oldAddress)
       throws BadAddressException {
     if (resource < 0 || resource >= RLIM_NLIMITS) {

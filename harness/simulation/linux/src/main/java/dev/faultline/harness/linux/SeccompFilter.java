@@ -37,8 +37,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The filter by which the kernel decides which calls stop a program: all but those that cannot wait
- * and have the same result in each run. Each stop costs some ten microseconds.
+ * Builds the seccomp BPF programs that decide which system calls stop for the tracer. A stop costs
+ * roughly ten microseconds, so calls that are deterministic and cannot block run directly.
  */
 final class SeccompFilter {
 
@@ -96,7 +96,7 @@ final class SeccompFilter {
           UTIME,
           UTIMES,
           FUTIMESAT,
-          // Changes of the disk; see FREE_ON_REAL_FILES for those of what a file has in it.
+          // Changes to directories and files by path. See also UNSCHEDULED_ON_REAL_FDS.
           RENAME,
           RENAMEAT,
           RENAMEAT2,
@@ -108,27 +108,27 @@ final class SeccompFilter {
           SYMLINKAT,
           TRUNCATE);
 
-  /** The same for calls whose first argument is a file of the disk. */
+  /** The calls that run without a stop if their first argument is a real file descriptor. */
   private static final Set<SystemCall> UNSCHEDULED_ON_REAL_FDS =
       EnumSet.of(
           READ, READV, PREAD64, PREADV, LSEEK, CLOSE, FCNTL, IOCTL, WRITE, WRITEV, PWRITE64,
           PWRITEV, FTRUNCATE);
 
   /**
-   * What programs have to do without. Some would work behind our back, and {@code rseq} tells which
-   * processor a thread is on.
+   * The calls that fail with ENOSYS. Some would act outside the simulator's control, and {@code
+   * rseq} reveals which CPU a thread runs on.
    */
   private static final Set<SystemCall> UNSUPPORTED =
       EnumSet.of(IO_URING_SETUP, IO_SETUP, GET_MEMPOLICY, RSEQ, USERFAULTFD, PERF_EVENT_OPEN, BPF);
 
-  // Instructions of the kernel's filters, linux/filter.h.
+  // Classic BPF opcodes.
   private static final int LOAD = BPF_LD | BPF_W | BPF_ABS;
   private static final int JUMP_IF_EQUAL = BPF_JMP | BPF_JEQ | BPF_K;
   private static final int JUMP_IF_AT_LEAST = BPF_JMP | BPF_JGE | BPF_K;
   private static final int JUMP_IF_SET = BPF_JMP | BPF_JSET | BPF_K;
   private static final int RETURN = BPF_RET | BPF_K;
 
-  // Places in struct seccomp_data, and what the second shows for a call of this kind.
+  // The offset of args[1] in struct seccomp_data.
   private static final int SECOND_ARGUMENT = SECCOMP_DATA_ARGS + Long.BYTES;
 
   private static final int MAX_INSTRUCTIONS = 1024;
@@ -153,9 +153,10 @@ final class SeccompFilter {
   }
 
   /**
-   * Returns the filter as the kernel takes it: {@code struct sock_fprog}, and what it points to.
+   * Returns the filter that every program gets, as a {@code struct sock_fprog} followed by its
+   * instructions.
    *
-   * @param address where the program will have it
+   * @param address where these bytes will be placed in the program's memory
    */
   static byte[] base(long address, Confinement confinement) {
     ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
@@ -201,7 +202,7 @@ final class SeccompFilter {
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
   }
 
-  /** Stops at calls that would wait in the kernel for a lock, or tell of who has one. */
+  /** Traces the fcntl(2) commands that block for a lock or reveal the pid of its holder. */
   private static void traceLocks(ByteBuffer code) {
     add(code, JUMP_IF_EQUAL, 0, 7, FCNTL.number());
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
@@ -214,9 +215,8 @@ final class SeccompFilter {
   }
 
   /**
-   * Returns one more filter, for a process that has a made-up file with a low number. It stops at
-   * calls on all files with numbers below {@code end}; the kernel does what the strictest filter
-   * says.
+   * Returns an additional filter that traces calls on descriptors below {@code end}, for a process
+   * that has an emulated file there. The kernel applies the strictest result of all filters.
    */
   static byte[] forFdsBelow(int end, long address) {
     ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
@@ -231,8 +231,8 @@ final class SeccompFilter {
   }
 
   /**
-   * Returns one more filter, for a node whose disk is told of all that changes files. Of memory
-   * only what is a file's and can be written stops.
+   * Returns an additional filter that traces all calls that change files, for a disk that tracks
+   * writes. It traces mmap(2) only for shared, writable mappings.
    */
   static byte[] forDiskWrites(long address) {
     ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);

@@ -37,7 +37,7 @@ final class SharedMemory implements AutoCloseable {
   private final Map<Integer, Segment> segments = new LinkedHashMap<>();
   private int nextId;
 
-  /** Finds or makes a part of memory, and returns its number or a negative error. */
+  /** Implements shmget(2). Returns a virtual segment id or a negated errno. */
   long shmget(Call call, int key, long size, int flags) {
     for (Map.Entry<Integer, Segment> each : segments.entrySet()) {
       if (key != IPC_PRIVATE && each.getValue().key == key) {
@@ -62,7 +62,7 @@ final class SharedMemory implements AutoCloseable {
     return nextId++;
   }
 
-  /** Maps a part of memory, and returns where, or a negative error. */
+  /** Implements shmat(2). Returns the address or a negated errno. */
   long shmat(Call call, int id, long address, long flags) {
     Segment segment = segments.get(id);
     return segment == null
@@ -70,7 +70,7 @@ final class SharedMemory implements AutoCloseable {
         : call.inject(SystemCall.SHMAT, segment.hostId, address, flags);
   }
 
-  /** Tells of a part of memory, changes or removes it. */
+  /** Implements shmctl(2). IPC_STAT hides the host's ids and timestamps. */
   long shmctl(Call call, int id, int command, long buffer) throws BadAddressException {
     Segment segment = segments.get(id);
     if (segment == null) {
@@ -87,16 +87,16 @@ final class SharedMemory implements AutoCloseable {
       }
       state.putInt(0, segment.key).putLong(SHM_SEGSZ, segment.size);
       state.putInt(SHM_PERM_MODE, state.getInt(SHM_PERM_MODE) & ~SHM_DEST);
-      state.putLong(SHM_NATTCH, state.getLong(SHM_NATTCH) - 1); // Without this JVM.
+      state.putLong(SHM_NATTCH, state.getLong(SHM_NATTCH) - 1); // Do not count this JVM.
       for (int time = SHM_ATIME; time < SHM_NATTCH; time += Long.BYTES) {
-        state.putLong(time, 0); // And who has used it.
+        state.putLong(time, 0); // Clears the three timestamps, shm_cpid and shm_lpid.
       }
       Structs.write(call, buffer, state);
     }
     return result;
   }
 
-  /** Forgets all of it, as a machine does that loses its power. */
+  /** Discards all segments, as a power loss does. */
   @Override
   public void close() {
     segments.values().forEach(this::detach);

@@ -14,25 +14,28 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 
 /**
- * Memory that programs have in common with this JVM: a page of code, by which they tell the time
- * without a system call, and for each node some data, such as what its clocks show.
+ * Memory that is mapped into every simulated program, so that common operations need no ptrace
+ * stop. It consists of one page of machine code, and a data area per node that this JVM also maps.
+ *
+ * <p>The code is assembled from the resource {@code page.s}, and {@code SharedPageIT} checks that
+ * they match. A <em>slice</em> is one run of a thread, up to its next scheduled system call.
  */
 final class SharedPage implements AutoCloseable {
 
-  /** Where programs have the code; below it lies nothing, and above it their own. */
+  /** The address of the code in every program, below all of the program's own mappings. */
   static final long CODE = 0x100000;
 
   static final int CODE_BYTES = 4096;
 
-  /** Where they have a text without characters. */
+  /** The address of an empty C string in every program. */
   static final long EMPTY_STRING = CODE + CODE_BYTES - 1;
 
-  /** Where they have the data of their node. */
+  /** The address of the node's data area in every program. */
   static final long DATA = CODE + CODE_BYTES;
 
   static final int DATA_BYTES = 1 << 17;
 
-  /** Where the data have room for arguments of calls that we make in the program's place. */
+  /** The offset in the data area of the scratch memory for injected system calls. */
   static final int SCRATCH = 4096;
 
   static final int SCRATCH_BYTES = 7 * 4096;
@@ -41,16 +44,16 @@ final class SharedPage implements AutoCloseable {
 
   private static final int SLOTS = 64;
 
-  /** The last place, which programs share that are no nodes. */
+  /** The slot shared by programs that are not nodes, such as test commands. */
   static final int COMMAND_SLOT = SLOTS - 1;
 
-  /** Where {@code page.s}, which is among the tests, has the functions. */
+  /** The offset of {@code clock_gettime} in the code. The other entry points follow. */
   static final int CLOCK_GETTIME = 0;
 
   static final int GETTIMEOFDAY = 0x50;
   static final int TIME = 0x90;
 
-  // The same for programs in Go, in the place of their own calls.
+  // The entry points that replace system call instructions in Go programs.
   static final int GO_EPOLL = 0xc0;
   static final int GO_FUTEX = 0xf0;
   static final int GO_CALL = 0x130;
@@ -75,29 +78,32 @@ final class SharedPage implements AutoCloseable {
                   + "010c256010100089d0eb9c");
 
   /**
-   * In nanoseconds: how much has passed of the slice by looking at clocks. What each clock showed
-   * when the slice began follows, by its number.
+   * The offset of the nanoseconds that fast-path operations have consumed in this slice. The value
+   * of each clock at the start of the slice follows, indexed by clock id.
    */
   private static final int ELAPSED = 0;
 
   private static final int CLOCK_COUNT = 8;
 
-  /** How many wakes there are, and each with an address and how many threads it is for. */
+  /**
+   * The offset of the number of queued futex wakes. Each entry at {@link #WAKES} holds an address
+   * and a waiter count.
+   */
   private static final int WAKE_COUNT = 80;
 
   private static final int WAKES = 1024;
   private static final int WAKE_BYTES = 16;
 
-  /** The epoll that is known to have nothing new. */
+  /** The offset of an epoll descriptor that is known to have no ready events. */
   private static final int IDLE_EPOLL = 88;
 
   private final Path file;
   private final Arena arena = Arena.ofShared();
 
-  /** The data of each node. */
+  /** The data area of each slot. */
   private final MemorySegment[] slots = new MemorySegment[SLOTS];
 
-  /** What a slice begins with: how much has passed of it, and the clocks. */
+  /** A staging buffer for the elapsed time, which starts at zero, and the clocks. */
   private final long[] clocks = new long[1 + CLOCK_COUNT];
 
   private SharedPage(Path file, FileChannel channel) throws IOException {
@@ -109,10 +115,11 @@ final class SharedPage implements AutoCloseable {
     }
   }
 
-  /** Makes one in a file in {@code folder}. */
+  /** Creates the backing file in {@code directory} and maps it. */
   static SharedPage create(Path directory) throws IOException {
     Path file =
-        directory.toRealPath().resolve(FILE_NAME); // Programs are told it, the same in each run.
+        // Programs see this path, so it must be the same in every run.
+        directory.toRealPath().resolve(FILE_NAME);
     Files.deleteIfExists(file);
     Files.createFile(file);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
@@ -122,7 +129,7 @@ final class SharedPage implements AutoCloseable {
     }
   }
 
-  /** Returns the code that programs have at {@link #CODE}. */
+  /** Returns the machine code that is mapped at {@link #CODE}. */
   static byte[] functions() {
     return FUNCTIONS.clone();
   }
@@ -131,7 +138,7 @@ final class SharedPage implements AutoCloseable {
     return file;
   }
 
-  /** Returns where the file has the data of a node. */
+  /** Returns the offset of a slot's data area in the backing file. */
   static long offsetOf(int slot) {
     if (slot >= SLOTS) {
       throw new IllegalArgumentException(
@@ -141,9 +148,9 @@ final class SharedPage implements AutoCloseable {
   }
 
   /**
-   * Tells a node what holds when a slice begins.
+   * Publishes the clocks to a slot before one of its threads runs.
    *
-   * @param idleEpollFd the number of an epoll that has nothing new; -1 for none
+   * @param idleEpollFd an epoll descriptor without ready events, or -1
    */
   void beginSlice(int slot, long wallNanos, long monotonicNanos, int idleEpollFd) {
     for (int clock = 0; clock < CLOCK_COUNT; clock++) {
@@ -153,17 +160,19 @@ final class SharedPage implements AutoCloseable {
     slots[slot].set(JAVA_INT, IDLE_EPOLL, idleEpollFd);
   }
 
-  /** Returns all data of a node. */
+  /** Returns the data area of a slot. */
   MemorySegment data(int slot) {
     return slots[slot];
   }
 
-  /** Returns how long a slice has taken, by how often its thread has looked at clocks. */
+  /**
+   * Returns the virtual time that fast-path operations, such as clock reads, used in this slice.
+   */
   long elapsedNanos(int slot) {
     return slots[slot].get(JAVA_LONG, ELAPSED);
   }
 
-  /** Takes the wakes of a slice that are still to be done. */
+  /** Receives the futex wakes that a Go program queued during a slice. */
   interface Wakes {
     void wake(long address, int maxWoken);
   }

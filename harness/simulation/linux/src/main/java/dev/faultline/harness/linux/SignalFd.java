@@ -18,18 +18,18 @@ import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 
-/** Signals that a process reads in place of getting them, as from a signalfd. */
+/** An emulated signalfd(2), from which a process reads its pending signals. */
 final class SignalFd extends Descriptor {
 
   private final LinuxProcess process;
 
-  /** Which signals it is for, one bit each. */
+  /** The signals that this descriptor accepts, one bit each. */
   private long mask;
 
-  /** Which signals may be there. */
+  /** The signals that may be pending, one bit each. */
   private long pending;
 
-  /** Makes one for the process of {@code maker}, of which it hears from now on. */
+  /** Creates a descriptor and registers it with the process of {@code creator}. */
   SignalFd(LinuxThread creator, long mask) {
     super(creator.process().node());
     this.process = creator.process();
@@ -43,7 +43,7 @@ final class SignalFd extends Descriptor {
     changed(POLLIN);
   }
 
-  /** A signal has come to the process. */
+  /** Marks {@code signal} as pending and wakes any pollers. */
   void onSignal(int signal) {
     pending |= 1L << (signal - 1);
     changed(POLLIN);
@@ -54,7 +54,10 @@ final class SignalFd extends Descriptor {
     return (pending & mask) == 0 ? 0 : POLLIN;
   }
 
-  /** Takes signals that the process of {@code reader} has, as many as there is room for. */
+  /**
+   * Dequeues as many pending signals of {@code reader} as fit. Returns the byte count or a negated
+   * errno.
+   */
   int read(LinuxThread reader, ByteBuffer to) throws BadAddressException {
     if (to.remaining() < SIZEOF_SIGNALFD_SIGINFO) {
       return -Errno.EINVAL;
@@ -72,21 +75,16 @@ final class SignalFd extends Descriptor {
     return count == 0 ? -Errno.EAGAIN : count;
   }
 
-  /** Returns in the form of this file what {@code info}, a {@code struct siginfo}, tells. */
+  /** Converts a {@code siginfo_t} to a {@code struct signalfd_siginfo}. */
   private static byte[] toSignalfdSiginfo(ByteBuffer info) {
     int signal = info.getInt(SI_SIGNO);
     ByteBuffer entry = Structs.allocate(SIZEOF_SIGNALFD_SIGINFO);
-    entry
-        .putInt(signal)
-        .putInt(info.getInt(SI_ERRNO))
-        .putInt(info.getInt(SI_CODE)); // Its error and code.
-    entry.putInt(info.getInt(SI_PID)).putInt(info.getInt(SI_UID)); // Who has sent it.
+    entry.putInt(signal).putInt(info.getInt(SI_ERRNO)).putInt(info.getInt(SI_CODE));
+    entry.putInt(info.getInt(SI_PID)).putInt(info.getInt(SI_UID));
     if (signal == SIGCHLD) {
-      entry.putInt(SSI_STATUS, info.getInt(SI_STATUS)); // How the child has ended.
+      entry.putInt(SSI_STATUS, info.getInt(SI_STATUS));
     } else {
-      entry
-          .putInt(SSI_INT, info.getInt(SI_VALUE))
-          .putLong(SSI_PTR, info.getLong(SI_VALUE)); // What came with it.
+      entry.putInt(SSI_INT, info.getInt(SI_VALUE)).putLong(SSI_PTR, info.getLong(SI_VALUE));
     }
     return Structs.bytes(entry);
   }

@@ -19,11 +19,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * What the one that gets a signal is told of it. The kernel would name this JVM as the sender.
+ * The {@code siginfo_t} fields of a signal that the simulator sends. Without them, the kernel would
+ * name this JVM as the sender. See sigaction(2).
  *
- * @param sender the number of the process that sent it; 0 for the kernel
- * @param code how it was sent, as struct siginfo has it
- * @param value what was sent with it
+ * @param sender the sender's virtual pid, or 0 for the kernel
+ * @param code the {@code si_code}
+ * @param value the {@code si_value}, or the {@code si_status} of a SIGCHLD
  */
 record SignalInfo(int signal, int sender, int code, long value) {
 
@@ -35,13 +36,16 @@ record SignalInfo(int signal, int sender, int code, long value) {
     return new SignalInfo(signal, sender, sender == 0 ? SI_KERNEL : SI_TKILL, 0);
   }
 
-  /** Makes one that was sent with {@code info}, a struct siginfo. */
+  /**
+   * Creates a signal as sigqueue(3) sends it, with the value from the {@code siginfo_t} in {@code
+   * info}.
+   */
   static SignalInfo withValue(int signal, int sender, byte[] info) {
     long value = ByteBuffer.wrap(info).order(ByteOrder.LITTLE_ENDIAN).getLong(SI_VALUE);
     return new SignalInfo(signal, sender, SI_QUEUE, value);
   }
 
-  /** Makes the one by which a parent hears that a signal has stopped a child, or let it go on. */
+  /** Creates the SIGCHLD that reports that signal {@code cause} stopped or continued a child. */
   static SignalInfo ofChild(LinuxProcess child, int cause) {
     int code = cause == SIGCONT ? CLD_CONTINUED : CLD_STOPPED;
     return new SignalInfo(SIGCHLD, child.pid(), code, cause);
@@ -51,7 +55,7 @@ record SignalInfo(int signal, int sender, int code, long value) {
     return signal >= SIGRTMIN;
   }
 
-  /** Makes {@code info}, a struct siginfo, tell of this one. */
+  /** Stores these fields in a {@code siginfo_t}. */
   void writeTo(ByteBuffer info) {
     info.putInt(SI_CODE, code);
     if (sender != 0) {
@@ -61,13 +65,15 @@ record SignalInfo(int signal, int sender, int code, long value) {
     }
   }
 
-  /** Corrects what the kernel tells {@code process} of a signal in a struct siginfo. */
+  /**
+   * Replaces the host's details in a {@code siginfo_t} with those that {@code process} should see.
+   */
   static void virtualize(ByteBuffer info, LinuxProcess process) {
     int signal = info.getInt(SI_SIGNO);
     int code = info.getInt(SI_CODE);
     if (signal == SIGCHLD && code > 0) {
       info.putInt(SI_PID, process.node().virtualPid(info.getInt(SI_PID)));
-    } else if (code <= 0) { // Sent by a process: us.
+    } else if (code <= 0) { // Sent from user space, which means by this JVM.
       SignalInfo sent = process.takeSent(signal);
       if (sent != null) {
         sent.writeTo(info);

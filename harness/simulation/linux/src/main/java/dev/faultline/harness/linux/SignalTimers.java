@@ -23,10 +23,10 @@ import java.nio.ByteOrder;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** Timers that send a signal; see setitimer(2) and timer_create(2). */
+/** Handles the timers that expire with a signal: alarm(2), setitimer(2) and timer_create(2). */
 final class SignalTimers implements SyscallHandler {
 
-  /** The number of the one that setitimer(2) sets. */
+  /** The key of the ITIMER_REAL timer among a process's timers. */
   private static final int REAL_TIMER_ID = -1;
 
   private final Scheduler scheduler;
@@ -50,7 +50,7 @@ final class SignalTimers implements SyscallHandler {
         TIMER_DELETE);
   }
 
-  /** A timer of a process. */
+  /** A one-shot or periodic timer of a process. */
   final class Timer {
 
     private final LinuxProcess process;
@@ -62,10 +62,10 @@ final class SignalTimers implements SyscallHandler {
     private Scheduler.@Nullable Timer next;
 
     /**
-     * Makes one that is not set.
+     * Creates a disarmed timer.
      *
-     * @param signal 0 for none
-     * @param thread the one that gets the signal; null if any can
+     * @param signal the signal to send, or 0 for none
+     * @param thread the thread to signal, or null to signal the process
      */
     Timer(LinuxProcess process, int clock, int signal, @Nullable LinuxThread thread) {
       this.process = process;
@@ -74,7 +74,7 @@ final class SignalTimers implements SyscallHandler {
       this.thread = thread;
     }
 
-    /** Sets it to ring at a time of its clock; at 0 never. */
+    /** Arms the timer for an absolute time on its clock, or disarms it if {@code atNanos} is 0. */
     void set(long atNanos, long intervalNanos) {
       if (next != null) {
         next.cancel();
@@ -98,7 +98,7 @@ final class SignalTimers implements SyscallHandler {
       }
     }
 
-    /** Returns in how many nanoseconds it rings; 0 for never. */
+    /** Returns the time until the next expiration, or 0 if the timer is disarmed. */
     long remainingNanos() {
       return dueNanos == 0 ? 0 : Math.max(1, dueNanos - nowOf(process, clock));
     }
@@ -139,7 +139,7 @@ final class SignalTimers implements SyscallHandler {
     if (which < 0 || which > ITIMER_PROF) {
       return -Errno.EINVAL;
     }
-    if (which != ITIMER_REAL) { // They count processor time, of which no more is told than must be.
+    if (which != ITIMER_REAL) { // The other timers count CPU time, and never expire here.
       return 0;
     }
     long interval = address == 0 ? 0 : TimeStructs.readTimeval(call, address);
@@ -221,7 +221,7 @@ final class SignalTimers implements SyscallHandler {
         timers(call).remove(id);
       }
       default -> {
-        // None has rung more often than it was heard.
+        // timer_getoverrun(2) always reports 0.
       }
     }
     return 0;

@@ -30,15 +30,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals: the kernel keeps and delivers them, as it always does, and we see to it that they end a
- * wait, which the kernel knows nothing of.
+ * Sends signals, and interrupts blocked calls for them. The kernel queues and delivers signals as
+ * usual, but it does not know about calls that are blocked in the simulator. See signal(7).
  */
 final class Signals {
 
   private static final Set<Integer> IGNORED_BY_DEFAULT =
       new LinkedHashSet<>(List.of(SIGCHLD, SIGCONT, SIGURG, SIGWINCH));
 
-  /** What a handler always ends, even if it is one after which calls go on; see signal(7). */
+  /** The calls that a signal handler always interrupts with EINTR, even with SA_RESTART. */
   private static final Set<SystemCall> NEVER_RESTARTED =
       EnumSet.of(
           SystemCall.EPOLL_WAIT,
@@ -91,9 +91,9 @@ final class Signals {
   }
 
   /**
-   * Sends the signal of a timer, outside of a turn.
+   * Sends a timer's signal from a scheduler task, which need not be on the tracer thread.
    *
-   * @param thread the one that gets it; null if any of the process can
+   * @param thread the thread to signal, or null to signal the process
    */
   void sendFromTimer(LinuxProcess process, @Nullable LinuxThread thread, int signal) {
     world.onTracerThread(() -> {
@@ -105,14 +105,17 @@ final class Signals {
     });
   }
 
-  /** Ends the wait of the first of {@code threads} that takes the signal. */
+  /**
+   * Notifies the process's signalfds, and interrupts the first blocked thread that accepts the
+   * signal.
+   */
   void interruptOne(List<LinuxThread> threads, int signal) {
     if (!threads.isEmpty()) {
       threads.getFirst().process().signalFds().forEach(file -> file.onSignal(signal));
     }
     for (LinuxThread each : threads) {
       if (each.isInCall() && each.isReady()) {
-        each.noteSignal(signal); // What it waits for may have come before.
+        each.noteSignal(signal); // Its retry comes first, and may complete the call.
         if (!isMasked(each, signal)) {
           return;
         }
@@ -122,11 +125,9 @@ final class Signals {
     }
   }
 
-  // The ends of children, and their stops.
+  // Child state changes and pending signals.
 
-  /**
-   * Ends waits of a process for its children, one of which has changed, or for the signal of that.
-   */
+  /** Wakes the parent's wait calls, and interrupts a blocked call for the kernel's SIGCHLD. */
   void onChildExit(LinuxProcess parent) {
     wakeChildWaits(parent);
     interruptOne(parent.threads(), SIGCHLD);
@@ -140,7 +141,9 @@ final class Signals {
     }
   }
 
-  /** Returns the signals that are there for a thread and that it holds back, one bit each. */
+  /**
+   * Returns the signals that are pending and blocked for a thread, one bit each. See sigpending(2).
+   */
   static long pending(LinuxThread thread) {
     long scratch = thread.scratch(Long.BYTES);
     thread.inject(SystemCall.RT_SIGPENDING, scratch, Long.BYTES);
@@ -154,8 +157,8 @@ final class Signals {
   }
 
   /**
-   * Takes one of the signals of {@code set}, one bit each, that a thread holds back. Returns it as
-   * {@code struct siginfo}, null if there is none.
+   * Removes one pending signal in {@code set}, and returns its {@code siginfo_t}, or null if there
+   * is none.
    */
   static @Nullable ByteBuffer dequeue(LinuxThread thread, long set) throws BadAddressException {
     if ((pending(thread) & set) == 0) {
@@ -174,8 +177,9 @@ final class Signals {
   }
 
   /**
-   * Has a thread take one of the signals that it holds back, but none of {@code held}: it gets it
-   * when it goes on, and then holds back what it did before. False if there is none.
+   * Arranges the delivery of a pending signal that is neither ignored nor in {@code mask}, by
+   * injecting a ppoll(2) with that mask. The handler runs when the thread resumes, and the old mask
+   * is then restored. Returns false if there is no such signal.
    */
   static boolean deliverUnmasked(LinuxThread thread, long mask) {
     long unmasked = pending(thread) & ~mask;
@@ -208,10 +212,13 @@ final class Signals {
     return (thread.tracee.blockedSignals() >>> (signal - 1) & 1) != 0;
   }
 
-  /** Ends the wait of a thread if it takes the signal; false if it does not. */
+  /**
+   * Interrupts a blocked call, which returns its partial result, restarts, or fails with EINTR.
+   * Returns false if the thread blocks or ignores the signal.
+   */
   boolean interrupt(LinuxThread thread, int signal) {
     if (isMasked(thread, signal)) {
-      thread.wake(); // It may wait for this signal.
+      thread.wake(); // It may be waiting for this signal, as in sigtimedwait(2).
       return false;
     }
     ByteBuffer action = sigaction(thread, signal);
@@ -230,7 +237,7 @@ final class Signals {
     return true;
   }
 
-  /** Returns what the program does about a signal, as struct sigaction. */
+  /** Returns the disposition of a signal as the kernel's {@code struct sigaction}. */
   static ByteBuffer sigaction(LinuxThread thread, int signal) {
     long scratch = thread.scratch(SIZEOF_SIGACTION);
     thread.inject(SystemCall.RT_SIGACTION, signal, 0, scratch, Long.BYTES);
@@ -241,17 +248,15 @@ final class Signals {
     }
   }
 
-  // Arriving.
+  // Delivery.
 
-  /**
-   * A thread was stopped by a signal that it is about to get; returns what it does get, 0 for none.
-   */
+  /** Handles a ptrace signal-delivery-stop. Returns the signal to deliver, or 0 to suppress it. */
   int onDeliveryStop(LinuxThread thread, int signal) {
     if (signal == SIGILL && emulateRdtsc(thread)) {
       return 0;
     }
     if (signal == SIGSTOP || stops.intercept(thread.process(), signal)) {
-      return 0; // The end of a loop that has ended by itself, or what was held back until now.
+      return 0; // A late SIGSTOP from the watchdog, or a stop signal that was blocked until now.
     }
     MemorySegment info = thread.tracee.getSiginfo();
     SignalInfo.virtualize(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
@@ -259,7 +264,9 @@ final class Signals {
     return signal;
   }
 
-  /** Tells a thread our time if it was stopped where it reads the processor's counter. */
+  /**
+   * Emulates a replaced RDTSC or RDTSCP with the world time. Returns false for any other SIGILL.
+   */
   private boolean emulateRdtsc(LinuxThread thread) {
     Tracee tracee = thread.tracee;
     tracee.readRegisters();
@@ -270,7 +277,7 @@ final class Signals {
     long now = world.scheduler().nowNanos();
     tracee.set(RAX, now & 0xffffffffL);
     tracee.set(RDX, now >>> Integer.SIZE);
-    if (length > 2) { // It also tells which processor that is.
+    if (length > 2) { // RDTSCP also returns the CPU number.
       tracee.set(RCX, 0);
     }
     tracee.set(RIP, tracee.get(RIP) + length);

@@ -19,15 +19,15 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Addresses of sockets as programs have them in their memory. */
+/** Encodes and decodes {@code struct sockaddr} for IPv4, IPv6 and Unix sockets. */
 final class SocketAddresses {
 
-  /** What stands before an IPv4 address in the form of an IPv6 one. */
+  /** The prefix of an IPv4-mapped IPv6 address. */
   private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
 
   private SocketAddresses() {}
 
-  /** Reads an address of any family; null if none can have that length. */
+  /** Reads a socket address of any family. Returns null if the length is invalid. */
   static byte @Nullable [] read(Call call, long address, int length) throws BadAddressException {
     return length < SIZEOF_SA_FAMILY || length > SIZEOF_SOCKADDR_STORAGE
         ? null
@@ -38,12 +38,15 @@ final class SocketAddresses {
     return Structs.of(data).getShort(0);
   }
 
-  /** Tells whether {@code data} is long enough for the address of a socket. */
+  /**
+   * Returns whether {@code data} can hold an IPv4 or IPv6 address. {@code sin6_scope_id} is
+   * optional.
+   */
   static boolean isLongEnough(byte[] data, boolean isIpv6) {
     return data.length >= (isIpv6 ? SIZEOF_SOCKADDR_IN6 - Integer.BYTES : SIZEOF_SOCKADDR_IN);
   }
 
-  /** Returns the host and port that {@code data} is; null if it is too short for its family. */
+  /** Decodes an IPv4 or IPv6 address and port. Returns null if {@code data} is too short. */
   static @Nullable InetSocketAddress toInetAddress(byte[] data) {
     boolean isIpv4 = family(data) == AF_INET;
     if (!isLongEnough(data, !isIpv4)) {
@@ -59,11 +62,13 @@ final class SocketAddresses {
     }
   }
 
-  /** Returns the path or the name of a local socket; empty for one that has none. */
+  /**
+   * Returns the pathname or abstract name in a {@code struct sockaddr_un}, empty if it is unnamed.
+   */
   static byte[] path(byte[] data) {
     int end = SIZEOF_SA_FAMILY;
     if (data.length > SIZEOF_SA_FAMILY && data[SIZEOF_SA_FAMILY] == 0) {
-      end = data.length; // A name that is no file may have zeros.
+      end = data.length; // An abstract name may contain NUL bytes.
     }
     while (end < data.length && data[end] != 0) {
       end++;
@@ -71,7 +76,7 @@ final class SocketAddresses {
     return Arrays.copyOfRange(data, SIZEOF_SA_FAMILY, end);
   }
 
-  /** Returns the structure for a host and port; a socket of IPv6 has all addresses in that form. */
+  /** Encodes an address and port. For an IPv6 socket, an IPv4 address becomes IPv4-mapped. */
   static byte[] of(InetSocketAddress host, boolean isIpv6) {
     byte[] bytes = host.getAddress().getAddress();
     ByteBuffer data = Structs.allocate(isIpv6 ? SIZEOF_SOCKADDR_IN6 : SIZEOF_SOCKADDR_IN);
@@ -84,7 +89,7 @@ final class SocketAddresses {
     return Structs.bytes(data.put(bytes));
   }
 
-  /** Returns the structure for the path or the name of a local socket. */
+  /** Encodes a pathname or abstract name as a {@code struct sockaddr_un}. */
   static byte[] ofPath(byte[] path) {
     boolean isPathname = path.length > 0 && path[0] != 0;
     ByteBuffer data = Structs.allocate(SIZEOF_SA_FAMILY + path.length + (isPathname ? 1 : 0));
@@ -92,7 +97,8 @@ final class SocketAddresses {
   }
 
   /**
-   * Writes as much of an address as there is room for, and how long it is; 0 stands for nowhere.
+   * Writes an address, truncated to the caller's buffer, and stores its full length, as
+   * getsockname(2) does. Does nothing if either pointer is 0.
    */
   static void write(Call call, byte[] data, long to, long lengthAddress)
       throws BadAddressException {

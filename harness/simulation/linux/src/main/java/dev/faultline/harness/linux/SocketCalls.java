@@ -24,7 +24,7 @@ import dev.faultline.harness.unmodified.descriptors.StreamSocket;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 
-/** Answers calls by which sockets are made, connected and ended. */
+/** Handles the calls that create, bind, connect and shut down TCP, UDP and netlink sockets. */
 final class SocketCalls implements SyscallHandler {
 
   private final LoopbackNetwork network;

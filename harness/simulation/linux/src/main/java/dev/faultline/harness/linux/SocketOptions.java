@@ -49,7 +49,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** Answers what programs ask of sockets and tell them, most of which changes nothing. */
+/** Handles getsockopt(2) and setsockopt(2). Most options are accepted but have no effect. */
 final class SocketOptions implements SyscallHandler {
 
   @Override
@@ -94,8 +94,8 @@ final class SocketOptions implements SyscallHandler {
   }
 
   /**
-   * Tells of what changes how a program has to use a socket, such as letting the kernel encrypt or
-   * cut to pieces what is sent: it goes on without.
+   * Returns whether an option must fail because it would change how the socket is used, such as
+   * kernel TLS or UDP segmentation offload. Programs fall back to working without it.
    */
   private static boolean isUnsupported(int level, int name) {
     return switch (level) {

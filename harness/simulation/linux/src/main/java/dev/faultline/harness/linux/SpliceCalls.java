@@ -14,10 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Answers calls that move data from one file to another: sendfile, splice, tee and vmsplice. */
+/** Handles sendfile(2), splice(2), tee(2) and vmsplice(2), which copy data between descriptors. */
 final class SpliceCalls implements SyscallHandler {
 
-  /** What one call moves at most; programs call again for more. */
+  /** The most bytes that one call transfers. Programs must handle short transfers anyway. */
   private static final int MAX_TRANSFER_BYTES = 1 << 14;
 
   private final ReadWriteCalls transfers;
@@ -26,14 +26,17 @@ final class SpliceCalls implements SyscallHandler {
     this.transfers = transfers;
   }
 
-  /** A file that data come from or go to; made up, or one of the disk. */
+  /**
+   * The source or destination of a transfer. {@code emulated} is null for a real file, and {@code
+   * offsetAddress} is 0 if the descriptor's own file offset applies.
+   */
   private record Endpoint(int fd, @Nullable OpenDescriptor emulated, long offsetAddress) {
 
     static Endpoint of(Call call, long fd, long offsetAddress) {
       return new Endpoint((int) fd, OpenDescriptor.find(call, (int) fd), offsetAddress);
     }
 
-    /** Tells whether no file has the number; the kernel says it of files of the disk. */
+    /** Returns whether the descriptor is certainly invalid. The kernel checks real descriptors. */
     boolean isBadFd() {
       return emulated == null && (fd < 0 || fd >= FdTable.FIRST_EMULATED);
     }
@@ -42,7 +45,7 @@ final class SpliceCalls implements SyscallHandler {
       return emulated != null && emulated.descriptor() instanceof PipeEnd;
     }
 
-    /** Returns where a file of the disk is read or written next, or a negative error. */
+    /** Returns the offset at which a real file is accessed next, or a negated errno. */
     long offset(Call call) throws BadAddressException {
       return offsetAddress == 0
           ? call.inject(LSEEK, fd, 0, SEEK_CUR)
@@ -138,7 +141,7 @@ final class SpliceCalls implements SyscallHandler {
         : copyFromEmulated(call, from, to, maxBytes, flags);
   }
 
-  /** Writes a part of a file of the disk to a made-up one. */
+  /** Copies one chunk from a real file to an emulated one, and advances the source offset. */
   private long copyFromRealFile(Call call, Endpoint from, OpenDescriptor to, long maxBytes)
       throws BadAddressException {
     long offset = from.offset(call);
@@ -157,7 +160,9 @@ final class SpliceCalls implements SyscallHandler {
     return sent;
   }
 
-  /** Moves what a made-up file has to any other; a tee leaves it there, too. */
+  /**
+   * Copies available data from an emulated file to any file. Only tee(2) leaves it in the source.
+   */
   private static long copyFromEmulated(
       Call call, Endpoint from, Endpoint to, long maxBytes, long flags) throws BadAddressException {
     OpenDescriptor source = Objects.requireNonNull(from.emulated);
@@ -196,7 +201,7 @@ final class SpliceCalls implements SyscallHandler {
     return written;
   }
 
-  /** Waits for data, or for room for them. */
+  /** Blocks until the source is readable or an emulated destination is writable. */
   private static long await(Call call, OpenDescriptor source, Endpoint to) {
     if (!call.isRetry() && to.emulated != null) {
       return source.awaitEither(call, to.emulated.descriptor());
@@ -204,7 +209,7 @@ final class SpliceCalls implements SyscallHandler {
     return source.await(call, POLLIN, 0);
   }
 
-  /** Tells the disk of what is about to be written; returns 0 or a negative error. */
+  /** Reports an imminent write to the disk model. Returns 0 or a negated errno. */
   private static long recordWrite(Call call, Endpoint to, long maxBytes)
       throws BadAddressException {
     try {

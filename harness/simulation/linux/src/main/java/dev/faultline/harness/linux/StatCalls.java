@@ -13,12 +13,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 
-/** Answers what programs ask of real files beside their contents; see {@link FileMetadata}. */
+/** Handles the stat(2) family and utimensat(2) for real files. See {@link FileMetadata}. */
 final class StatCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Makes them; {@code now} tells the time of the world. */
+  /** Creates the handler. {@code now} supplies the world time. */
   StatCalls(LongSupplier now) {
     this.now = now;
   }
@@ -27,7 +27,7 @@ final class StatCalls implements SyscallHandler {
     table.register(this, STAT, LSTAT, FSTAT, NEWFSTATAT, STATX, UTIMENSAT);
   }
 
-  /** Which file is meant: one that is open, or a path that begins at a folder. */
+  /** A file as the *at calls name it: a directory descriptor, a path's address and AT_* flags. */
   private record Target(long dirfd, long path, long flags) {
 
     static Target ofFd(long fd) {
@@ -92,7 +92,10 @@ final class StatCalls implements SyscallHandler {
     return 0;
   }
 
-  /** Lets the kernel set the times of a file, and notes one that could be taken for a real one. */
+  /**
+   * Implements utimensat(2). An explicit mtime is recorded so that it is not mistaken for host
+   * time.
+   */
   private static long utimensat(Call call, long dirfd, long path) throws BadAddressException {
     long times = call.argument(2);
     long flags = call.argument(3);

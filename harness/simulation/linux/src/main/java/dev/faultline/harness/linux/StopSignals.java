@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What SIGSTOP and SIGCONT do, and the signals of a terminal that stop. The kernel never gets the
- * former: it would tell us of a stop, and not the parent.
+ * Emulates job control: SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU and SIGCONT. A signal that stops a
+ * process is kept from the kernel, which would report the stop to the tracer instead of the parent.
  */
 final class StopSignals {
 
@@ -30,9 +30,9 @@ final class StopSignals {
   }
 
   /**
-   * Stops a process, or lets it go on, if that is what a signal does to it now.
+   * Stops or continues a process if the signal has that effect.
    *
-   * @return whether there is nothing more to the signal
+   * @return true if the signal is consumed and must not be delivered
    */
   boolean intercept(LinuxProcess process, int signal) {
     if (signal == SIGCONT) {
@@ -43,7 +43,7 @@ final class StopSignals {
         }
         notifyParent(process, signal);
       }
-      return false; // The program may do something about it, too.
+      return false; // The program may also have a handler for it.
     }
     if (signal != SIGSTOP && !isStoppedByTerminal(process, signal)) {
       return false;
@@ -63,7 +63,7 @@ final class StopSignals {
         && !isHandled(process, signal);
   }
 
-  /** Tells whether a program handles or ignores a signal, by what the kernel shows of it. */
+  /** Returns whether the process catches or ignores a signal, according to {@code /proc}. */
   private static boolean isHandled(LinuxProcess process, int signal) {
     Path status = Path.of("/proc", "" + process.hostPid(), "status");
     try (Stream<String> lines = Files.lines(status, StandardCharsets.ISO_8859_1)) {
@@ -82,7 +82,7 @@ final class StopSignals {
       return;
     }
     for (LinuxThread each : parent.threads()) {
-      if (each.isInCall()) { // Else nothing can be asked in its place.
+      if (each.isInCall()) { // A call can only be injected into a thread that is stopped in one.
         if ((Signals.sigaction(each, SIGCHLD).getLong(SA_FLAGS) & SA_NOCLDSTOP) != 0) {
           Signals.wakeChildWaits(parent);
           return;

@@ -3,34 +3,34 @@ package dev.faultline.harness.linux;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Numbers in the memory of programs, and structures made of them. */
+/** Reads and writes little-endian integers and C structures in a program's memory. */
 final class Structs {
 
   private Structs() {}
 
-  /** Returns {@code data} as the processor reads it. */
+  /** Wraps {@code data} in a little-endian buffer. */
   static ByteBuffer of(byte[] data) {
     return ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** Returns room for a structure. */
+  /** Returns a zeroed little-endian buffer. */
   static ByteBuffer allocate(int length) {
     return of(new byte[length]);
   }
 
-  /** Returns all that a structure has. */
+  /** Copies the whole buffer, regardless of its position and limit. */
   static byte[] bytes(ByteBuffer structure) {
     byte[] bytes = new byte[structure.capacity()];
     structure.get(0, bytes);
     return bytes;
   }
 
-  /** Writes a structure. */
+  /** Writes the whole buffer to the program's memory. */
   static void write(Call call, long address, ByteBuffer structure) throws BadAddressException {
     call.write(address, bytes(structure));
   }
 
-  /** Reads a structure. */
+  /** Reads {@code length} bytes of the program's memory into a little-endian buffer. */
   static ByteBuffer read(Call call, long address, int length) throws BadAddressException {
     return of(call.read(address, length));
   }

@@ -4,15 +4,17 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call and its answer as people read them, and as two runs that should be the same are compared:
- * with what is written, and without addresses, which differ where the system has them at random.
+ * Formats a system call and its result for the event log, much like strace(1). Logs are compared
+ * between runs, so the text summarizes written data and omits addresses, which may be randomized.
  */
 final class SyscallFormatter {
 
-  /** What is larger than this is an address, or as good as one. */
+  /** Arguments from this value up are assumed to be addresses. */
   private static final long LARGEST_NUMBER = 1 << 20;
 
-  /** Stacks lie so high that the lower half of an address is a negative number. */
+  /**
+   * Arguments below this value are assumed to be stack addresses, whose low 32 bits are negative.
+   */
   private static final long SMALLEST_NUMBER = -4096;
 
   private static final int ARGUMENTS = 4;
@@ -50,7 +52,7 @@ final class SyscallFormatter {
     return text.toString();
   }
 
-  /** Returns where the bytes are that {@code call} has written; null if it writes none. */
+  /** Returns the buffers that a write or send call read from, or null for any other call. */
   private static @Nullable IoVector writtenBuffers(LinuxThread call) throws BadAddressException {
     return switch (call.syscall()) {
       case WRITE, PWRITE64, SENDTO -> IoVector.of(call.argument(1), call.argument(2));
@@ -64,12 +66,12 @@ final class SyscallFormatter {
     };
   }
 
-  /** Returns the text of a write that needed no stop. */
+  /** Formats a write that went through the {@link GoIoFastPath}. */
   static String ofWrite(int fd, byte[] data) {
     return "write(%d, ..., %d) = %2$d, bytes %s".formatted(fd, data.length, summarize(data));
   }
 
-  /** Returns a checksum of all bytes, and the first ones; a dot for each that is no character. */
+  /** Returns the CRC-32 of the data, followed by its first bytes with dots for unprintable ones. */
   private static String summarize(byte[] data) {
     CRC32 sum = new CRC32();
     sum.update(data);

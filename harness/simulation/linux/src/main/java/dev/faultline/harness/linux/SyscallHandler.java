@@ -1,25 +1,27 @@
 package dev.faultline.harness.linux;
 
 /**
- * Answers a family of system calls, such as those on sockets. It must do what Linux does: each
- * wrong answer can become a false finding.
+ * Emulates a group of related system calls. It must behave as Linux does, because any deviation can
+ * cause a false finding.
  */
 interface SyscallHandler {
 
-  /** The answer of a call that has to wait: it is asked again after {@link Call#wake}. */
+  /** The result that blocks the call. The handler runs again after {@link Call#wake}. */
   long WAIT = Long.MIN_VALUE;
 
-  /** The answer of a call that the kernel is to answer, as it was made. It must not wait. */
+  /** The result that lets the real kernel execute the call unchanged. The call must not block. */
   long PASS_THROUGH = Long.MIN_VALUE + 1;
 
-  /** The answer 0, after which other threads go first. */
+  /** The result that returns 0 to the program and ends the thread's turn. */
   long YIELD = Long.MIN_VALUE + 2;
 
   /**
-   * Answers {@code call}.
+   * Handles a new call, or retries a blocked one.
    *
-   * @return the result, an error such as {@code -Errno.EAGAIN}, or one of the answers above
-   * @throws BadAddressException if the program named memory that it has not; it gets {@code EFAULT}
+   * @return the call's result, a negated errno, {@link #WAIT}, {@link #PASS_THROUGH} or {@link
+   *     #YIELD}
+   * @throws BadAddressException if an argument points to unmapped memory, which fails the call with
+   *     EFAULT
    */
   long handle(Call call) throws BadAddressException;
 }

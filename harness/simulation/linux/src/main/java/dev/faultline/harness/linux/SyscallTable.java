@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Which family answers which call. What none answers is refused, and the node's log names it. */
-@SuppressWarnings("EnumOrdinal") // An EnumMap takes longer, before each call of a program.
+/** Maps each system call to its handler. A call without one fails with ENOSYS and is logged. */
+@SuppressWarnings("EnumOrdinal") // An EnumMap is too slow for a lookup on every system call.
 final class SyscallTable {
 
-  /** The calls whose first argument is the number of an open file. */
+  /** The calls whose first argument is a file descriptor. */
   private static final Set<SystemCall> FD_CALLS =
       EnumSet.of(
           READ,
@@ -72,15 +72,15 @@ final class SyscallTable {
         return -Errno.ENOSYS;
       };
 
-  /** By the calls' {@linkplain SystemCall#ordinal places}, of which each call asks. */
+  /** The handlers, indexed by {@link SystemCall#ordinal}. */
   private final SyscallHandler[] handlers = new SyscallHandler[SystemCall.values().length];
 
   private final SyscallHandler emulatedFds;
 
   /**
-   * Makes a table without calls.
+   * Creates a table that passes calls on real descriptors to the kernel and rejects other calls.
    *
-   * @param emulatedFds answers every call whose first argument is a made-up file
+   * @param emulatedFds handles every call whose first argument is an emulated descriptor
    */
   SyscallTable(SyscallHandler emulatedFds) {
     this.emulatedFds = emulatedFds;
@@ -88,14 +88,17 @@ final class SyscallTable {
     register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
   }
 
-  /** Has {@code family} answer {@code calls}, but not those on made-up files. */
+  /** Sets the handler of {@code calls}. It does not get those on emulated descriptors. */
   void register(SyscallHandler handler, SystemCall... calls) {
     for (SystemCall each : calls) {
       handlers[each.ordinal()] = handler;
     }
   }
 
-  /** Has {@code family} answer what is left to the kernel of {@code calls} so far. */
+  /**
+   * Adds a handler for {@code calls} that runs if there is no other, or if that one passes the call
+   * through.
+   */
   void registerFallback(SyscallHandler handler, SystemCall... calls) {
     for (SystemCall each : calls) {
       SyscallHandler first = handlers[each.ordinal()];
@@ -108,7 +111,7 @@ final class SyscallTable {
     }
   }
 
-  /** Answers the call of a thread; see {@link SyscallHandler#handle}. */
+  /** Runs the handler for a thread's current call. See {@link SyscallHandler#handle}. */
   long dispatch(LinuxThread call) {
     if (!call.isKnown()) {
       call.process().node().reportUnsupported("system call number " + call.callNumber());

@@ -20,7 +20,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Answers what programs ask of their machine: the same in each run, wherever that is. */
+/**
+ * Handles the calls that describe the machine, its scheduler and its limits, and getrandom(2). The
+ * results do not depend on the host.
+ */
 final class SystemInfoCalls implements SyscallHandler {
 
   private static final long MEMORY_BYTES = 4L << 30;
@@ -108,10 +111,10 @@ final class SystemInfoCalls implements SyscallHandler {
       }
       case SCHED_GETPARAM -> call.write(second, new byte[Integer.BYTES]);
       case GETPRIORITY -> {
-        return 20; // The kernel's way to say 0.
+        return 20; // The raw call returns 20 minus the nice value.
       }
       default -> {
-        // What is to be set is taken, and changes nothing.
+        // The remaining calls return 0 and have no effect.
       }
     }
     return 0;
@@ -134,8 +137,8 @@ final class SystemInfoCalls implements SyscallHandler {
   }
 
   /**
-   * struct utsname. Programs look the name of their machine up, and find themselves at the loopback
-   * address.
+   * Returns the {@code struct utsname} of uname(2). The host name is localhost, so that programs
+   * that resolve it get the loopback address.
    */
   private static byte[] uname() {
     String[] names = {"Linux", "localhost", "6.1.0", "#1", "x86_64", "(none)"};
@@ -146,7 +149,7 @@ final class SystemInfoCalls implements SyscallHandler {
     return Structs.bytes(all);
   }
 
-  /** struct sysinfo. */
+  /** Returns the {@code struct sysinfo} of sysinfo(2). */
   private byte[] sysinfo() {
     return Structs.allocate(SIZEOF_SYSINFO)
         .putLong(SYSINFO_UPTIME, 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong()))
@@ -157,7 +160,7 @@ final class SystemInfoCalls implements SyscallHandler {
         .array();
   }
 
-  /** struct statfs: a disk of 100 GiB. */
+  /** Returns the {@code struct statfs} of statfs(2), for a 100 GiB ext4 file system. */
   private static byte[] statfs() {
     long blocks = 25L << 20;
     return Structs.allocate(SIZEOF_STATFS)
@@ -174,7 +177,7 @@ final class SystemInfoCalls implements SyscallHandler {
         .array();
   }
 
-  /** struct rusage. */
+  /** Returns the {@code struct rusage} of getrusage(2). */
   private byte[] getrusage() {
     return Structs.allocate(SIZEOF_RUSAGE)
         .put(TimeStructs.timeval(LinuxClock.cpuNanos(now.getAsLong())))

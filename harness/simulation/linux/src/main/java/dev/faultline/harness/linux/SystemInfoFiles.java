@@ -24,32 +24,33 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers calls that open a file by which the system tells of itself, such as how much processor
- * time a process has used: the same in each run. All other files are the kernel's.
+ * Handles open(2) and openat(2) of {@code /dev/urandom} and of files that describe the machine or a
+ * process, such as {@code /proc/stat}, and gives them deterministic contents. The kernel opens all
+ * other files.
  */
 final class SystemInfoFiles implements SyscallHandler {
 
-  /** How much of a text is written at once. */
+  /** The most bytes written to a memfd in one call. */
   private static final int CHUNK_BYTES = 1 << 14;
 
   private static final List<String> RANDOM_DEVICES = List.of("/dev/urandom", "/dev/random");
 
-  /** Files of a process, by the number that programs know. */
+  /** Matches a file below {@code /proc/PID}, where PID is a virtual pid or {@code self}. */
   private static final Pattern PROCESS_FILE = Pattern.compile("/proc/(\\d+|self)(/.*)");
 
-  /** Files that say the same each time, by their paths. */
+  /** The contents of the static files, by path. */
   private static final Map<String, String> TEXTS = texts();
 
   private static final Pattern PROCESS = Pattern.compile("/proc/(\\d{1,9})(|/.*)");
 
   private final LongSupplier now;
 
-  /** Makes them; {@code now} tells the time of the world. */
+  /** Creates the handler. {@code now} supplies the world time. */
   SystemInfoFiles(LongSupplier now) {
     this.now = now;
   }
 
-  /** Reads them: each begins with a line that has its path. */
+  /** Parses {@code machine-files.txt}, in which each file starts with a line {@code >PATH}. */
   private static Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
     try (InputStream file = SystemInfoFiles.class.getResourceAsStream("machine-files.txt")) {
@@ -86,7 +87,7 @@ final class SystemInfoFiles implements SyscallHandler {
     LinuxProcess process =
         isOwn ? call.process() : call.process().node().process(Integer.parseInt(match.group(1)));
     if (process == null) {
-      return -Errno.ENOENT; // No process of another node, or of this machine, may be seen.
+      return -Errno.ENOENT; // Processes of the host and of other nodes are invisible.
     }
     String text = processFile(process, match.group(2));
     if (text != null) {
@@ -103,8 +104,8 @@ final class SystemInfoFiles implements SyscallHandler {
   }
 
   /**
-   * Returns where the kernel has a file of a process that {@code path} names by the number that
-   * programs know; {@code path} itself if it names none.
+   * Replaces the virtual pid in a {@code /proc/PID} path with the host pid. Returns other paths
+   * unchanged.
    */
   static String toHostPath(Call call, String path) {
     Matcher named = PROCESS.matcher(path);
@@ -122,7 +123,10 @@ final class SystemInfoFiles implements SyscallHandler {
     return scratch;
   }
 
-  /** Opens a file in memory with {@code text}. */
+  /**
+   * Creates a memfd in the program that contains {@code text}. Returns its descriptor or a negated
+   * errno.
+   */
   private static long openMemfd(Call call, String text, long flags) throws BadAddressException {
     long fd =
         call.inject(
@@ -200,7 +204,7 @@ final class SystemInfoFiles implements SyscallHandler {
     };
   }
 
-  /** Returns the processor time that a program is said to have used, in hundredths of a second. */
+  /** Returns the reported CPU time in clock ticks of 10 ms. */
   private long ticks() {
     return TimeUnit.NANOSECONDS.toMillis(LinuxClock.cpuNanos(now.getAsLong())) / 10;
   }

@@ -6,23 +6,23 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 
-/** Times as programs have them in their memory: seconds, and a part of one. */
+/** Converts between nanoseconds and {@code struct timespec} or {@code struct timeval}. */
 final class TimeStructs {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long MICRO_NANOS = 1_000;
 
-  /** A later time is as good as none; sums with it still fit. */
+  /** Longer times are clamped to this, so that sums of nanoseconds do not overflow. */
   private static final long MAX_SECONDS = 1L << 32;
 
   private TimeStructs() {}
 
-  /** Reads a {@code struct timespec} in nanoseconds; -1 if it is none. */
+  /** Reads a {@code struct timespec} as nanoseconds. Returns -1 if it is invalid. */
   static long readTimespec(Call call, long address) throws BadAddressException {
     return read(call, address, 1);
   }
 
-  /** Reads a {@code struct timeval} in nanoseconds; -1 if it is none. */
+  /** Reads a {@code struct timeval} as nanoseconds. Returns -1 if it is invalid. */
   static long readTimeval(Call call, long address) throws BadAddressException {
     return read(call, address, MICRO_NANOS);
   }

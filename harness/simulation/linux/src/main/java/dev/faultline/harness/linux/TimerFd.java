@@ -9,7 +9,7 @@ import dev.faultline.harness.unmodified.descriptors.Owner;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Can be read when a time has come, as a timerfd. */
+/** An emulated timer descriptor, which becomes readable when it expires. See timerfd_create(2). */
 final class TimerFd extends Descriptor {
 
   private final Scheduler scheduler;
@@ -17,12 +17,12 @@ final class TimerFd extends Descriptor {
   private final int clockId;
   private Scheduler.@Nullable Timer timer;
 
-  /** When it rings next, on its clock; 0 if it does not. */
+  /** The next expiration on the timer's clock, or 0 if it is disarmed. */
   private long dueNanos;
 
   private long intervalNanos;
 
-  /** How often it has rung since it was read; it only goes on when it is asked. */
+  /** The expirations since the last read. Those after the first are added by {@link #catchUp}. */
   private long expirations;
 
   TimerFd(Owner owner, Scheduler scheduler, LinuxClock clock, int clockId) {
@@ -37,11 +37,11 @@ final class TimerFd extends Descriptor {
   }
 
   /**
-   * Sets it anew.
+   * Arms or disarms the timer, and resets its expiration count.
    *
-   * @param nanos when it rings, 0 for never
-   * @param isAbsolute whether that is a time of its clock, and not from now on
-   * @param intervalNanos how long after that it rings again and again, 0 for once
+   * @param nanos the first expiration, or 0 to disarm
+   * @param isAbsolute whether {@code nanos} is a time on the timer's clock rather than a delay
+   * @param intervalNanos the period, or 0 for a one-shot timer
    */
   void set(long nanos, boolean isAbsolute, long intervalNanos) {
     this.intervalNanos = intervalNanos;
@@ -63,7 +63,7 @@ final class TimerFd extends Descriptor {
 
   private void expire() {
     timer = null;
-    if (now() < dueNanos) { // Its clock was set back, or goes slower now.
+    if (now() < dueNanos) { // The clock was set back or has slowed down.
       schedule();
       return;
     }
@@ -71,7 +71,7 @@ final class TimerFd extends Descriptor {
     changed(POLLIN);
   }
 
-  /** Makes up for the times at which it has not rung because it was not asked. */
+  /** Counts the periods that have passed since the timer expired, and schedules the next one. */
   private void catchUp() {
     if (expirations > 0 && timer == null) {
       if (intervalNanos == 0) {
@@ -85,7 +85,7 @@ final class TimerFd extends Descriptor {
     }
   }
 
-  /** Returns how long it takes until it rings; 0 if it does not. */
+  /** Returns the time until the next expiration, or 0 if the timer is disarmed. */
   long remainingNanos() {
     catchUp();
     return dueNanos == 0 ? 0 : Math.max(dueNanos - now(), 1);

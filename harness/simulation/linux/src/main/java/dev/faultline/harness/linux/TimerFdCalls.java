@@ -11,7 +11,7 @@ import static dev.faultline.harness.linux.abi.Time.TFD_TIMER_ABSTIME;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 
-/** Makes clocks that can be waited for like files, and sets them. */
+/** Handles timerfd_create(2), timerfd_settime(2) and timerfd_gettime(2). */
 final class TimerFdCalls implements SyscallHandler {
 
   private final Scheduler scheduler;

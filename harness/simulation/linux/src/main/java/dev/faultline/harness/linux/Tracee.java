@@ -55,21 +55,21 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A thread of a program as the kernel shows it to the one that traces it: its registers, its memory
- * and its stops. It is stopped whenever a method is called.
+ * A thread under ptrace(2), with access to its registers, memory and stops. Except for attaching
+ * and waiting, the methods require the thread to be stopped.
  */
 final class Tracee {
 
   private static final int REGISTERS = SIZEOF_USER_REGS_STRUCT / Long.BYTES;
 
-  /** Where a call has its arguments. */
+  /** The registers that hold the six arguments of a system call. See syscall(2). */
   private static final int[] ARGUMENTS = {RDI, RSI, RDX, R10, R8, R9};
 
-  /** How to go on. */
+  /** How far a resumed thread runs. */
   enum Until {
-    /** Until the filter or a signal stops it. */
+    /** To the next seccomp stop, signal or ptrace event. */
     SECCOMP(PTRACE_CONT),
-    /** Until a call begins or ends, too. */
+    /** Also to the next entry to or exit from a system call. */
     SYSCALL(PTRACE_SYSCALL);
 
     private final int request;
@@ -79,7 +79,7 @@ final class Tracee {
     }
   }
 
-  // What waitpid says of a stop, without its lowest byte.
+  // Stop codes: the wait status shifted right by 8 bits.
   static final int SYSCALL_STOP = SIGTRAP | 0x80;
   static final int FORK_STOP = SIGTRAP | PTRACE_EVENT_FORK << 8;
   static final int VFORK_STOP = SIGTRAP | PTRACE_EVENT_VFORK << 8;
@@ -88,7 +88,7 @@ final class Tracee {
   static final int EXIT_STOP = SIGTRAP | PTRACE_EVENT_EXIT << 8;
   static final int SECCOMP_STOP = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
 
-  /** PTRACE_O_TRACESYSGOOD, the events above, and PTRACE_O_EXITKILL: no program outlives us. */
+  /** The ptrace options. PTRACE_O_EXITKILL ensures that no program outlives this JVM. */
   private static final int OPTIONS =
       PTRACE_O_TRACESYSGOOD
           | PTRACE_O_TRACEFORK
@@ -104,20 +104,24 @@ final class Tracee {
   private final CLibrary library;
   private int tid;
 
-  /** The registers as they were read last; the kernel copies them from and to the other place. */
+  /** The cached registers, which ptrace reads and writes through {@link #kernelRegisters}. */
   private final long[] registers = new long[REGISTERS];
 
   private final MemorySegment kernelRegisters;
 
-  /** For all that a request returns; struct siginfo is the largest. */
+  /** The output buffer of ptrace and wait4, sized for a {@code siginfo_t}. */
   private final MemorySegment result;
 
-  /** Whether all signals are held back, and which ones are when it goes on. */
+  /**
+   * Whether an injected call has blocked all signals. {@link #savedMask} is restored afterwards.
+   */
   private boolean hasMaskedSignals;
 
   private long savedMask;
 
-  /** Two struct iovec, ours and the program's, and where the kernel reads them. */
+  /**
+   * The local and the remote {@code struct iovec} for process_vm_readv(2) and process_vm_writev(2).
+   */
   private final long[] vectors = new long[4];
 
   private final MemorySegment kernelVectors;
@@ -130,12 +134,12 @@ final class Tracee {
     this.kernelVectors = library.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
   }
 
-  /** Returns the number that the kernel knows it by. */
+  /** Returns the thread id on the host. */
   int tid() {
     return tid;
   }
 
-  /** Takes the number of its process's first thread, whose place it took by running a program. */
+  /** Adopts the thread group leader's id, as a thread does that calls execve(2). */
   void setId(int leaderId) {
     tid = leaderId;
   }
@@ -152,7 +156,7 @@ final class Tracee {
     }
   }
 
-  /** Begins to trace a program that runs; returns the negated error if that is refused. */
+  /** Attaches to the running thread with PTRACE_SEIZE. Returns 0 or a negated errno. */
   long seize() {
     return ptrace(PTRACE_SEIZE, OPTIONS);
   }
@@ -160,25 +164,25 @@ final class Tracee {
   // Stops.
 
   /**
-   * Lets it go on until it stops again.
+   * Resumes the thread and waits for its next stop.
    *
-   * @param signal the one that it gets, which it must have been stopped by; else 0
-   * @return what stopped it, such as {@link #SECCOMP_STOP} or a signal; negative if it has ended
+   * @param signal the signal to deliver if this is a signal-delivery-stop, otherwise 0
+   * @return a stop code such as {@link #SECCOMP_STOP}, a signal number, or -1 if the thread exited
    */
   int resume(Until until, int signal) {
     long error = ptrace(until.request, signal);
-    if (error < 0 && error != -Errno.ESRCH) { // It may have been killed.
+    if (error < 0 && error != -Errno.ESRCH) { // ESRCH means that it was killed.
       throw new IllegalStateException("cannot resume thread " + tid + ": errno " + -error);
     }
     return await();
   }
 
-  /** Waits for its next stop; see {@link #resume}. */
+  /** Waits for the next stop, and returns it as {@link #resume} does. */
   int await() {
     return await(__WALL);
   }
 
-  /** Returns its next stop as {@link #resume} does; 0 if it runs. */
+  /** Like {@link #await}, but returns 0 at once if the thread is still running. */
   int poll() {
     return await(__WALL | WNOHANG);
   }
@@ -192,32 +196,31 @@ final class Tracee {
     return found == 0 ? 0 : found == tid && (status & 0xff) == W_STOPPED ? status >>> 8 : -1;
   }
 
-  /** Lets it go on to its end. */
+  /** Resumes the thread through all stops until it has exited. */
   void runToExit() {
     while (resume(Until.SECCOMP, 0) >= 0) {
-      // Stops on the way.
+      // Ignore the stop.
     }
   }
 
-  /** Lets it go on, without waiting for anything. */
   void resumeWithoutWaiting() {
     ptrace(Until.SECCOMP.request, 0);
   }
 
-  /** Returns what the kernel says of the event that stopped it, such as the new thread's number. */
+  /** Returns the PTRACE_GETEVENTMSG value: a new thread's host id, or an exit status. */
   long eventMessage() {
     ptraceOrThrow(PTRACE_GETEVENTMSG, result.address());
     return result.get(JAVA_LONG, 0);
   }
 
-  /** Returns which signals it holds back, one bit each; signal 1 is the lowest. */
+  /** Returns the thread's signal mask. Bit 0 stands for signal 1. */
   long blockedSignals() {
     long error =
         library.call(SystemCall.PTRACE, PTRACE_GETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
     return error < 0 ? 0 : result.get(JAVA_LONG, 0);
   }
 
-  /** Returns the signal that stopped it, as struct siginfo; {@link #setSiginfo} gives it back. */
+  /** Returns the {@code siginfo_t} of the current stop. {@link #setSiginfo} writes changes back. */
   MemorySegment getSiginfo() {
     ptraceOrThrow(PTRACE_GETSIGINFO, result.address());
     return result;
@@ -252,8 +255,10 @@ final class Tracee {
   }
 
   /**
-   * Makes another call in the thread, which was stopped by the filter before one, or at the end of
-   * one. It is stopped at the end of it then; what {@link #get} tells is as it was before.
+   * Executes a system call in the thread and returns its result. The thread must be at a seccomp
+   * stop ({@code isBeforeCall}) or directly after a syscall instruction. It ends up at the exit of
+   * the injected call. Only the cached registers are restored; {@link #writeRegisters} applies
+   * them.
    */
   long inject(boolean isBeforeCall, SystemCall call, long... arguments) {
     long[] before = registers.clone();
@@ -282,7 +287,7 @@ final class Tracee {
     return returned;
   }
 
-  /** Lets it go on to the beginning or the end of a call. Signals come when the program goes on. */
+  /** Runs to the next system call entry or exit. Signals are deferred until the program resumes. */
   private void runToSyscallStop(SystemCall call) {
     int stop;
     int signal = 0;
@@ -295,9 +300,9 @@ final class Tracee {
       if (signal != 0 && !hasMaskedSignals) {
         savedMask = blockedSignals();
         hasMaskedSignals = true;
-        setSignalMask(~0L); // The kernel keeps it then.
+        setSignalMask(~0L); // The kernel requeues a signal that is blocked.
       }
-    } while (stop != SYSCALL_STOP); // It may stop at the filter first.
+    } while (stop != SYSCALL_STOP); // A seccomp stop may come first.
   }
 
   private void setSignalMask(long signals) {
@@ -315,7 +320,7 @@ final class Tracee {
     return data;
   }
 
-  /** Reads what there is of {@code data.length} bytes, and returns how many there are. */
+  /** Reads up to {@code data.length} bytes. Returns the number read, or a negated errno. */
   int readSome(long address, byte[] data) {
     MemorySegment own = library.buffer(data.length);
     int count = (int) transfer(SystemCall.PROCESS_VM_READV, own, address, data.length);
@@ -333,10 +338,10 @@ final class Tracee {
     }
   }
 
-  /** Writes {@code code}, also where the program itself may not write. */
+  /** Writes {@code code} with PTRACE_POKETEXT, which also works on read-only pages. */
   void patch(long address, byte[] code) {
     byte[] whole = Arrays.copyOf(code, (code.length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
-    if (whole.length > code.length) { // What follows stays as it is.
+    if (whole.length > code.length) { // Preserve the rest of the last word.
       long last = address + whole.length - Long.BYTES;
       library.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, tid, last, result.address(), 0, 0);
       for (int i = code.length; i < whole.length; i++) {

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that stops programs and lets them go on. The kernel lets no other one do that, and
- * the loop of a run changes its threads.
+ * The thread that makes all ptrace calls. The kernel accepts them only from the thread that
+ * attached, whereas the scheduler's loop moves between threads.
  */
 final class TracerThread implements AutoCloseable, Deputy {
 
@@ -33,9 +33,9 @@ final class TracerThread implements AutoCloseable, Deputy {
   }
 
   /**
-   * Makes one that waits for tasks.
+   * Starts the thread.
    *
-   * @param traceeCpuNanos tells the processor time of the program that it waits for; called by any
+   * @param traceeCpuNanos supplies the CPU time of the running tracee; may be called from any
    *     thread
    */
   TracerThread(LongSupplier traceeCpuNanos) {
@@ -45,9 +45,9 @@ final class TracerThread implements AutoCloseable, Deputy {
   }
 
   /**
-   * Runs {@code task} there and waits for its end. What it throws comes out of here.
+   * Runs {@code task} on the tracer thread, waits for it, and rethrows what it throws.
    *
-   * @throws IllegalStateException if this was closed before
+   * @throws IllegalStateException if the tracer thread has stopped
    */
   void run(Runnable task) {
     if (Thread.currentThread().equals(thread)) {
@@ -57,7 +57,7 @@ final class TracerThread implements AutoCloseable, Deputy {
     Request request = new Request(task);
     requests.add(request);
     LockSupport.unpark(thread);
-    if (hasEnded) { // It may not have seen the request.
+    if (hasEnded) { // The thread may have exited without seeing the request.
       failPending();
     }
     while (!request.isDone) {
@@ -90,7 +90,7 @@ final class TracerThread implements AutoCloseable, Deputy {
     failPending();
   }
 
-  @SuppressWarnings("CatchThrowable") // The thread that asked throws it.
+  @SuppressWarnings("CatchThrowable") // The caller rethrows it.
   private static void execute(Request request, Runnable task) {
     try {
       task.run();
@@ -101,7 +101,7 @@ final class TracerThread implements AutoCloseable, Deputy {
     LockSupport.unpark(request.caller);
   }
 
-  /** Nobody may wait for what will never be done. */
+  /** Fails all queued requests, so that their callers do not wait forever. */
   private void failPending() {
     for (Request next; (next = requests.poll()) != null; ) {
       execute(
@@ -112,7 +112,7 @@ final class TracerThread implements AutoCloseable, Deputy {
     }
   }
 
-  /** Ends the thread, and with it all programs that it traces. */
+  /** Asks the thread to exit, which makes the kernel kill all of its tracees. */
   @Override
   public void close() {
     isClosed = true;

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends and receives what goes through local sockets, with files that are handed over. */
+/** Sends and receives messages on Unix sockets, including descriptors passed with SCM_RIGHTS. */
 final class UnixMessages {
 
   private static final int MAX_MESSAGE_BYTES = 1 << 18;
@@ -38,7 +38,7 @@ final class UnixMessages {
     try {
       return send(call, file, socket, header, flags, files);
     } finally {
-      files.forEach(OpenFile::release); // A message that is under way has them, too.
+      files.forEach(OpenFile::release); // A queued message holds its own references.
     }
   }
 
@@ -69,7 +69,10 @@ final class UnixMessages {
     return result < 0 ? ReadWriteCalls.raiseIfBrokenPipe(call, result, flags) : result;
   }
 
-  /** Holds the files that a message hands over, and returns them; null if one of them is none. */
+  /**
+   * Retains and returns the files in the first control message. Returns null if a descriptor is
+   * invalid.
+   */
   private static @Nullable List<OpenFile> retainPassedFiles(Call call, MessageHeader header)
       throws BadAddressException {
     List<OpenFile> files = new ArrayList<>();

@@ -17,33 +17,33 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that has a path, a name or nothing in place of an address, and only reaches processes of
- * its own node. What is sent is there at once.
+ * An emulated Unix domain socket. It reaches only processes on the same node, and delivers data
+ * without delay. See unix(7).
  */
 final class UnixSocket extends Descriptor {
 
-  /** What a socket keeps that was not read yet, before senders have to wait. */
+  /** The capacity of the receive buffer. Senders block when it is full. */
   static final int BUFFER_BYTES = 212_992;
 
   private static final int MAX_MESSAGES = 512;
 
-  /** What becomes of the borders between what is sent. */
+  /** The socket type. */
   enum Kind {
-    /** They are lost, as with TCP. */
+    /** SOCK_STREAM: connection-oriented, without message boundaries. */
     STREAM,
-    /** They stay, and there need not be a connection. */
+    /** SOCK_DGRAM: connectionless, with message boundaries. */
     DATAGRAMS,
-    /** They stay, within a connection. */
+    /** SOCK_SEQPACKET: connection-oriented, with message boundaries. */
     PACKETS
   }
 
-  /** Who has connected or listened, as the other end is told. */
+  /** The credentials that SO_PEERCRED reports, as in {@code struct ucred}. */
   record Identity(int process, int user, int group) {
 
     static final Identity UNKNOWN = new Identity(0, -1, -1);
   }
 
-  /** What was sent at once, with the files that were handed over with it. */
+  /** The data of one send, with the sender's name and any passed files. */
   static final class Message {
 
     private final ByteBuffer data;
@@ -79,7 +79,7 @@ final class UnixSocket extends Descriptor {
     this.kind = kind;
   }
 
-  /** Connects two new sockets. */
+  /** Connects two new sockets to each other, as socketpair(2) does. */
   static void pair(UnixSocket one, UnixSocket two, Identity credentials) {
     one.peer = two;
     two.peer = one;
@@ -147,7 +147,7 @@ final class UnixSocket extends Descriptor {
 
   // Connecting.
 
-  /** Begins to take connections. Returns 0 or a negative error. */
+  /** Implements listen(2). Returns 0 or a negated errno. */
   int listen(int requestedBacklog, Identity credentials) {
     if (!isConnectionOriented()) {
       return -Errno.EOPNOTSUPP;
@@ -160,7 +160,10 @@ final class UnixSocket extends Descriptor {
     return 0;
   }
 
-  /** Connects to {@code to}. Returns 0 or a negative error: EAGAIN if that has no room now. */
+  /**
+   * Connects without blocking. Returns 0 or a negated errno, which is EAGAIN if the backlog is
+   * full.
+   */
   int connect(UnixSocket to, Identity credentials) {
     if (to.kind != kind) {
       return -Errno.EPROTOTYPE;
@@ -191,11 +194,11 @@ final class UnixSocket extends Descriptor {
     peer = null;
   }
 
-  /** Returns a connection that waits to be taken; null if there is none. */
+  /** Dequeues a pending connection, or returns null. */
   @Nullable UnixSocket accept() {
     UnixSocket next = pending.poll();
     if (next != null) {
-      changed(POLLOUT); // Who wants to connect may have waited for room.
+      changed(POLLOUT); // A connect may be waiting for space in the backlog.
     }
     return next;
   }
@@ -203,9 +206,9 @@ final class UnixSocket extends Descriptor {
   // Sending.
 
   /**
-   * Sends to {@code to}, or to the peer if that is null.
+   * Sends without blocking to {@code to}, or to the peer if that is null.
    *
-   * @return how many bytes, or a negative error
+   * @return the number of bytes sent, or a negated errno
    */
   int send(ByteBuffer from, List<OpenFile> files, @Nullable UnixSocket to) {
     UnixSocket target = to == null ? peer : to;
@@ -247,20 +250,20 @@ final class UnixSocket extends Descriptor {
 
   // Receiving.
 
-  /** What has come of one look at what was received. */
+  /** The details of a received message, apart from its data. */
   static final class Received {
     byte[] sender = {};
     List<OpenFile> files = List.of();
 
-    /** How long the message was, of which there may be less. */
+    /** The full length of the message, before any truncation. */
     int length;
   }
 
   /**
-   * Reads what there is, up to the end of a message that has files with it.
+   * Receives without blocking. A stream read never merges a message that carries files with others.
    *
-   * @param peek whether it stays there
-   * @return how many bytes, 0 at the end, or a negative error
+   * @param peek whether to leave the data queued
+   * @return the number of bytes received, 0 at end of file, or a negated errno
    */
   int receive(ByteBuffer to, boolean peek, Received result) {
     if (kind != Kind.STREAM && error != 0) {
@@ -298,7 +301,7 @@ final class UnixSocket extends Descriptor {
     boolean hadRoom = hasRoom();
     int taken = kind == Kind.STREAM ? count : first.size();
     first.data.position(first.data.position() + taken);
-    first.files = List.of(); // They are handed over once.
+    first.files = List.of(); // Files are delivered only once.
     receivedBytes -= taken;
     if (first.size() == 0) {
       received.remove();
@@ -311,7 +314,7 @@ final class UnixSocket extends Descriptor {
     }
   }
 
-  /** Takes files that a read call does not hand over. */
+  /** Releases the passed files, which a plain read(2) discards. */
   private static void releaseFiles(Received result) {
     List.copyOf(result.files).forEach(OpenFile::release);
   }
@@ -329,9 +332,9 @@ final class UnixSocket extends Descriptor {
     return receive(to, /* peek= */ true, new Received());
   }
 
-  // The end.
+  // Shutdown and close.
 
-  /** Ends one direction or both. Returns 0 or a negative error. */
+  /** Implements shutdown(2) for either direction or both. Returns 0. */
   int shutdown(boolean input, boolean output) {
     isReadShutdown |= input;
     isWriteShutdown |= output;

@@ -16,7 +16,7 @@ import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the calls by which local sockets are made, connected and asked. */
+/** Handles the calls that create, bind, connect and shut down Unix domain sockets. See unix(7). */
 final class UnixSocketCalls implements SyscallHandler {
 
   private final UnixSocketNames names;
@@ -94,7 +94,7 @@ final class UnixSocketCalls implements SyscallHandler {
     return 0;
   }
 
-  /** Reads the name of a local socket; null if it is none. */
+  /** Reads the name in a {@code struct sockaddr_un}. Returns null if the address is not one. */
   static byte @Nullable [] readName(Call call, long address, int length)
       throws BadAddressException {
     byte[] data = SocketAddresses.read(call, address, length);

@@ -14,14 +14,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds local sockets by their paths, which are files of the disk, or by names that are no files.
- * The program itself makes and finds the file, so that the kernel says what it may do.
+ * Maps pathnames and abstract names to bound Unix sockets. Socket files are created and looked up
+ * by calls injected into the program, so that the kernel checks its permissions. See unix(7).
  */
 final class UnixSocketNames {
 
   private static final int SOCKET_FILE = S_IFSOCK | 0777;
 
-  /** A file by the numbers that the kernel knows it by, or a name within a node. */
+  /**
+   * A socket file's host device and inode, or an abstract name qualified by node and socket type.
+   */
   private record Key(String scope, long inode) {}
 
   private final Map<Key, UnixSocket> sockets = new LinkedHashMap<>();
@@ -35,7 +37,9 @@ final class UnixSocketNames {
     return new Key(call.process().nodeName() + socket.kind() + Arrays.toString(name), 0);
   }
 
-  /** Gives {@code socket} a name; an empty one stands for any. Returns 0 or a negative error. */
+  /**
+   * Implements bind(2). An empty name autobinds to an abstract one. Returns 0 or a negated errno.
+   */
   long bind(Call call, UnixSocket socket, byte[] name) throws BadAddressException {
     byte[] given =
         name.length > 0
@@ -71,7 +75,9 @@ final class UnixSocketNames {
     return 0;
   }
 
-  /** Returns an address of the program at which it finds {@code name}. */
+  /**
+   * Copies a path into scratch memory, after space for a {@code struct stat}. Returns its address.
+   */
   private static long copyPath(Call call, byte[] name) throws BadAddressException {
     long at = call.scratch(SIZEOF_STAT + name.length + 1);
     call.write(at + SIZEOF_STAT, Arrays.copyOf(name, name.length + 1));
@@ -87,14 +93,16 @@ final class UnixSocketNames {
     return new Key("device " + stat.getLong(), stat.getLong());
   }
 
-  /** Returns the socket with that name for {@code from}; null if there is none. */
+  /** Returns the open socket that {@code from} reaches under {@code name}, or null. */
   @Nullable UnixSocket get(Call call, UnixSocket from, byte[] name) throws BadAddressException {
     Key key = isPathname(name) ? find(call, name) : key(call, from, name);
     UnixSocket found = key == null ? null : sockets.get(key);
     return found == null || found.isClosed() ? null : found;
   }
 
-  /** Returns why there is no socket with that name. */
+  /**
+   * Returns the negated errno for a failed lookup: ENOENT for a missing file, else ECONNREFUSED.
+   */
   long lookupError(Call call, byte[] name) throws BadAddressException {
     return isPathname(name) && find(call, name) == null ? -Errno.ENOENT : -Errno.ECONNREFUSED;
   }

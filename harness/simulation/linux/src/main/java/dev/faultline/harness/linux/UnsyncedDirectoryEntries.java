@@ -13,20 +13,19 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Names of files that were changed and perhaps not synced: files that are new, have another name or
- * none any more.
+ * The undo log of file creations, removals and renames that are not yet durable.
  *
- * <p>A file system keeps a journal of them. So they become durable in their order, and a sync of a
- * file or folder makes durable what was done to its name, and all that was done before. That is
- * what ext4 and XFS do; the standard promises less.
+ * <p>It models a journaling file system. Changes become durable in order. An fsync(2) of a file or
+ * of its directory commits the last change to that entry, and all earlier changes. This is how ext4
+ * and XFS behave; POSIX guarantees less.
  */
 final class UnsyncedDirectoryEntries {
 
   /**
-   * What takes a change back.
+   * One change and the action that undoes it.
    *
-   * @param names the files and folders whose sync makes it durable
-   * @param replaced where the file is kept that had the name before
+   * @param names the affected paths; an fsync of any of them or of its parent commits the change
+   * @param replaced the backup link to the file that the change removed or replaced, if any
    */
   private record Change(List<Path> names, Undo undo, Optional<Path> replaced) {}
 
@@ -35,36 +34,39 @@ final class UnsyncedDirectoryEntries {
     void run() throws IOException;
   }
 
-  /** What a folder has beside its name. */
+  /** The attributes that are restored when the removal of a directory is undone. */
   private static final String OWNER = "unix:uid,gid,mode";
 
-  /** Where files are kept that have no name any more; on the same disk, and not the program's. */
+  /**
+   * Holds hard links to removed files. It is on the same file system, outside the data directory.
+   */
   private final Path backupDirectory;
 
   private final List<Change> changes = new ArrayList<>();
 
-  /** How many changes are durable, so that they are not in the list any more. */
+  /** The number of changes that have already left the log. */
   private long durable;
 
   private int backups;
 
   UnsyncedDirectoryEntries(Path backupDirectory) throws IOException {
     this.backupDirectory = backupDirectory;
-    FileTree.delete(backupDirectory); // That of a node whose place another one takes.
+    FileTree.delete(backupDirectory); // A replaced node may have left one behind.
   }
 
-  /** Notes that there was no {@code path} before. */
+  /** Records the creation of {@code path}. */
   void created(Path path) {
     record(List.of(path), () -> FileTree.delete(path), Optional.empty());
   }
 
   /**
-   * Notes that a name is about to be taken away, or given to another file.
+   * Prepares to undo the removal or replacement of {@code path}.
    *
-   * @return how to say that it was; not called if the kernel refuses
+   * @return the action that records the change, to be run only if the system call succeeds
    */
   Runnable beforeRemove(Path path) throws IOException {
-    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) { // It is empty, or it stays.
+    // Only an empty directory can be removed.
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       Map<String, Object> owner = Files.readAttributes(path, OWNER);
       return () -> record(List.of(path), () -> createDirectory(path, owner), Optional.empty());
     }
@@ -91,7 +93,7 @@ final class UnsyncedDirectoryEntries {
     return Files.createLink(backupDirectory.resolve(Integer.toString(++backups)), path);
   }
 
-  /** Notes that {@code from} is about to be called {@code to}; as the other method. */
+  /** Like {@link #beforeRemove}, for a rename that may replace {@code to}. */
   Runnable beforeRename(Path from, Path to) throws IOException {
     Runnable removed = beforeRemove(to);
     return () -> {
@@ -107,7 +109,7 @@ final class UnsyncedDirectoryEntries {
     changes.add(new Change(names, undo, replaced));
   }
 
-  /** Returns a mark for {@link #markDurable}: what a sync of {@code path} saves that begins now. */
+  /** Returns the log position that an fsync of {@code path} commits, for {@link #markDurable}. */
   long mark(Path path) {
     for (int i = changes.size(); i > 0; i--) {
       if (changes.get(i - 1).names.stream()
@@ -118,12 +120,12 @@ final class UnsyncedDirectoryEntries {
     return durable;
   }
 
-  /** Returns a mark for {@link #markDurable}: all that was changed by now. */
+  /** Returns the position of the end of the log, for {@link #markDurable}. */
   long mark() {
     return durable + changes.size();
   }
 
-  /** Notes that all before {@code mark} is durable. */
+  /** Commits the changes before position {@code mark}, and deletes their backups. */
   void markDurable(long mark) throws IOException {
     List<Change> oldest = changes.subList(0, (int) Math.max(0, mark - durable));
     durable += oldest.size();
@@ -149,7 +151,7 @@ final class UnsyncedDirectoryEntries {
     }
   }
 
-  /** Takes back the youngest changes, as many as chance wants. */
+  /** Undoes a random number of the newest changes, or all of them if {@code losesAll} is set. */
   void losePower(RandomGenerator random, boolean losesAll) throws IOException {
     if (!changes.isEmpty()) {
       int left = losesAll || random.nextBoolean() ? 0 : random.nextInt(changes.size() + 1);

@@ -13,20 +13,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that was written to and perhaps not synced: what stood there before. It is kept open, so
- * that it can be renamed and deleted meanwhile.
+ * The undo log of one file: the old contents of each range that was written but not yet synced. The
+ * file is kept open, so the log survives a rename or an unlink.
  *
- * <p>A sync that fails is none for what was written before it, and neither is the next one: Linux
- * takes those blocks for written, and writes them only once they have changed again.
+ * <p>Data whose fsync(2) failed is not made durable by the next fsync either. Linux marks such
+ * pages clean, and writes them back only after they are modified again.
  */
 final class UnsyncedFile {
 
   private static final int BLOCK_BYTES = 4096;
 
   /**
-   * Memory through which the file can be written without a call.
+   * A shared, writable memory mapping, through which the file can change without a system call.
    *
-   * @param synced what stood there when it was synced last
+   * @param synced the contents of the mapped range at the last sync, or when it was mapped
    */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Mapping(long position, byte[] synced) {}
@@ -34,18 +34,18 @@ final class UnsyncedFile {
   private final RandomAccessFile file;
   private final List<UnsyncedWrite> changes = new ArrayList<>();
 
-  /** How many changes are durable, so that they are not in the list any more. */
+  /** The number of changes that have already left the log. */
   private long durable;
 
   private final List<Mapping> mappings = new ArrayList<>();
 
-  /** What the disk has in place of blocks whose sync has failed, by their numbers; whole blocks. */
+  /** The on-disk contents of each block whose sync failed, by block number. */
   private final Map<Long, byte[]> failedBlocks = new LinkedHashMap<>();
 
-  /** How long the file is on the disk after a sync that failed; null if none did. */
+  /** The on-disk size after a failed sync, or null if no sync has failed since the last success. */
   private @Nullable Long failedSize;
 
-  /** Opens the file that {@code path} leads to now. */
+  /** Opens the file at {@code path} with an empty log. */
   UnsyncedFile(Path path) throws IOException {
     this.file = new RandomAccessFile(path.toFile(), "rw");
   }
@@ -54,7 +54,7 @@ final class UnsyncedFile {
     return file.length();
   }
 
-  /** Notes what {@code length} bytes at {@code position} are about to replace. */
+  /** Saves the range that a write is about to overwrite. */
   void beforeWrite(long position, long length) throws IOException {
     long from = position;
     long to = position + length;
@@ -62,7 +62,7 @@ final class UnsyncedFile {
         !failedBlocks.isEmpty() && block * BLOCK_BYTES < to;
         block++) {
       byte[] older = failedBlocks.remove(block);
-      if (older != null) { // The whole block is written with this one.
+      if (older != null) { // The write dirties the whole block again.
         changes.add(new UnsyncedWrite(block * BLOCK_BYTES, older, size(), false));
       }
     }
@@ -79,7 +79,7 @@ final class UnsyncedFile {
     return data;
   }
 
-  /** Notes that the program can write to this range from now on without a call. */
+  /** Takes a snapshot of a range that the program has mapped for writing. */
   void addMapping(long position, long length) throws IOException {
     mappings.add(new Mapping(position, readExisting(position, length)));
   }
@@ -88,14 +88,14 @@ final class UnsyncedFile {
     return read(position, (int) Math.max(0, Math.min(length, size() - position)));
   }
 
-  /** Returns a mark for {@link #markDurable}: what was written by now. */
+  /** Returns the position of the end of the log, for {@link #markDurable}. */
   long mark() {
     return durable + changes.size();
   }
 
-  /** Notes that all before {@code mark} is durable. */
+  /** Commits the writes before position {@code mark}, and the current contents of all mappings. */
   void markDurable(long mark) throws IOException {
-    dropOldest((int) Math.max(0, mark - durable)); // Another sync may have ended meanwhile.
+    dropOldest((int) Math.max(0, mark - durable)); // A later sync may have finished first.
     failedSize = null;
     for (int i = 0; i < mappings.size(); i++) {
       Mapping old = mappings.get(i);
@@ -108,7 +108,10 @@ final class UnsyncedFile {
     durable += oldest;
   }
 
-  /** Notes that a sync has failed. */
+  /**
+   * Handles a failed sync. Reads still return the new data, but a power loss restores the old
+   * contents of the affected blocks, even after later syncs.
+   */
   void onSyncFailure() throws IOException {
     if (changes.isEmpty()) {
       return;
@@ -141,7 +144,8 @@ final class UnsyncedFile {
   }
 
   /**
-   * Takes back what chance wants of that was not synced: the youngest changes, or a part of one.
+   * Undoes a random number of the newest writes and tears the oldest of those, or undoes all of
+   * them if {@code losesAll} is set. Also reverts mapped pages, and blocks whose sync failed.
    */
   void losePower(RandomGenerator random, boolean losesAll) throws IOException {
     if (!changes.isEmpty()) {
@@ -173,7 +177,10 @@ final class UnsyncedFile {
     }
   }
 
-  /** Each page that was written through memory is on the disk or not, in any order. */
+  /**
+   * Reverts each modified page of a mapping independently, with a probability of one half or
+   * always.
+   */
   private void loseMappedPages(Mapping mapping, RandomGenerator random, boolean losesAll)
       throws IOException {
     for (int from = 0; from < mapping.synced.length; from += BLOCK_BYTES) {
@@ -187,7 +194,7 @@ final class UnsyncedFile {
     }
   }
 
-  /** Tells whether there is nothing that could be taken back, now or later. */
+  /** Returns whether a power loss could undo nothing, and no mapping can change that. */
   boolean isClean() {
     return changes.isEmpty() && mappings.isEmpty() && failedBlocks.isEmpty() && failedSize == null;
   }

@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Answers who a program is: always the same ordinary user, whoever has started Faultline. It cannot
- * become another one, or give files away.
+ * Handles the calls for user ids, group ids and capabilities. Programs always see the same
+ * unprivileged user, whoever started Faultline, and can change neither their ids nor a file's
+ * owner.
  */
 final class UserCalls implements SyscallHandler {
 
@@ -58,7 +59,7 @@ final class UserCalls implements SyscallHandler {
     return 1;
   }
 
-  /** Tells whether {@code number} is the program's own, or stands for no change. */
+  /** Returns whether {@code id} is the program's own id, or -1 for no change. */
   private static boolean isUnchanged(long id) {
     return (int) id == FileMetadata.UID || (int) id == -1;
   }
@@ -73,7 +74,7 @@ final class UserCalls implements SyscallHandler {
     return 0;
   }
 
-  /** Has the kernel look whether the file is there, and leaves its owner as it is. */
+  /** Implements the chown(2) family. The kernel checks the file, but its owner never changes. */
   private static long chown(Call call, int ownerIndex) {
     if (!isUnchanged(call.argument(ownerIndex)) || !isUnchanged(call.argument(ownerIndex + 1))) {
       return -Errno.EPERM;
@@ -83,7 +84,7 @@ final class UserCalls implements SyscallHandler {
         : call.inject(call.syscall(), call.argument(0), call.argument(1), -1, -1, call.argument(4));
   }
 
-  /** It has none. */
+  /** Implements capget(2) and capset(2) for a process without capabilities. */
   private static long capabilities(Call call) throws BadAddressException {
     int version = Structs.readInt(call, call.argument(0));
     long data = call.argument(1);

@@ -18,15 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The library that the kernel gives every program, by which it tells the time without a system
- * call; see vdso(7).
+ * The layout of the vDSO, through which programs read the clock without a system call. See vdso(7).
  *
- * @param functions where each function is
- * @param syscallOffset where there is an instruction that makes a system call
+ * @param functions the offset of each dynamic symbol, by name
+ * @param syscallOffset the offset of a syscall instruction
  */
 record Vdso(Map<String, Integer> functions, int syscallOffset) {
 
-  /** Reads its image in a program's memory. */
+  /** Parses the ELF image of the vDSO. */
   static Vdso of(byte[] image) {
     ByteBuffer elf = ByteBuffer.wrap(image).order(ByteOrder.LITTLE_ENDIAN);
     Map<String, Integer> functions = new LinkedHashMap<>();

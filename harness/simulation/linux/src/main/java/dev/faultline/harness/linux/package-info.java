@@ -1,27 +1,30 @@
 /**
- * Linux programs as they are installed, in virtual time. Nothing is built into a program: it is
- * stopped at its system calls, and gets answers that the simulation makes up.
+ * Runs unmodified Linux programs deterministically, in virtual time. The simulator stops a program
+ * at its system calls with ptrace(2) and seccomp(2), and emulates the calls that could block or
+ * differ between runs. The kernel's constants are in {@link dev.faultline.harness.linux.abi}.
  *
- * <h2>One thread at a time</h2>
+ * <h2>Scheduling</h2>
  *
- * All threads of all nodes are stopped, but one. It runs until it makes a call that waits; then the
- * seed draws which one goes on. When none can, time jumps to the next deadline or arrival. So no
- * thread ever waits in the kernel, two never touch memory at the same time, and all order comes
- * from the seed.
+ * Of all threads on all nodes, only one runs at a time. When it blocks in a system call or is
+ * preempted, a seeded random choice picks the next one. When no thread is runnable, virtual time
+ * jumps to the next timer or packet arrival. No thread ever blocks in the kernel and no two threads
+ * access memory at once, so the seed determines the order of all events.
  *
- * <h2>Answers</h2>
+ * <h2>System calls</h2>
  *
- * Each {@link dev.faultline.harness.linux.Call} goes to one {@link
- * dev.faultline.harness.linux.SyscallHandler}, which returns a result, or says that the call waits.
- * <b>A call that waits is asked again</b> when something has happened that may matter to it: there
- * is no other state of waiting.
+ * Each {@link dev.faultline.harness.linux.Call} is dispatched to one {@link
+ * dev.faultline.harness.linux.SyscallHandler}, which returns a result or blocks the call. <b>A
+ * blocked call is retried</b>: its handler runs again whenever something may have unblocked it.
+ * There is no other representation of a blocked thread.
  *
- * <p>Memory and files on the disk are the kernel's business. Sockets, pipes and all else that can
- * wait are made up. Their numbers begin at {@link
- * dev.faultline.harness.linux.FdTable#FIRST_EMULATED}, and the kernel is told to stay below, so
- * that calls on files of the disk need not stop.
+ * <p>The real kernel manages memory and regular files, which have <em>real</em> file descriptors.
+ * Sockets, pipes and everything else that can block have <em>emulated</em> descriptors, which start
+ * at {@link dev.faultline.harness.linux.FdTable#FIRST_EMULATED}. RLIMIT_NOFILE keeps real
+ * descriptors below that number, so the seccomp filter can let calls on them run without a stop.
  *
- * <p>Processes and threads get numbers of our own, which are the same in each run of a seed.
+ * <p>Programs see <em>virtual</em> process and thread ids, which are the same in every run of a
+ * seed. The kernel's ids are called <em>host</em> ids. <em>World time</em> is the scheduler's
+ * virtual time in nanoseconds, from which each node derives its own clocks.
  *
  * <h2>Confinement</h2>
  *
@@ -30,23 +33,23 @@
  * enforces that through a {@link dev.faultline.harness.linux.Confinement}, and the {@link
  * dev.faultline.harness.linux.WriteMonitor} logs what was refused.
  *
- * <h2>What a run costs</h2>
+ * <h2>Performance</h2>
  *
- * Each stop costs some ten microseconds: the kernel changes to the tracer and back, and that reads
- * and writes registers and memory. So
+ * A ptrace stop costs roughly ten microseconds, for two context switches and the transfer of
+ * registers and memory. The simulator avoids that cost in three ways:
  *
  * <ul>
- *   <li>what the kernel can answer alone does not stop: {@link
- *       dev.faultline.harness.linux.SeccompFilter};
- *   <li>programs tell the time by a page that they share with us, and those in Go read, write and
- *       wake by it: {@link dev.faultline.harness.linux.SharedPage}, {@link
- *       dev.faultline.harness.linux.GoIoFastPath};
- *   <li>the tracer and its programs stay on one processor.
+ *   <li>{@link dev.faultline.harness.linux.SeccompFilter} lets deterministic, non-blocking calls
+ *       run without a stop.
+ *   <li>Programs read the clock from the {@link dev.faultline.harness.linux.SharedPage}. Go
+ *       programs also use it for futex wakes, reads and writes; see {@link
+ *       dev.faultline.harness.linux.GoIoFastPath}.
+ *   <li>The tracer and its tracees are pinned to one CPU.
  * </ul>
  *
- * The JVM that simulates has only its quick compiler. In what runs at each stop, single accesses to
- * memory that is not the JVM's, streams, and records as keys of maps take more time than the
- * kernel's part: copy memory as a whole, and write {@code equals} of such a key.
+ * The simulating JVM uses only the C1 compiler. In code that runs at every stop, single off-heap
+ * accesses, streams and records as map keys therefore cost more than the kernel's work. Copy memory
+ * in bulk, and write {@code equals} by hand for such keys.
  */
 @NullMarked
 package dev.faultline.harness.linux;

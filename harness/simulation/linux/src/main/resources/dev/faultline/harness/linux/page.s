@@ -1,21 +1,22 @@
-# The code that all programs have in the shared page. They jump there instead of asking the kernel for the time.
+# The source of SharedPage.FUNCTIONS, which programs call instead of making system calls.
+# SharedPageIT checks that they match.
 .set DATA, 0x101000
-.set QUEUED, DATA + 96          # how much there is in the queue of what was written
-.set FILES, DATA + 3072         # number, length and state of what there is to read, whether it can be written to
-.set QUEUE, DATA + 32768        # number, length and data
-.set INPUT, DATA + 65536        # what there is to read, 4096 bytes for each file
+.set QUEUED, DATA + 96          # bytes in the write queue
+.set FILES, DATA + 3072         # descriptor table: fd, readable bytes, read state, accepts writes
+.set QUEUE, DATA + 32768        # write queue: fd, length, data
+.set INPUT, DATA + 65536        # readable data, 4096 bytes per descriptor
 clock_gettime:                  # int clock_gettime(int clock, struct timespec *to)
   movl %edi, %edi
   cmpl $7, %edi
   ja 1f
-  movl $0xf3, %eax              # not clocks 2 and 3, which count processor time
+  movl $0xf3, %eax              # exclude clocks 2 and 3, which count CPU time
   btl %edi, %eax
   jnc 1f
   movl $DATA, %r8d
-  incl 72(%r8)                  # now and then others have their turn: it may wait for them
+  incl 72(%r8)                  # make every 1024th read a real call, so that a spinning thread yields
   testl $1023, 72(%r8)
   jz 1f
-  addq $20, (%r8)               # each look takes 20 ns, so that a loop that looks at the clock ends
+  addq $20, (%r8)               # each read takes 20 ns, so that a loop that polls the clock ends
   movq (%r8), %rax
   addq 8(%r8, %rdi, 8), %rax
   movl $1000000000, %ecx
@@ -63,7 +64,7 @@ time:                           # time_t time(time_t *to)
 3:
   ret
 .balign 16
-go_epoll:                       # Go: epoll_pwait, which does not wait, when it is known that nothing has happened
+go_epoll:                       # Go: epoll_pwait with a zero timeout returns 0 for an idle epoll descriptor
   movl $281, %eax
   testl %r10d, %r10d
   jnz 4f
@@ -77,7 +78,7 @@ go_epoll:                       # Go: epoll_pwait, which does not wait, when it 
   syscall
   ret
 .balign 16
-go_futex:                       # Go: a wake goes into a queue, which is looked through when the thread stops next
+go_futex:                       # Go: queues a FUTEX_WAKE_PRIVATE, which takes effect at the thread's next stop
   movl $202, %eax
   cmpl $129, %esi
   jne 5f
@@ -96,7 +97,7 @@ go_futex:                       # Go: a wake goes into a queue, which is looked 
   syscall
   ret
 .balign 16
-go_call:                        # Go: any call, and the comparison after it
+go_call:                        # Go: replaces "syscall; cmp rax, -4095" for any system call
   cmpl $1, %eax
   jbe 8f
   cmpl $281, %eax
@@ -113,7 +114,7 @@ go_call:                        # Go: any call, and the comparison after it
 7:
   cmpq $-4095, %rax
   ret
-8:                              # read and write: of some files it is known what comes of that
+8:                              # read or write: look the descriptor up in the table
   xorl %ecx, %ecx
 9:
   leal FILES(%rcx), %r11d
@@ -126,14 +127,14 @@ go_call:                        # Go: any call, and the comparison after it
 10:
   testl %eax, %eax
   jnz 15f
-  cmpl $3, 8(%r11)              # nothing is known of what it has
+  cmpl $3, 8(%r11)              # state IS_UNKNOWN: make the real call
   je 6b
   cmpl $0, 8(%r11)
   jne 13f
   movl 4(%r11), %eax
   cmpq %rax, %rdx
   jb 12f
-  movl $2, 8(%r11)              # what it has is read
+  movl $2, 8(%r11)              # state WAS_READ
   pushq %rdi
   pushq %rsi
   movq %rsi, %rdi
@@ -154,7 +155,7 @@ go_call:                        # Go: any call, and the comparison after it
   addq $200, DATA
   jmp 7b
 15:
-  cmpl $0, 12(%r11)             # whether it takes all that has room in the queue
+  cmpl $0, 12(%r11)             # can the descriptor accept a full write queue?
   je 6b
   leaq -1(%rdx), %rcx
   cmpq $8191, %rcx

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Programs that say the same whether the kernel runs them or we do; each tries a family of calls.
+ * Checks that C programs print the same on the real kernel and in the simulator. Each program
+ * exercises one group of system calls.
  */
 class ConformanceIT {
 
@@ -50,7 +51,7 @@ class ConformanceIT {
         "shared",
         "chance"
       })
-  void aProgramGetsTheAnswersOfTheKernel(String name) throws IOException, InterruptedException {
+  void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {
     Path program = compile(name);
     Path expected = folder.resolve("expected");
     Process real =
@@ -77,7 +78,7 @@ class ConformanceIT {
   }
 
   @Test
-  void aThreadThatWaitsWithoutACallIsInterrupted() throws IOException, InterruptedException {
+  void aBusyWaitingThreadIsPreempted() throws IOException, InterruptedException {
     OneProgram simulated = OneProgram.run(folder, 1, compile("loop").toString());
     assertThat(simulated.output())
         .contains("preempted a thread that was busy-waiting", "the other one ran");
@@ -85,8 +86,7 @@ class ConformanceIT {
   }
 
   @Test
-  void aProgramThatReadsTheProcessorsCounterIsToldTheTimeOfTheSimulation()
-      throws IOException, InterruptedException {
+  void rdtscReturnsVirtualTime() throws IOException, InterruptedException {
     String program = compile("tsc").toString();
     OneProgram first = OneProgram.run(folder, 1, program);
     assertThat(first.output()).contains("a sleep of a second: 1\n");

@@ -19,7 +19,7 @@ class FdTableTest {
   private final FdTable files = new FdTable();
 
   @Test
-  void aFileGetsTheLowestFreeNumber() {
+  void aFileGetsTheLowestFreeDescriptor() {
     int first = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
     int second = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
     int third = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
@@ -31,7 +31,7 @@ class FdTableTest {
   }
 
   @Test
-  void aFileEndsWithTheLastNumberThatStandsForIt() {
+  void aFileClosesWithItsLastDescriptor() {
     Thing thing = new Thing();
     int number = files.add(thing, false, FdTable.FIRST_EMULATED);
     files.put(1, thing, false);
@@ -46,7 +46,7 @@ class FdTableTest {
   }
 
   @Test
-  void aNumberCanBeGivenOnceMoreToItsOwnFile() {
+  void reinstallingAFileAtItsDescriptorKeepsItOpen() {
     Thing thing = new Thing();
     int number = files.add(thing, false, FdTable.FIRST_EMULATED);
     files.put(number, thing, false);
@@ -54,7 +54,7 @@ class FdTableTest {
   }
 
   @Test
-  void anotherProgramDoesNotGetAllFiles() {
+  void execClosesCloseOnExecDescriptors() {
     Thing kept = new Thing();
     Thing closed = new Thing();
     int first = files.add(closed, true, FdTable.FIRST_EMULATED);

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LinuxDiskTest {
 
-  /** Has a planned power cut take all. */
-  private static final Random TAKES_ALL =
+  /** A generator that makes a planned power loss undo all unsynced changes. */
+  private static final Random LOSES_ALL =
       new Random(1) {
         @Override
         public boolean nextBoolean() {
@@ -44,7 +44,7 @@ class LinuxDiskTest {
   @BeforeEach
   void make() throws IOException {
     folder = Files.createDirectory(place.resolve("n1"));
-    disk = disk(TAKES_ALL);
+    disk = disk(LOSES_ALL);
     disk.setFaults(FORGETFUL);
   }
 
@@ -52,7 +52,7 @@ class LinuxDiskTest {
     return new LinuxDisk(folder, random, WorldSettings.CALM, true, () -> {});
   }
 
-  /** Writes as a program does: the disk is told first. */
+  /** Writes as a simulated program does, reporting the write to the disk first. */
   private void write(String name, int position, String text) throws IOException {
     Path path = folder.resolve(name);
     boolean isNew = !Files.exists(path);
@@ -75,7 +75,7 @@ class LinuxDiskTest {
   }
 
   @Test
-  void aPowerCutTakesWhatWasWrittenSinceTheLastSync() throws IOException {
+  void aPowerLossUndoesUnsyncedWrites() throws IOException {
     write("log", 0, "aaaa");
     assertThat(sync("log")).isTrue();
     write("log", 2, "bbbb");
@@ -87,9 +87,9 @@ class LinuxDiskTest {
     assertThat(read("log")).isEqualTo("aaaa");
   }
 
-  /** While a file is synced, a program may go on to write to it. */
+  /** A program may keep writing to a file while it is being synced. */
   @Test
-  void aSyncSavesWhatWasWrittenBeforeItBegan() throws IOException {
+  void aSyncCoversOnlyEarlierWrites() throws IOException {
     write("log", 0, "a");
     LinuxDisk.Sync first = disk.beginSync(folder.resolve("log"));
     write("log", 1, "b");
@@ -121,9 +121,9 @@ class LinuxDiskTest {
     assertThat(read("log")).isIn(states);
   }
 
-  /** So records are torn, as on a real disk, which writes them block by block. */
+  /** Records can be torn, because a real disk writes them block by block. */
   @Test
-  void aPlannedPowerCutTakesAllOrLeavesSomeBlocks() throws IOException {
+  void aPlannedPowerLossUndoesAllOrTearsAWrite() throws IOException {
     Set<Integer> left = new TreeSet<>();
     for (int seed = 0; seed < 100; seed++) {
       disk = disk(new Random(seed));
@@ -142,7 +142,7 @@ class LinuxDiskTest {
   }
 
   @Test
-  void namesAreLostInTheOppositeOrder() throws IOException {
+  void directoryChangesAreUndoneInReverseOrder() throws IOException {
     write("old", 0, "old");
     write("other", 0, "other");
     sync("old");
@@ -166,9 +166,9 @@ class LinuxDiskTest {
     assertThat(folder.resolve("young")).doesNotExist();
   }
 
-  /** As ext4 and XFS have it: a file that is synced can be found again, by its name. */
+  /** As on ext4 and XFS, syncing a new file also makes its directory entry durable. */
   @Test
-  void aSyncSavesTheNameToo() throws IOException {
+  void aSyncMakesTheDirectoryEntryDurable() throws IOException {
     write("earlier", 0, "a");
     write("log", 0, "b");
     sync("log");
@@ -181,9 +181,9 @@ class LinuxDiskTest {
     assertThat(folder.resolve("later")).doesNotExist();
   }
 
-  /** Linux takes those blocks for written. What became of that is known as fsyncgate. */
+  /** Linux marks the pages clean after a failed fsync. This is known as fsyncgate. */
   @Test
-  void aSyncThatFailsIsNotMadeUpForByTheNextOne() throws IOException {
+  void retryingAFailedSyncDoesNotMakeDataDurable() throws IOException {
     write("log", 0, "aaaa");
     sync("log");
     write("log", 0, "bb");
@@ -199,7 +199,7 @@ class LinuxDiskTest {
   }
 
   @Test
-  void whatIsWrittenAgainAfterAFailedSyncIsSaved() throws IOException {
+  void dataRewrittenAfterAFailedSyncBecomesDurable() throws IOException {
     write("log", 0, "aaaa");
     sync("log");
     write("log", 0, "bb");
@@ -216,7 +216,7 @@ class LinuxDiskTest {
   }
 
   @Test
-  void whatIsWrittenThroughMemoryIsLostToo() throws IOException {
+  void aPowerLossUndoesMmapWrites() throws IOException {
     write("map", 0, "aaaa");
     sync("map");
     disk.file(folder.resolve("map")).addMapping(0, 4);

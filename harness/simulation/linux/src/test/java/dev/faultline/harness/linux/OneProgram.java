@@ -18,11 +18,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a program did in virtual time.
+ * The outcome of running one program in the simulator.
  *
- * @param output what it printed
- * @param status how it ended, as wait(2) has it
- * @param time how long it took
+ * @param output its standard output and standard error
+ * @param status its wait(2) status
+ * @param time the virtual time that it took
  */
 record OneProgram(String output, int status, Duration time) {
 
@@ -31,7 +31,7 @@ record OneProgram(String output, int status, Duration time) {
     return run(folder, seed, NodeWatch.NONE, command);
   }
 
-  /** The same, while {@code watch} is told of each call. */
+  /** Like the other method, and reports each system call to {@code watch}. */
   static OneProgram run(Path folder, long seed, NodeWatch watch, String... command)
       throws IOException {
     Confinement confinement;
@@ -56,7 +56,8 @@ record OneProgram(String output, int status, Duration time) {
     VirtualScheduler scheduler = new VirtualScheduler();
     Seed chance = new Seed(seed);
     int[] status = {-1};
-    Path ours = folder.resolveSibling(folder.getFileName() + ".ours"); // The program is not there.
+    // Keeps the simulator's own files out of the program's directory.
+    Path ours = folder.resolveSibling(folder.getFileName() + ".ours");
     Path log = Files.createDirectories(ours).resolve("log");
     EmulatedFds files =
         new EmulatedFds(
@@ -98,7 +99,7 @@ record OneProgram(String output, int status, Duration time) {
         }
       });
       while (status[0] < 0 && scheduler.runNext()) {
-        // Each call is a task.
+        // The condition runs one task.
       }
       if (options.losesPower) {
         disk.entries().losePower(chance.fork("power").random(), /* losesAll= */ true);
@@ -106,7 +107,8 @@ record OneProgram(String output, int status, Duration time) {
         disk.losePower();
       }
       disk.close();
-      FileTree.delete(folder.resolveSibling(folder.getFileName() + ".attic")); // What it removed.
+      // Deletes the backups of removed files.
+      FileTree.delete(folder.resolveSibling(folder.getFileName() + ".attic"));
       String output = Files.readString(log);
       FileTree.delete(ours);
       return new OneProgram(output, status[0], Duration.ofNanos(scheduler.nowNanos()));

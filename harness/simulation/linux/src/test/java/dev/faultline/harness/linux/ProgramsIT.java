@@ -24,7 +24,7 @@ class ProgramsIT {
   }
 
   @Test
-  void aProgramIsToldTheTimeOfTheSimulation() throws IOException {
+  void aProgramReadsVirtualTime() throws IOException {
     OneProgram date = OneProgram.run(folder, 1, "date", "-u", "+%F %T");
     assertThat(date.output()).isEqualTo("2024-01-01 00:00:00\n");
   }
@@ -37,9 +37,9 @@ class ProgramsIT {
     assertThat(shell.status()).isEqualTo(4 << 8);
   }
 
-  /** The loader of programs writes its complaints in several pieces. */
+  /** The dynamic loader writes its error messages with several buffers. */
   @Test
-  void whatIsWrittenIsToldWithItsCall() throws IOException {
+  void eventsIncludeTheWrittenBytes() throws IOException {
     List<String> events = new ArrayList<>();
     String script = "(echo hello; LD_PRELOAD=none /bin/true) 2>&1 | cat";
     OneProgram.run(folder, 1, event -> events.add(event.toString()), "sh", "-c", script);
@@ -50,7 +50,7 @@ class ProgramsIT {
   }
 
   @Test
-  void aSeedDecidesWhatIsLeftToChance() throws IOException {
+  void theSeedDeterminesAllRandomness() throws IOException {
     String command = "head -c 16 /dev/urandom | od; mktemp -u; cat /proc/self/stat";
     OneProgram first = OneProgram.run(folder, 1, "sh", "-c", command);
     assertThat(OneProgram.run(folder, 1, "sh", "-c", command)).isEqualTo(first);
@@ -58,7 +58,7 @@ class ProgramsIT {
         .isNotEqualTo(first.output());
   }
 
-  /** The real ones have other times, numbers and an order of their own in each folder. */
+  /** Real timestamps, inode numbers and directory order differ between directories. */
   @Test
   void filesAndTheMachineLookTheSameInEachRun() throws IOException {
     String script =
@@ -81,7 +81,7 @@ class ProgramsIT {
   }
 
   @Test
-  void processesAreFoundByTheNumbersThatProgramsKnow() throws IOException {
+  void processesAreFoundByVirtualPid() throws IOException {
     String script =
         """
         sleep 9 & p=$!

@@ -19,7 +19,7 @@ class SharedPageIT {
   @TempDir private Path folder;
 
   @Test
-  void itsCodeIsWhatTheAssemblerMakesOfTheSource() throws IOException, InterruptedException {
+  void machineCodeMatchesTheAssemblySource() throws IOException, InterruptedException {
     Path source = folder.resolve("page.s");
     Path object = folder.resolve("page.o");
     Path code = folder.resolve("page.bin");

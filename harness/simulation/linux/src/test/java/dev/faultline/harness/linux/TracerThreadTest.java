@@ -18,7 +18,7 @@ class TracerThreadTest {
   private static final int TASKS = 500;
 
   @Test
-  void itServesAllThatAskAtOnce() {
+  void servesConcurrentCallers() {
     AtomicInteger done = new AtomicInteger();
     try (TracerThread tracer = new TracerThread(() -> 0)) {
       List<CompletableFuture<Void>> askers = new ArrayList<>();
@@ -36,7 +36,7 @@ class TracerThreadTest {
   }
 
   @Test
-  void whoWaitsForItCanTellThatItGetsOn() {
+  void reportsCpuTimeToWaitingCallers() {
     AtomicLong programs = new AtomicLong();
     AtomicReference<Object> awaited = new AtomicReference<>();
     try (TracerThread tracer = new TracerThread(programs::get)) {
@@ -55,12 +55,12 @@ class TracerThreadTest {
   }
 
   @Test
-  void nobodyWaitsForOneThatHasEnded() {
+  void requestsFailAfterClose() {
     TracerThread tracer = new TracerThread(() -> 0);
     tracer.close();
     assertThatThrownBy(
             () -> {
-              while (true) { // It may take what comes at once.
+              while (true) { // A request made immediately after close may still run.
                 tracer.run(() -> {});
               }
             })

@@ -3,7 +3,7 @@ package dev.faultline.harness.linux.abi;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The system calls of Linux on x86-64, in the order of their numbers; some numbers have none. */
+/** The system calls of Linux on x86-64, in numerical order. See syscalls(2). */
 public enum SystemCall {
   READ,
   WRITE,
@@ -385,26 +385,26 @@ public enum SystemCall {
   REMOVEXATTRAT,
   OPEN_TREE_ATTR;
 
-  /** The first number without a call, and the one that follows the last of them. */
+  /** The numbers from this one up to, but excluding, {@link #GAP_END} are unassigned. */
   private static final int GAP = 335;
 
   private static final int GAP_END = 424;
 
   private static final SystemCall[] ALL = values();
 
-  /** Returns the call that has {@code number}; null if none is known. */
+  /** Returns the system call with this number, or null if it is unknown. */
   public static @Nullable SystemCall of(int number) {
     int place = number < GAP ? number : number < GAP_END ? -1 : number - GAP_END + GAP;
     return place < 0 || place >= ALL.length ? null : ALL[place];
   }
 
   /** Returns the system call number. */
-  @SuppressWarnings("EnumOrdinal") // They are in the order of their numbers.
+  @SuppressWarnings("EnumOrdinal") // The constants are in numerical order.
   public int number() {
     return ordinal() < GAP ? ordinal() : ordinal() - GAP + GAP_END;
   }
 
-  /** Returns its name as manuals have it. */
+  /** Returns the name in lower case, as in the man pages. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
