@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,9 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
   private final SocketChannel source;
   private final SocketChannel destination;
-  private final Supplier<Toxic.Effect> toxics;
+  private final Supplier<ProxyState> proxy;
+  private final ProxyState whenAccepted;
+  private final Function<ProxyState, Toxic.Effect> direction;
   private final SplittableRandom random;
   private final Queue<Chunk> waiting = new ArrayDeque<>();
   private Toxic.Effect effect = Toxic.Effect.NONE;
@@ -80,11 +83,15 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   private Pipe(
       SocketChannel source,
       SocketChannel destination,
-      Supplier<Toxic.Effect> toxics,
+      Supplier<ProxyState> proxy,
+      ProxyState whenAccepted,
+      Function<ProxyState, Toxic.Effect> direction,
       SplittableRandom random) {
     this.source = source;
     this.destination = destination;
-    this.toxics = toxics;
+    this.proxy = proxy;
+    this.whenAccepted = whenAccepted;
+    this.direction = direction;
     this.random = random;
   }
 
@@ -149,15 +156,19 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         .connect(server);
   }
 
-  /** Starts relaying data between the two sockets in both directions. */
+  /**
+   * Starts forwarding in both directions.
+   *
+   * @param whenAccepted the state of the proxy when it accepted {@code client}
+   */
   static void join(
       SocketChannel client,
       SocketChannel server,
-      Supplier<Toxic.Effect> up,
-      Supplier<Toxic.Effect> down,
+      Supplier<ProxyState> proxy,
+      ProxyState whenAccepted,
       SplittableRandom random) {
-    Pipe there = new Pipe(client, server, up, random.split());
-    Pipe back = new Pipe(server, client, down, random.split());
+    Pipe there = new Pipe(client, server, proxy, whenAccepted, ProxyState::up, random.split());
+    Pipe back = new Pipe(server, client, proxy, whenAccepted, ProxyState::down, random.split());
     there.back = back;
     back.back = there;
     client.pipeline().addLast(there);
@@ -167,6 +178,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     if (!client.isOpen()) {
       server.close(); // The client disconnected in the meantime.
     }
+    there.passOn(); // A cut may have ended while the server was being dialled.
   }
 
   /** Closes a connection so that the kernel sends RST instead of FIN, and drops what is unsent. */
@@ -226,28 +238,19 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /**
-   * Returns whether either direction is cut, in which case neither forwards a close. With one-way
-   * routing, only one direction carries a toxic, so the other may be meant to be cut as well.
-   */
-  private boolean isCut() {
-    return toxics.get().cut()
-        // It may not have seen the change yet.
-        || (back != null && (back.toxics.get().cut() || back.effect.cut()));
-  }
-
   /** Writes the queued pieces that the current toxics allow, and schedules itself for the rest. */
   private void passOn() {
-    Toxic.Effect now = toxics.get();
+    ProxyState state = proxy.get();
+    if (state.cutEndedSince(whenAccepted)) {
+      drop();
+      reset(source);
+      reset(destination);
+      return;
+    }
+    Toxic.Effect now = direction.apply(state);
     if (!now.equals(effect)) {
-      boolean healed = effect.cut() && !now.cut();
       effect = now;
       pieceBytes = 0;
-      if (healed) {
-        reset(source);
-        reset(destination);
-        return;
-      }
     }
     if (!destination.isOpen()) {
       drop();
@@ -281,7 +284,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
       destination.flush(); // Flush each piece. This may re-enter, so all state is updated first.
     }
     source.config().setAutoRead(waiting.size() < (effect.latencyNanos() > 0 ? LATENCY_CHUNKS : 1));
-    if (sourceEnded && waiting.isEmpty() && !isCut()) {
+    if (sourceEnded && waiting.isEmpty() && !state.isCut()) {
       if (!ended) {
         ended = true;
         destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(unused -> end());

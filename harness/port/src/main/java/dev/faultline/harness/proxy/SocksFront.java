@@ -178,7 +178,7 @@ public final class SocksFront implements AutoCloseable {
       answer(Socks5CommandStatus.SUCCESS);
       List<ChannelHandler> ours = List.copyOf(client.pipeline().toMap().values());
       Pipe.join(
-          client, server, () -> Toxic.Effect.NONE, () -> Toxic.Effect.NONE, new SplittableRandom());
+          client, server, () -> ProxyState.NO_TOXICS, ProxyState.NO_TOXICS, new SplittableRandom());
       ours.forEach(client.pipeline()::remove);
     }
   }

@@ -4,6 +4,9 @@ import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -27,8 +30,7 @@ final class TcpProxy implements AutoCloseable {
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final Channel listener;
   private final List<Toxic> toxics = new ArrayList<>();
-  private volatile Toxic.Effect up = Toxic.Effect.NONE;
-  private volatile Toxic.Effect down = Toxic.Effect.NONE;
+  private volatile ProxyState state = ProxyState.NO_TOXICS;
 
   /**
    * Starts listening.
@@ -81,8 +83,7 @@ final class TcpProxy implements AutoCloseable {
   }
 
   private void apply() {
-    up = effect("upstream");
-    down = effect("downstream");
+    state = state.next(effect("upstream"), effect("downstream"));
     open.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.LOOK_AGAIN));
   }
 
@@ -101,15 +102,30 @@ final class TcpProxy implements AutoCloseable {
    * response must not mistake an orderly close by the proxy for a response from the server.
    */
   private void dial(SocketChannel client) {
+    ProxyState whenAccepted = state;
     Pipe.dial(client, upstream, open)
         .addListener((ChannelFuture dialled) -> {
           if (dialled.isSuccess()) {
             Pipe.join(
-                client, (SocketChannel) dialled.channel(), () -> up, () -> down, nextRandom());
+                client, (SocketChannel) dialled.channel(), () -> state, whenAccepted, nextRandom());
           } else {
-            Pipe.reset(client);
+            resetWhenNotCut(client);
           }
         });
+  }
+
+  /** Resets a client now or, during a cut, when the cut ends: a reset must not pass it. */
+  private void resetWhenNotCut(SocketChannel client) {
+    ChannelHandler onChange =
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (!state.isCut()) {
+              Pipe.reset(client);
+            }
+          }
+        };
+    client.pipeline().addLast(onChange).fireUserEventTriggered(Pipe.LOOK_AGAIN);
   }
 
   private synchronized SplittableRandom nextRandom() {

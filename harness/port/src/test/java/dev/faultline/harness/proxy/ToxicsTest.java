@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.HostAndPort;
 import eu.rekawek.toxiproxy.Proxy;
 import eu.rekawek.toxiproxy.ToxiproxyClient;
 import eu.rekawek.toxiproxy.model.Toxic;
@@ -11,6 +12,9 @@ import eu.rekawek.toxiproxy.model.ToxicDirection;
 import eu.rekawek.toxiproxy.model.toxic.Bandwidth;
 import eu.rekawek.toxiproxy.model.toxic.Latency;
 import eu.rekawek.toxiproxy.model.toxic.Timeout;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,15 +27,19 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The effect of each toxic on bytes, through the client that users have.
@@ -189,6 +197,76 @@ class ToxicsTest {
           assertThatThrownBy(() -> socket.getInputStream().read()).hasMessageContaining("reset");
         }
       }
+    }
+  }
+
+  /** The end arrives in the direction that is not cut, and the cut direction stays idle. */
+  @ParameterizedTest
+  @EnumSource(ToxicDirection.class)
+  void aConnectionOpenedDuringACutIsResetWhenTheCutEnds(ToxicDirection cut) throws IOException {
+    try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      proxy =
+          new ToxiproxyClient(server.host(), server.port())
+              .createProxy("peer", "127.0.0.1:0", "127.0.0.1:" + peer.getLocalPort());
+      Timeout timeout = proxy.toxics().timeout("cut", cut, 0);
+      socket.close();
+      try (Socket dialler = connect();
+          Socket acceptor = peer.accept()) {
+        boolean serverEnds = cut == ToxicDirection.UPSTREAM;
+        socket = serverEnds ? dialler : acceptor;
+        (serverEnds ? acceptor : dialler).close();
+        assertNothingArrives();
+        timeout.remove();
+        assertThatThrownBy(() -> socket.getInputStream().read()).hasMessageContaining("reset");
+      }
+    }
+  }
+
+  @Test
+  void aFailureToReachTheServerDoesNotPassACut() throws IOException {
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      proxy =
+          new ToxiproxyClient(server.host(), server.port())
+              .createProxy("down", "127.0.0.1:0", "127.0.0.1:" + notListening.getLocalPort());
+      Timeout timeout = proxy.toxics().timeout("cut", ToxicDirection.UPSTREAM, 0);
+      socket.close();
+      socket = connect();
+      assertNothingArrives();
+      timeout.remove();
+      assertThatThrownBy(() -> socket.getInputStream().read()).hasMessageContaining("reset");
+    }
+  }
+
+  @Test
+  void aCutThatBeginsAndEndsWhileTheEventLoopIsBusyStillResets() throws Exception {
+    EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    try (TcpProxy direct = new TcpProxy("direct", "127.0.0.1:0", echo.address(), loop, 0)) {
+      socket.close();
+      socket =
+          new Socket(
+              InetAddress.getLoopbackAddress(),
+              HostAndPort.fromString(direct.shown().listen()).getPort());
+      socket.setSoTimeout(PATIENCE_MILLIS);
+      assertThat(roundTrip("hello")).isEqualTo("hello");
+      loop.execute(() -> {
+        blocked.complete(null);
+        released.join();
+      });
+      blocked.join();
+
+      var cut = new dev.faultline.harness.proxy.Toxic("cut", "timeout", "upstream", 1, Map.of());
+      direct.put(cut);
+      socket.shutdownOutput();
+      direct.remove(cut);
+      released.complete(null);
+
+      assertThatThrownBy(() -> socket.getInputStream().read()).hasMessageContaining("reset");
+    } finally {
+      released.complete(null);
+      loop.shutdownGracefully(0, 10, TimeUnit.SECONDS).awaitUninterruptibly();
     }
   }
 
