@@ -1,9 +1,9 @@
 package dev.faultline.harness.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.harness.StoredData;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.run.Reanalysis;
@@ -23,10 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs as the first release left them, put side by side. They are no part of the project. */
+/** Runs and hunts that earlier versions stored can still be compared. */
 class StoredRunsTest {
-
-  private static final Path STORED = Path.of("../../shared/data");
 
   @TempDir Path scratch;
 
@@ -46,7 +44,7 @@ class StoredRunsTest {
   /** They were told apart by their sentences. */
   @Test
   void findingsOfAnEarlierHuntHaveTodaysKinds() throws Exception {
-    Path hunt = unpacked("compat-3", "hunt");
+    Path hunt = unpacked("3", "hunt");
     assertThat(HuntFile.read(hunt).record().findings())
         .extracting(HuntFinding::kind)
         .contains("linearizable: stale-read", "linearizable: false-refusal")
@@ -67,7 +65,7 @@ class StoredRunsTest {
   }
 
   private ComparedRun.Judged stored(String system, String name) throws Exception {
-    RunReport report = Reanalysis.of(unpacked("compat", name));
+    RunReport report = Reanalysis.of(unpacked("1", name));
     return new ComparedRun.Judged(
         system,
         1,
@@ -80,14 +78,7 @@ class StoredRunsTest {
         Map.of());
   }
 
-  private Path unpacked(String release, String name) throws Exception {
-    Path archive = STORED.resolve(release).resolve(name + ".tar.gz");
-    assumeTrue(Files.exists(archive), () -> "there is no " + archive);
-    Process tar =
-        new ProcessBuilder("tar", "xzf", archive.toString(), "-C", scratch.toString())
-            .inheritIO()
-            .start();
-    assertThat(tar.waitFor()).isZero();
-    return scratch.resolve(name);
+  private Path unpacked(String version, String name) throws Exception {
+    return StoredData.unpack(version + "/" + name, scratch).resolve(name);
   }
 }

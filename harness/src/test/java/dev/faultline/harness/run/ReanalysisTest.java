@@ -1,9 +1,9 @@
 package dev.faultline.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.StoredData;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
@@ -19,9 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs that were stored before are opened, judged and stored again. */
 class ReanalysisTest {
-
-  /** Runs as the first release left them; they are no part of the project. */
-  private static final Path STORED = Path.of("../../shared/data/compat");
 
   @TempDir Path scratch;
 
@@ -102,13 +99,6 @@ class ReanalysisTest {
   }
 
   private Path unpack(String name) throws IOException, InterruptedException {
-    Path archive = STORED.resolve(name + ".tar.gz");
-    assumeTrue(Files.exists(archive), () -> "there is no " + archive);
-    Process tar =
-        new ProcessBuilder("tar", "xzf", archive.toString(), "-C", scratch.toString())
-            .inheritIO()
-            .start();
-    assertThat(tar.waitFor()).isZero();
-    return scratch.resolve(name);
+    return StoredData.unpack("1/" + name, scratch).resolve(name);
   }
 }

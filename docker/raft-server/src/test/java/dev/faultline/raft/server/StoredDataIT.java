@@ -2,34 +2,55 @@ package dev.faultline.raft.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Data that earlier releases stored are opened, whole. */
+/** The server opens data directories that earlier versions wrote. Never regenerate them. */
 @Timeout(180)
 class StoredDataIT {
 
-  /** The data of three nodes of the first release; they are no part of the project. */
-  private static final Path FIRST_RELEASE = Path.of("../../../shared/data/compat/raft-data.tar.gz");
-
   @TempDir Path dir;
 
+  /** Commit 2786554 wrote these directories, which contain only a log. */
   @Test
   void whatTheFirstReleaseStoredIsServed() throws Exception {
-    assumeTrue(Files.exists(FIRST_RELEASE), "the first release's data are not on this machine");
+    assertEveryNodeServes(
+        "1",
+        keys ->
+            assertThat(keys)
+                .hasSize(24)
+                .containsEntry("key-a", "second")
+                .containsKeys("many/1", "many/20")
+                .doesNotContainKey("key-e"));
+  }
+
+  /** Commit 5f38a0b8 wrote these directories, with {@code --snapshot-count 20}. */
+  @Test
+  void storedSnapshotsAreServed() throws Exception {
+    assertEveryNodeServes(
+        "2",
+        keys ->
+            assertThat(keys)
+                .containsEntry("key-1", "changed")
+                .containsEntry("key-60", "value-60")
+                .doesNotContainKey("key-2"));
+  }
+
+  private void assertEveryNodeServes(String version, Consumer<Map<String, String>> expected)
+      throws Exception {
+    Path archive = Path.of("src/test/resources/stored", version, "raft-data.tar.gz");
     int unpacked =
-        new ProcessBuilder("tar", "xzf", FIRST_RELEASE.toString(), "-C", dir.toString())
+        new ProcessBuilder("tar", "xzf", archive.toString(), "-C", dir.toString())
             .inheritIO()
             .start()
             .waitFor();
@@ -40,12 +61,7 @@ class StoredDataIT {
       await().atMost(Duration.ofSeconds(30)).until(() -> !cluster.leader().isEmpty());
 
       for (String node : cluster.nodes()) {
-        assertThat(everyKey(cluster, node))
-            .as(node)
-            .hasSize(24)
-            .containsEntry("key-a", "second")
-            .containsKeys("many/1", "many/20")
-            .doesNotContainKey("key-e");
+        assertThat(everyKey(cluster, node)).as(node).satisfies(expected);
       }
     }
   }

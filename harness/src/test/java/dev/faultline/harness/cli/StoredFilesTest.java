@@ -1,0 +1,86 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.StoredData;
+import dev.faultline.harness.campaign.AcceptedFindings;
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.results.campaign.CampaignComparison;
+import dev.faultline.results.campaign.CampaignDirectory;
+import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignFinding;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Campaigns, accepted findings, runs and scenarios of earlier versions still work. */
+class StoredFilesTest {
+
+  private static final String CAMPAIGN = StoredData.file("4/night.yaml").toString();
+
+  @TempDir Path scratch;
+
+  @Test
+  void theFindingsOfAStoredCampaignKeepTheirIdentifiers() throws Exception {
+    Kept stored = CampaignDirectory.open(campaigns());
+    Kept accepting = new Kept(stored.directory(), stored.campaign().accepting(accepted()));
+
+    assertAllAccepted(new CampaignComparison(accepting, List.of()));
+  }
+
+  /** Fails if a checker or an invariant is renamed without an alias for its identifier. */
+  @Test
+  void acceptedFindingsMatchWhenTheCampaignRunsAgain() throws Exception {
+    Path campaigns = campaigns();
+    Kept stored = CampaignDirectory.open(campaigns);
+    String seed = Objects.requireNonNull(stored.campaign().seed());
+
+    Ran ran = run("campaign", CAMPAIGN, "--seed", seed, "--out", campaigns.toString());
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
+    Kept again = CampaignDirectory.open(campaigns.resolve("latest"));
+    assertThat(again.directory()).isNotEqualTo(stored.directory());
+    assertAllAccepted(new CampaignComparison(again, List.of(stored)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2/run-election, run-election, 0",
+    "3/run-members, run-members, 2",
+    "4/stored, run-watch, 0"
+  })
+  void aStoredRunKeepsItsVerdict(String archive, String name, int exitCode) throws Exception {
+    Ran ran = run("analyze", StoredData.unpack(archive, scratch).resolve(name).toString());
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(exitCode);
+  }
+
+  @Test
+  void aScenarioWithEarlierOptionNamesStillRuns() {
+    Ran ran = run("run", "-f", "" + StoredData.file("4/old-words.yaml"), "--out", "" + scratch);
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
+  }
+
+  private Path campaigns() throws Exception {
+    return StoredData.unpack("4/stored", scratch).resolve("campaigns");
+  }
+
+  private static Map<String, String> accepted() throws IOException {
+    return AcceptedFindings.of(CAMPAIGN).reasons();
+  }
+
+  private static void assertAllAccepted(CampaignComparison comparison) throws IOException {
+    assertThat(comparison.findings())
+        .hasSameSizeAs(accepted().keySet())
+        .extracting(CampaignFinding::status)
+        .containsOnly(CampaignFinding.Status.ACCEPTED);
+  }
+}
