@@ -87,7 +87,8 @@
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
 
     <!-- Tests with processes, containers and sockets wait for conditions, and a busy machine can still hold them up for too
-         long. One that fails is run once more, and the build names it as a flake. Modules without such tests say 0. -->
+         long. One that fails is run once more, and the build names it as a flake. Modules without such tests, and the
+         simulators, set 0. harness/pom.xml also sets 0 for integration tests that are tagged "deterministic". -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
 

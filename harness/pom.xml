@@ -225,6 +225,25 @@
             <faultline.home>${project.basedir}/..</faultline.home>
           </systemPropertyVariables>
         </configuration>
+        <!-- Retries can be configured only per execution. The one verify goal checks the results of both. -->
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <excludedGroups>deterministic,${excludedGroups}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>deterministic</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>deterministic</groups>
+              <rerunFailingTestsCount>0</rerunFailingTestsCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -16,7 +16,9 @@
   <description>A world of nodes, networks and disks in virtual time, and what is known in it of the bundled server.</description>
 
   <properties>
+    <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
+    <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
   </properties>
 
   <dependencies>

@@ -17,6 +17,9 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->
+    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
+    <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
   </properties>
 
   <dependencies>

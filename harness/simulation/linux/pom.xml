@@ -18,6 +18,9 @@
   <properties>
     <!-- For functions of the C library without native code of our own; only a JVM that can simulate loads it. -->
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->
+    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
+    <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
   </properties>
 
   <dependencies>

@@ -15,6 +15,12 @@
   <name>Faultline unmodified</name>
   <description>Java servers as they are released, in virtual time.</description>
 
+  <properties>
+    <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->
+    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
+    <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.faultline</groupId>

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The systems that come with Faultline, as they are released, in virtual time. */
+@Tag("deterministic")
 class SimulatedGalleryIT {
 
   @TempDir Path directory;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A change of the simulation gives seeds other histories; then a page needs another seed.
  */
 @Tag("nightly")
+@Tag("deterministic")
 class WrittenFindingsIT {
 
   private static final Path HOME = Path.of(System.getProperty("faultline.home"));
