@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.descriptors.EventChoice;
+import dev.faultline.harness.unmodified.descriptors.Epoll;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ final class LinuxProcess {
   private int sid;
   private @Nullable Tracee leader;
   private Map<Long, Integer> rdtscLengths;
-  private @Nullable EventChoice lastEpoll;
+  private @Nullable Epoll lastEpoll;
   private int lastEpollFd;
   private final GoIoFastPath goFastPath;
   private boolean isGo;
@@ -188,7 +188,7 @@ final class LinuxProcess {
   }
 
   /** Remembers the epoll instance that the process most recently waited on. */
-  void setLastEpoll(int fd, EventChoice epoll) {
+  void setLastEpoll(int fd, Epoll epoll) {
     lastEpoll = epoll;
     lastEpollFd = fd;
   }

@@ -9,7 +9,7 @@ import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MMSGHDR;
 import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
 import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
-import dev.faultline.harness.unmodified.descriptors.DatagramPort;
+import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -75,7 +75,7 @@ final class MessageCalls implements SyscallHandler {
     if (file.descriptor() instanceof UnixSocket socket) {
       return unixMessages.send(call, file, socket, header, flags);
     }
-    if (!(file.descriptor() instanceof DatagramPort datagrams)) {
+    if (!(file.descriptor() instanceof UdpSocket datagrams)) {
       return transfers.write(call, file, header.data(), flags);
     }
     InetSocketAddress to = null;
@@ -113,14 +113,14 @@ final class MessageCalls implements SyscallHandler {
           ? await(call, file, flags)
           : copyOut(call, header, flags, next, NetlinkSocket.kernelAddress(), received);
     }
-    if (!(file.descriptor() instanceof DatagramPort datagrams)) {
+    if (!(file.descriptor() instanceof UdpSocket datagrams)) {
       return transfers.read(call, file, header.data(), flags);
     }
     int error = datagrams.takeError();
     if (error != 0) {
       return -error;
     }
-    DatagramPort.Datagram next = datagrams.next((flags & MSG_PEEK) != 0);
+    UdpSocket.Datagram next = datagrams.next((flags & MSG_PEEK) != 0);
     if (next == null) {
       return await(call, file, flags);
     }

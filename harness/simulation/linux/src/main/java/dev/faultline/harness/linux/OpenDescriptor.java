@@ -145,7 +145,7 @@ final class OpenDescriptor extends OpenFile {
   /** Returns a watcher that wakes {@code call} on any of {@code events}, POLLERR or POLLHUP. */
   static Descriptor.Watcher waker(Call call, int events) {
     return ready -> {
-      if ((ready & (events | Descriptor.ALWAYS)) != 0) {
+      if ((ready & (events | Descriptor.ALWAYS_REPORTED)) != 0) {
         call.wake();
       }
     };

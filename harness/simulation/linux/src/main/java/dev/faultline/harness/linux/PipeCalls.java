@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.Poll.EFD_SEMAPHORE;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.EventCounter;
+import dev.faultline.harness.unmodified.descriptors.EventFd;
 import dev.faultline.harness.unmodified.descriptors.PipeEnd;
 import java.nio.ByteBuffer;
 
@@ -45,7 +45,7 @@ final class PipeCalls implements SyscallHandler {
     long count = Integer.toUnsignedLong((int) call.argument(0));
     boolean isSemaphore = (flags & EFD_SEMAPHORE) != 0;
     return OpenDescriptor.open(
-        call, new EventCounter(call.process().node(), count, isSemaphore), flags);
+        call, new EventFd(call.process().node(), count, isSemaphore), flags);
   }
 
   /** Implements signalfd(2): creates a descriptor, or changes the mask of an existing one. */

@@ -17,7 +17,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.EventChoice;
+import dev.faultline.harness.unmodified.descriptors.Epoll;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Handles epoll(7), poll(2) and select(2). The epoll instance itself, with its interest list and
- * the EPOLLET and EPOLLONESHOT modes, is an {@link EventChoice}.
+ * the EPOLLET and EPOLLONESHOT modes, is an {@link Epoll}.
  */
 final class PollCalls implements SyscallHandler {
 
@@ -123,7 +123,7 @@ final class PollCalls implements SyscallHandler {
 
   /** Implements epoll_create(2) and epoll_create1(2), whose arguments the caller has checked. */
   private static long epollCreate(Call call, long flags) {
-    return OpenDescriptor.open(call, new EventChoice(call.process().node()), flags);
+    return OpenDescriptor.open(call, new Epoll(call.process().node()), flags);
   }
 
   /**
@@ -141,7 +141,7 @@ final class PollCalls implements SyscallHandler {
     if (target == null) {
       return fd < 0 || fd >= FdTable.FIRST_EMULATED ? -Errno.EBADF : -Errno.EPERM;
     }
-    if (!(file.descriptor() instanceof EventChoice epoll) || epoll.equals(target.descriptor())) {
+    if (!(file.descriptor() instanceof Epoll epoll) || epoll.equals(target.descriptor())) {
       return -Errno.EINVAL;
     }
     if (operation == EPOLL_CTL_DEL) {
@@ -160,7 +160,7 @@ final class PollCalls implements SyscallHandler {
     if (file == null) {
       return -Errno.EBADF;
     }
-    if (!(file.descriptor() instanceof EventChoice epoll) || maxEvents <= 0) {
+    if (!(file.descriptor() instanceof Epoll epoll) || maxEvents <= 0) {
       return -Errno.EINVAL;
     }
     call.process().setLastEpoll((int) call.argument(0), epoll);
@@ -176,7 +176,7 @@ final class PollCalls implements SyscallHandler {
   /**
    * Writes the ready events to the caller's {@code struct epoll_event} array, and returns how many.
    */
-  private static int copyEvents(Call call, EventChoice epoll, int maxEvents)
+  private static int copyEvents(Call call, Epoll epoll, int maxEvents)
       throws BadAddressException {
     byte[] bytes = new byte[SIZEOF_EPOLL_EVENT * maxEvents];
     ByteBuffer events = Structs.of(bytes);

@@ -13,7 +13,7 @@ import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
 import static dev.faultline.harness.linux.abi.Socket.SO_RCVTIMEO;
 import static dev.faultline.harness.linux.abi.Socket.SO_SNDTIMEO;
 
-import dev.faultline.harness.unmodified.descriptors.DatagramPort;
+import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
@@ -56,7 +56,7 @@ final class ReadWriteCalls {
       return -Errno.EAGAIN;
     }
     Descriptor from = file.descriptor();
-    boolean isStream = !(from instanceof DatagramPort);
+    boolean isStream = !(from instanceof UdpSocket);
     long size = to.size();
     if (size == 0 && from instanceof StreamSocket) {
       return 0;

@@ -16,7 +16,7 @@ import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
 import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.DatagramPort;
+import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
@@ -92,7 +92,7 @@ final class SocketCalls implements SyscallHandler {
       return OpenDescriptor.open(call, StreamSocket.make(network, owner, isIpv6), call.argument(1));
     }
     if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
-      return OpenDescriptor.open(call, new DatagramPort(network, owner, isIpv6), call.argument(1));
+      return OpenDescriptor.open(call, new UdpSocket(network, owner, isIpv6), call.argument(1));
     }
     return -Errno.EPROTONOSUPPORT;
   }
@@ -145,7 +145,7 @@ final class SocketCalls implements SyscallHandler {
       return -Errno.EINVAL;
     }
     boolean disconnects = SocketAddresses.family(name) == AF_UNSPEC;
-    if (disconnects && socket instanceof DatagramPort datagrams) {
+    if (disconnects && socket instanceof UdpSocket datagrams) {
       datagrams.disconnect();
       return 0;
     }
@@ -156,7 +156,7 @@ final class SocketCalls implements SyscallHandler {
       return -Errno.EAFNOSUPPORT;
     }
     InetSocketAddress to = Objects.requireNonNull(SocketAddresses.toInetAddress(name));
-    if (socket instanceof DatagramPort datagrams) {
+    if (socket instanceof UdpSocket datagrams) {
       return datagrams.connect(to);
     }
     StreamSocket stream = (StreamSocket) socket;

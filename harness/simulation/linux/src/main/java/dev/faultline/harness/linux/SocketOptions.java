@@ -38,7 +38,7 @@ import static dev.faultline.harness.linux.abi.Socket.TCP_REPAIR;
 import static dev.faultline.harness.linux.abi.Socket.TCP_ULP;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.DatagramPort;
+import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
 import dev.faultline.harness.unmodified.descriptors.StreamSocket;
@@ -170,7 +170,7 @@ final class SocketOptions implements SyscallHandler {
 
   /** Implements setsockopt(2) for TCP and UDP. Timeouts are stored in microseconds. */
   private static long setsockopt(NetworkSocket socket, int level, int name, byte[] data) {
-    if (socket instanceof DatagramPort datagrams) {
+    if (socket instanceof UdpSocket datagrams) {
       boolean isIpv4 =
           level == IPPROTO_IP && (name == IP_ADD_MEMBERSHIP || name == IP_DROP_MEMBERSHIP);
       boolean isIpv6 =

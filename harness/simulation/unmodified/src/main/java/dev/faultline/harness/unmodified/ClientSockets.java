@@ -57,10 +57,10 @@ record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop
         isUp = true;
         listener.connected();
       }
-      if (isUp && (ready & Descriptor.OUT) != 0) {
+      if (isUp && (ready & Descriptor.POLLOUT) != 0) {
         write();
       }
-      if (isUp && (ready & Descriptor.IN) != 0) {
+      if (isUp && (ready & Descriptor.POLLIN) != 0) {
         read();
       }
     }

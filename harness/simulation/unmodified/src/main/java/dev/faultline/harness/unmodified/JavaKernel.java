@@ -1,9 +1,9 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.DatagramPort;
+import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.EventCounter;
+import dev.faultline.harness.unmodified.descriptors.EventFd;
 import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
 import dev.faultline.harness.unmodified.descriptors.PipeEnd;
@@ -46,12 +46,12 @@ final class JavaKernel implements Kernel {
   private static final Map<String, int[]> LINUX_OPTIONS = new LinkedHashMap<>();
 
   static {
-    LINUX_OPTIONS.put("TcpKeepAliveTime0", new int[] {NetworkSocket.TCP, 4});
-    LINUX_OPTIONS.put("TcpKeepAliveIntvl0", new int[] {NetworkSocket.TCP, 5});
-    LINUX_OPTIONS.put("TcpKeepAliveProbes0", new int[] {NetworkSocket.TCP, 6});
-    LINUX_OPTIONS.put("QuickAck0", new int[] {NetworkSocket.TCP, 12});
-    LINUX_OPTIONS.put("IncomingNapiId0", new int[] {NetworkSocket.SOCKET, 56});
-    LINUX_OPTIONS.put("IpDontFragment0", new int[] {NetworkSocket.IP, 10});
+    LINUX_OPTIONS.put("TcpKeepAliveTime0", new int[] {NetworkSocket.IPPROTO_TCP, 4});
+    LINUX_OPTIONS.put("TcpKeepAliveIntvl0", new int[] {NetworkSocket.IPPROTO_TCP, 5});
+    LINUX_OPTIONS.put("TcpKeepAliveProbes0", new int[] {NetworkSocket.IPPROTO_TCP, 6});
+    LINUX_OPTIONS.put("QuickAck0", new int[] {NetworkSocket.IPPROTO_TCP, 12});
+    LINUX_OPTIONS.put("IncomingNapiId0", new int[] {NetworkSocket.SOL_SOCKET, 56});
+    LINUX_OPTIONS.put("IpDontFragment0", new int[] {NetworkSocket.IPPROTO_IP, 10});
   }
 
   private static final int MULTICAST_HOST = 32;
@@ -81,8 +81,8 @@ final class JavaKernel implements Kernel {
     return (StreamSocket) get(file);
   }
 
-  private DatagramPort datagrams(FileDescriptor file) throws SocketException {
-    return (DatagramPort) get(file);
+  private UdpSocket datagrams(FileDescriptor file) throws SocketException {
+    return (UdpSocket) get(file);
   }
 
   private static SocketException socketException(int error) {
@@ -119,8 +119,8 @@ final class JavaKernel implements Kernel {
   @Override
   public int socket(boolean ipv6, boolean stream, boolean reuse, boolean fastLoopback) {
     NetworkSocket made =
-        stream ? StreamSocket.make(network, here(), ipv6) : new DatagramPort(network, here(), ipv6);
-    made.set(NetworkSocket.SOCKET, NetworkSocket.REUSE_ADDRESS, reuse ? 1 : 0);
+        stream ? StreamSocket.make(network, here(), ipv6) : new UdpSocket(network, here(), ipv6);
+    made.set(NetworkSocket.SOL_SOCKET, NetworkSocket.SO_REUSEADDR, reuse ? 1 : 0);
     return files.open(made);
   }
 
@@ -139,7 +139,7 @@ final class JavaKernel implements Kernel {
   public int connect(boolean ipv6, FileDescriptor file, InetAddress host, int port)
       throws IOException {
     InetSocketAddress to = new InetSocketAddress(host, port);
-    if (get(file) instanceof DatagramPort datagrams) {
+    if (get(file) instanceof UdpSocket datagrams) {
       checkReached(datagrams.connect(to), host);
       return 1;
     }
@@ -150,7 +150,7 @@ final class JavaKernel implements Kernel {
   @Override
   public boolean pollConnect(FileDescriptor file, long timeoutMillis) throws IOException {
     StreamSocket socket = stream(file);
-    return JavaWaits.await(socket, Descriptor.OUT, timeoutMillis) != 0 && isConnected(socket);
+    return JavaWaits.await(socket, Descriptor.POLLOUT, timeoutMillis) != 0 && isConnected(socket);
   }
 
   @Override
@@ -316,7 +316,7 @@ final class JavaKernel implements Kernel {
   }
 
   private static int read(Descriptor from, long address, int length) throws IOException {
-    if (from instanceof DatagramPort datagrams) {
+    if (from instanceof UdpSocket datagrams) {
       return receive(datagrams, address, length, unused -> {});
     }
     ByteBuffer data = ByteBuffer.allocate(Math.min(length, from.available()));
@@ -333,7 +333,7 @@ final class JavaKernel implements Kernel {
   }
 
   private static int write(Descriptor to, long address, int length) throws IOException {
-    if (to instanceof DatagramPort datagrams) {
+    if (to instanceof UdpSocket datagrams) {
       return send(datagrams, address, length, null);
     }
     int count = to.write(ByteBuffer.wrap(NativeMemory.read(address, length)));
@@ -413,7 +413,7 @@ final class JavaKernel implements Kernel {
   }
 
   private static int receive(
-      DatagramPort from, long address, int length, Consumer<InetSocketAddress> sender)
+      UdpSocket from, long address, int length, Consumer<InetSocketAddress> sender)
       throws IOException {
     ByteBuffer data = ByteBuffer.allocate(Math.min(length, from.available()));
     int count = from.receive(data, sender);
@@ -427,7 +427,7 @@ final class JavaKernel implements Kernel {
   }
 
   private static int send(
-      DatagramPort from, long address, int length, @Nullable InetSocketAddress to)
+      UdpSocket from, long address, int length, @Nullable InetSocketAddress to)
       throws IOException {
     int count = from.send(ByteBuffer.wrap(NativeMemory.read(address, length)), to);
     checkHeard(count);
@@ -483,22 +483,22 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void setMulticastHost(FileDescriptor file, int host) throws IOException {
-    socket(file).set(NetworkSocket.IP, MULTICAST_HOST, host);
+    socket(file).set(NetworkSocket.IPPROTO_IP, MULTICAST_HOST, host);
   }
 
   @Override
   public int multicastHost(FileDescriptor file) throws IOException {
-    return socket(file).get(NetworkSocket.IP, MULTICAST_HOST);
+    return socket(file).get(NetworkSocket.IPPROTO_IP, MULTICAST_HOST);
   }
 
   @Override
   public void setMulticastIndex(FileDescriptor file, int index) throws IOException {
-    socket(file).set(NetworkSocket.IPV6, MULTICAST_INDEX, index);
+    socket(file).set(NetworkSocket.IPPROTO_IPV6, MULTICAST_INDEX, index);
   }
 
   @Override
   public int multicastIndex(FileDescriptor file) throws IOException {
-    return socket(file).get(NetworkSocket.IPV6, MULTICAST_INDEX);
+    return socket(file).get(NetworkSocket.IPPROTO_IPV6, MULTICAST_INDEX);
   }
 
   // Pipes and eventfd.
@@ -520,7 +520,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public boolean drain(int file) throws IOException {
-    return files.get(file) instanceof EventCounter counter
+    return files.get(file) instanceof EventFd counter
         ? counter.clear()
         : ((PipeEnd) files.get(file)).drain(Integer.MAX_VALUE) > 0;
   }
@@ -533,12 +533,12 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int counter() {
-    return files.open(new EventCounter(here(), 0, /* isOneByOne= */ false));
+    return files.open(new EventFd(here(), 0, /* isOneByOne= */ false));
   }
 
   @Override
   public int count(int file) throws IOException {
-    ((EventCounter) files.get(file)).set();
+    ((EventFd) files.get(file)).set();
     return WORD;
   }
 
@@ -565,7 +565,7 @@ final class JavaKernel implements Kernel {
   @Override
   public int select(int selector, long address, int most, int timeoutMillis) throws IOException {
     JavaSelector choice = (JavaSelector) files.get(selector);
-    return JavaWaits.await(choice, Descriptor.IN, timeoutMillis) == 0
+    return JavaWaits.await(choice, Descriptor.POLLIN, timeoutMillis) == 0
         ? 0
         : choice.list(address, most);
   }
@@ -582,7 +582,7 @@ final class JavaKernel implements Kernel {
   public void wake(int file) {
     Descriptor on = files.find(file);
     if (on != null) {
-      on.tell(Descriptor.HANG_UP);
+      on.tell(Descriptor.POLLHUP);
     }
   }
 

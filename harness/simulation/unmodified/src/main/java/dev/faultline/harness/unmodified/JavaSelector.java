@@ -1,6 +1,6 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.EventChoice;
+import dev.faultline.harness.unmodified.descriptors.Epoll;
 import dev.faultline.harness.unmodified.descriptors.Owner;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import java.nio.ByteBuffer;
@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  * The emulated epoll instance behind a JDK selector, which returns ready events in native memory.
  * See epoll(7).
  */
-final class JavaSelector extends EventChoice {
+final class JavaSelector extends Epoll {
 
   /** The address of the selector's native event array, or 0 until it is known. */
   private long memory;

@@ -73,7 +73,7 @@ final class JavaWaits {
 
   private static Descriptor.Watcher waker(Thread thread, int events) {
     return ready -> {
-      if ((ready & (events | Descriptor.ALWAYS)) != 0) {
+      if ((ready & (events | Descriptor.ALWAYS_REPORTED)) != 0) {
         LockSupport.unpark(thread);
       }
     };

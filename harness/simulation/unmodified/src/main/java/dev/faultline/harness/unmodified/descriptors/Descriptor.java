@@ -11,26 +11,26 @@ import java.util.List;
 public abstract class Descriptor {
 
   /** POLLIN. The next four constants are POLLPRI, POLLOUT, POLLERR and POLLHUP. See poll(2). */
-  public static final int IN = 1;
+  public static final int POLLIN = 1;
 
-  public static final int URGENT = 2;
-  public static final int OUT = 4;
-  public static final int ERROR = 8;
-  public static final int HANG_UP = 16;
+  public static final int POLLPRI = 2;
+  public static final int POLLOUT = 4;
+  public static final int POLLERR = 8;
+  public static final int POLLHUP = 16;
 
   /**
-   * POLLRDNORM and POLLWRNORM: equivalent to {@link #IN} and {@link #OUT}, and reported if
+   * POLLRDNORM and POLLWRNORM: equivalent to {@link #POLLIN} and {@link #POLLOUT}, and reported if
    * requested.
    */
-  private static final int READ_NORMAL = 0x40;
+  private static final int POLLRDNORM = 0x40;
 
-  private static final int WRITE_NORMAL = 0x100;
+  private static final int POLLWRNORM = 0x100;
 
   /** POLLRDHUP: the peer has shut down its writing half of the connection. */
-  public static final int READ_HANG_UP = 0x2000;
+  public static final int POLLRDHUP = 0x2000;
 
   /** POLLERR and POLLHUP, which are reported whether or not they were requested. */
-  public static final int ALWAYS = ERROR | HANG_UP;
+  public static final int ALWAYS_REPORTED = POLLERR | POLLHUP;
 
   /** A listener for changes of a descriptor's readiness. */
   public interface Watcher {
@@ -63,7 +63,7 @@ public abstract class Descriptor {
   protected abstract int events();
 
   public final int ready() {
-    return isClosed ? IN | OUT | HANG_UP : events();
+    return isClosed ? POLLIN | POLLOUT | POLLHUP : events();
   }
 
   /**
@@ -72,8 +72,8 @@ public abstract class Descriptor {
    */
   public final int ready(int events) {
     int ready = ready();
-    int normal = ((ready & IN) == 0 ? 0 : READ_NORMAL) | ((ready & OUT) == 0 ? 0 : WRITE_NORMAL);
-    return (ready | normal) & (events | ALWAYS);
+    int normal = ((ready & POLLIN) == 0 ? 0 : POLLRDNORM) | ((ready & POLLOUT) == 0 ? 0 : POLLWRNORM);
+    return (ready | normal) & (events | ALWAYS_REPORTED);
   }
 
   public final void watch(Watcher watcher) {

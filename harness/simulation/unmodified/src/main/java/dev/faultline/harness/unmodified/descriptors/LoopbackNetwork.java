@@ -25,7 +25,7 @@ public final class LoopbackNetwork {
   private final SimulatedNetwork links;
   private final LongSupplier now;
   private final Ports<StreamSocket> streams = new Ports<>();
-  private final Ports<DatagramPort> datagrams = new Ports<>();
+  private final Ports<UdpSocket> datagrams = new Ports<>();
   private final SocketPaths paths = new SocketPaths();
   private final Set<String> unplugged = new LinkedHashSet<>();
 
@@ -57,7 +57,7 @@ public final class LoopbackNetwork {
     return streams;
   }
 
-  Ports<DatagramPort> datagrams() {
+  Ports<UdpSocket> datagrams() {
     return datagrams;
   }
 
@@ -114,7 +114,7 @@ public final class LoopbackNetwork {
     if (link == null) {
       scheduler.at(now() + LOOPBACK_NANOS, arrival);
     } else if (!isCutOff(link) && !links.loses(link)) {
-      links.send(link.from(), link.to(), DatagramPort.class, sizeBytes, arrival);
+      links.send(link.from(), link.to(), UdpSocket.class, sizeBytes, arrival);
     }
   }
 

@@ -18,33 +18,33 @@ public abstract class NetworkSocket extends Descriptor {
    * SOL_SOCKET. This and the following constants are Linux's option levels and names for
    * setsockopt(2).
    */
-  public static final int SOCKET = 1;
+  public static final int SOL_SOCKET = 1;
 
-  public static final int REUSE_ADDRESS = 2;
-  public static final int SEND_BUFFER = 7;
-  public static final int RECEIVE_BUFFER = 8;
-  public static final int URGENT_INLINE = 10;
-  public static final int LINGER = 13;
-  public static final int REUSE_PORT = 15;
-  public static final int IP = 0;
-  static final int MULTICAST_LOOP = 34;
-  private static final int ONLY_IPV6 = 26;
-  public static final int TCP = 6;
-  public static final int IPV6 = 41;
+  public static final int SO_REUSEADDR = 2;
+  public static final int SO_SNDBUF = 7;
+  public static final int SO_RCVBUF = 8;
+  public static final int SO_OOBINLINE = 10;
+  public static final int SO_LINGER = 13;
+  public static final int SO_REUSEPORT = 15;
+  public static final int IPPROTO_IP = 0;
+  static final int IP_MULTICAST_LOOP = 34;
+  private static final int IPV6_V6ONLY = 26;
+  public static final int IPPROTO_TCP = 6;
+  public static final int IPPROTO_IPV6 = 41;
 
   /** The default values of options. Options that are not listed default to 0. */
   private static final Map<String, Integer> USUAL = new LinkedHashMap<>();
 
   static {
-    USUAL.put(option(SOCKET, LINGER), -1);
-    USUAL.put(option(IP, 33), 1); // IP_MULTICAST_TTL
-    USUAL.put(option(IP, MULTICAST_LOOP), 1);
-    USUAL.put(option(IPV6, 18), 1); // IPV6_MULTICAST_HOPS
-    USUAL.put(option(IPV6, 19), 1); // IPV6_MULTICAST_LOOP
-    USUAL.put(option(TCP, 4), 7_200); // TCP_KEEPIDLE
-    USUAL.put(option(TCP, 5), 75); // TCP_KEEPINTVL
-    USUAL.put(option(TCP, 6), 9); // TCP_KEEPCNT
-    USUAL.put(option(TCP, 12), 1); // TCP_QUICKACK
+    USUAL.put(option(SOL_SOCKET, SO_LINGER), -1);
+    USUAL.put(option(IPPROTO_IP, 33), 1); // IP_MULTICAST_TTL
+    USUAL.put(option(IPPROTO_IP, IP_MULTICAST_LOOP), 1);
+    USUAL.put(option(IPPROTO_IPV6, 18), 1); // IPV6_MULTICAST_HOPS
+    USUAL.put(option(IPPROTO_IPV6, 19), 1); // IPV6_MULTICAST_LOOP
+    USUAL.put(option(IPPROTO_TCP, 4), 7_200); // TCP_KEEPIDLE
+    USUAL.put(option(IPPROTO_TCP, 5), 75); // TCP_KEEPINTVL
+    USUAL.put(option(IPPROTO_TCP, 6), 9); // TCP_KEEPCNT
+    USUAL.put(option(IPPROTO_TCP, 12), 1); // TCP_QUICKACK
   }
 
   private static final byte[] LOCAL_IPV4 = {127, 0, 0, 1};
@@ -145,7 +145,7 @@ public abstract class NetworkSocket extends Descriptor {
    * same port. See ipv6(7).
    */
   private boolean isOnlyIpv6() {
-    return isIpv6 && get(IPV6, ONLY_IPV6) != 0;
+    return isIpv6 && get(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
   }
 
   /**
@@ -155,8 +155,8 @@ public abstract class NetworkSocket extends Descriptor {
   boolean shares(NetworkSocket other) {
     boolean isApart = (isOnlyIpv6() && !other.isIpv6) || (other.isOnlyIpv6() && !isIpv6);
     return isApart
-        || (hasBoth(other, REUSE_ADDRESS) && !isListening())
-        || hasBoth(other, REUSE_PORT);
+        || (hasBoth(other, SO_REUSEADDR) && !isListening())
+        || hasBoth(other, SO_REUSEPORT);
   }
 
   public boolean isListening() {
@@ -164,7 +164,7 @@ public abstract class NetworkSocket extends Descriptor {
   }
 
   private boolean hasBoth(NetworkSocket other, int name) {
-    return get(SOCKET, name) != 0 && other.get(SOCKET, name) != 0;
+    return get(SOL_SOCKET, name) != 0 && other.get(SOL_SOCKET, name) != 0;
   }
 
   /**

@@ -10,7 +10,7 @@ public final class PipeEnd extends Descriptor {
   public static final int MOST_BYTES = 1 << 16;
 
   /** PIPE_BUF: writes of up to this many bytes are atomic. */
-  private static final int WHOLE_BYTES = 1 << 12;
+  private static final int PIPE_BUF = 1 << 12;
 
   private final Bytes content;
   private final boolean isToRead;
@@ -43,13 +43,13 @@ public final class PipeEnd extends Descriptor {
   protected int events() {
     boolean isAlone = other().isClosed();
     if (isToRead) {
-      return (content.size() > 0 ? IN : 0) | (isAlone ? HANG_UP : 0);
+      return (content.size() > 0 ? POLLIN : 0) | (isAlone ? POLLHUP : 0);
     }
-    return (hasRoom() ? OUT : 0) | (isAlone ? ERROR : 0);
+    return (hasRoom() ? POLLOUT : 0) | (isAlone ? POLLERR : 0);
   }
 
   private boolean hasRoom() {
-    return content.size() <= MOST_BYTES - WHOLE_BYTES;
+    return content.size() <= MOST_BYTES - PIPE_BUF;
   }
 
   public boolean isToRead() {
@@ -72,7 +72,7 @@ public final class PipeEnd extends Descriptor {
     boolean hadRoom = hasRoom();
     int count = content.read(to);
     if (!hadRoom) {
-      other().changed(OUT);
+      other().changed(POLLOUT);
     }
     return count;
   }
@@ -98,11 +98,11 @@ public final class PipeEnd extends Descriptor {
       return -Errno.EPIPE;
     }
     int count = Math.min(from.remaining(), MOST_BYTES - content.size());
-    if (count < Math.min(from.remaining(), WHOLE_BYTES)) {
+    if (count < Math.min(from.remaining(), PIPE_BUF)) {
       return -Errno.EAGAIN;
     }
     content.add(Bytes.take(from, count));
-    other().changed(IN);
+    other().changed(POLLIN);
     return count;
   }
 

@@ -26,10 +26,10 @@ public final class StreamSocket extends NetworkSocket {
   /**
    * The time after which a connection attempt fails with ETIMEDOUT. See tcp_syn_retries in tcp(7).
    */
-  private static final long DIALLED_FOR_NANOS = Duration.ofSeconds(127).toNanos();
+  private static final long CONNECT_TIMEOUT_NANOS = Duration.ofSeconds(127).toNanos();
 
   /** The initial delay before the SYN is retransmitted if the listener's accept queue is full. */
-  private static final long DIALLED_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long SYN_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
    * The duration of TIME_WAIT, during which the side that closed first keeps its port in case of
@@ -84,8 +84,8 @@ public final class StreamSocket extends NetworkSocket {
       LoopbackNetwork network, Ports<StreamSocket> ports, Owner owner, boolean isIpv6) {
     super(network, owner, isIpv6);
     this.ports = ports;
-    set(SOCKET, SEND_BUFFER, 1 << 13);
-    set(SOCKET, RECEIVE_BUFFER, 1 << 16);
+    set(SOL_SOCKET, SO_SNDBUF, 1 << 13);
+    set(SOL_SOCKET, SO_RCVBUF, 1 << 16);
     this.lane = new Lane(network, this::link, this::breakBoth);
   }
 
@@ -129,18 +129,18 @@ public final class StreamSocket extends NetworkSocket {
   @Override
   protected int events() {
     return switch (state) {
-      case NEW -> OUT | HANG_UP;
-      case LISTENING -> pending.isEmpty() ? 0 : IN;
+      case NEW -> POLLOUT | POLLHUP;
+      case LISTENING -> pending.isEmpty() ? 0 : POLLIN;
       case DIALLING -> 0;
-      case REFUSED -> IN | OUT | HANG_UP | READ_HANG_UP | (error != 0 ? ERROR : 0);
+      case REFUSED -> POLLIN | POLLOUT | POLLHUP | POLLRDHUP | (error != 0 ? POLLERR : 0);
       case CONNECTED -> {
         boolean isInputOver = hasEnded || isInputShut || isReset;
         boolean isOutputOver = isOutputShut || isReset;
-        yield (isInputOver || received.size() > 0 ? IN : 0)
-            | (isInputOver ? READ_HANG_UP : 0)
-            | (isOutputOver || room() > 0 ? OUT : 0)
-            | (isInputOver && isOutputOver ? HANG_UP : 0)
-            | (error != 0 ? ERROR : 0);
+        yield (isInputOver || received.size() > 0 ? POLLIN : 0)
+            | (isInputOver ? POLLRDHUP : 0)
+            | (isOutputOver || room() > 0 ? POLLOUT : 0)
+            | (isInputOver && isOutputOver ? POLLHUP : 0)
+            | (error != 0 ? POLLERR : 0);
       }
     };
   }
@@ -208,8 +208,8 @@ public final class StreamSocket extends NetworkSocket {
     }
     setRemote(reach(to));
     state = State.DIALLING;
-    givesUp = network.scheduler().after(DIALLED_FOR_NANOS, () -> refuse(Errno.ETIMEDOUT));
-    dial(DIALLED_AGAIN_NANOS);
+    givesUp = network.scheduler().after(CONNECT_TIMEOUT_NANOS, () -> refuse(Errno.ETIMEDOUT));
+    dial(SYN_RETRY_NANOS);
     return 0;
   }
 
@@ -350,7 +350,7 @@ public final class StreamSocket extends NetworkSocket {
       reset();
     } else if (!isReset) {
       received.add(piece);
-      changed(IN);
+      changed(POLLIN);
     }
   }
 
@@ -373,7 +373,7 @@ public final class StreamSocket extends NetworkSocket {
     int count = received.read(to);
     unread -= count;
     if (wasFull && peer != null) {
-      peer.changed(OUT);
+      peer.changed(POLLOUT);
     }
     return count;
   }
@@ -389,7 +389,7 @@ public final class StreamSocket extends NetworkSocket {
    */
   public int sendUrgent(byte data) {
     StreamSocket to = peer;
-    if (to != null && to.get(SOCKET, URGENT_INLINE) != 0) {
+    if (to != null && to.get(SOL_SOCKET, SO_OOBINLINE) != 0) {
       to.unread++;
       lane.send(1, () -> to.arrived(new byte[] {data}));
     }
@@ -480,7 +480,7 @@ public final class StreamSocket extends NetworkSocket {
   protected void closing() {
     stopDialling();
     dropPending();
-    if (state == State.DIALLING || received.size() > 0 || get(SOCKET, LINGER) == 0) {
+    if (state == State.DIALLING || received.size() > 0 || get(SOL_SOCKET, SO_LINGER) == 0) {
       sendReset();
       hasEndedFirst = false;
     } else {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class StreamSocketTest {
 
   private static final int PORT = 4000;
-  private static final int OVER = Descriptor.IN | Descriptor.OUT | Descriptor.HANG_UP;
+  private static final int OVER = Descriptor.POLLIN | Descriptor.POLLOUT | Descriptor.POLLHUP;
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
   private final LoopbackNetwork network =
@@ -66,8 +66,8 @@ class StreamSocketTest {
     write(client, "last words");
     client.shutdown(/* input= */ false, /* output= */ true);
     scheduler.runUntilIdle();
-    assertThat(server.ready(Descriptor.IN | Descriptor.READ_HANG_UP))
-        .isEqualTo(Descriptor.IN | Descriptor.READ_HANG_UP);
+    assertThat(server.ready(Descriptor.POLLIN | Descriptor.POLLRDHUP))
+        .isEqualTo(Descriptor.POLLIN | Descriptor.POLLRDHUP);
     assertThat(server.peek(ByteBuffer.allocate(4))).isEqualTo(4);
     assertThat(read(server)).isEqualTo(10);
     assertThat(read(server)).isZero();
@@ -83,7 +83,7 @@ class StreamSocketTest {
     scheduler.runUntilIdle();
     server.close();
     scheduler.runUntilIdle();
-    assertThat(client.ready(0)).isEqualTo(Descriptor.ERROR | Descriptor.HANG_UP);
+    assertThat(client.ready(0)).isEqualTo(Descriptor.POLLERR | Descriptor.POLLHUP);
     assertThat(read(client)).isEqualTo(-Errno.ECONNRESET);
     assertThat(read(client)).isZero();
     assertThat(write(client, "more")).isEqualTo(-Errno.EPIPE);
@@ -128,7 +128,7 @@ class StreamSocketTest {
     client.connect(LoopbackNetwork.loopback(PORT));
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.EALREADY);
     scheduler.runUntilIdle();
-    assertThat(client.ready()).isEqualTo(OVER | Descriptor.ERROR | Descriptor.READ_HANG_UP);
+    assertThat(client.ready()).isEqualTo(OVER | Descriptor.POLLERR | Descriptor.POLLRDHUP);
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.ECONNREFUSED);
     StreamSocket next = make("server");
     next.bind(InetAddress.getLoopbackAddress(), PORT);
@@ -145,7 +145,7 @@ class StreamSocketTest {
     int sent = client.write(much);
     assertThat(sent).isLessThan(1 << 20);
     assertThat(client.write(much)).isEqualTo(-Errno.EAGAIN);
-    assertThat(client.ready(Descriptor.OUT)).isZero();
+    assertThat(client.ready(Descriptor.POLLOUT)).isZero();
     scheduler.runUntilIdle();
     assertThat(read(server)).isEqualTo(100);
     assertThat(client.write(much)).isEqualTo(100);
@@ -155,7 +155,7 @@ class StreamSocketTest {
   void thereIsNoOtherMachine() throws UnknownHostException {
     byte[] ofNobody = {(byte) 192, 0, 2, 1}; // See RFC 5737.
     var elsewhere = new InetSocketAddress(InetAddress.getByAddress(ofNobody), PORT);
-    var datagrams = new DatagramPort(network, () -> "client", /* isIpv6= */ false);
+    var datagrams = new UdpSocket(network, () -> "client", /* isIpv6= */ false);
 
     assertThat(client.connect(elsewhere)).isEqualTo(-Errno.EHOSTUNREACH);
     assertThat(datagrams.send(ByteBuffer.allocate(1), elsewhere)).isEqualTo(-Errno.EHOSTUNREACH);

@@ -9,23 +9,23 @@ import java.util.Map;
  * An emulated epoll instance, which reports which of a set of file descriptors are ready. See
  * epoll(7).
  */
-public class EventChoice extends Descriptor {
+public class Epoll extends Descriptor {
 
-  private static final int ADD = 1;
-  private static final int DELETE = 2;
-  private static final int CHANGE = 3;
+  private static final int EPOLL_CTL_ADD = 1;
+  private static final int EPOLL_CTL_DEL = 2;
+  private static final int EPOLL_CTL_MOD = 3;
 
   /**
    * EPOLLONESHOT: report a descriptor once, then disable it until EPOLL_CTL_MOD rearms it. See
    * epoll_ctl(2).
    */
-  private static final int ONCE = 1 << 30;
+  private static final int EPOLLONESHOT = 1 << 30;
 
   /**
    * EPOLLET, edge-triggered mode: report a descriptor when an event occurs, not for as long as it
    * is ready. See epoll(7).
    */
-  private static final int NEWS = 1 << 31;
+  private static final int EPOLLET = 1 << 31;
 
   /** Receives the ready events, like the output array of epoll_wait(2). */
   public interface Listing {
@@ -53,7 +53,7 @@ public class EventChoice extends Descriptor {
    */
   private boolean isQuiet;
 
-  public EventChoice(Owner owner) {
+  public Epoll(Owner owner) {
     super(owner);
   }
 
@@ -74,24 +74,24 @@ public class EventChoice extends Descriptor {
     }
 
     int ready() {
-      boolean isQuiet = isSpent || ((events & NEWS) != 0 && !hasNews);
+      boolean isQuiet = isSpent || ((events & EPOLLET) != 0 && !hasNews);
       return isQuiet || on.file.isClosed() ? 0 : on.file.ready(events);
     }
 
     @Override
     public void changed(int ready) {
       isQuiet = false;
-      hasNews |= (ready & (events | ALWAYS)) != 0;
+      hasNews |= (ready & (events | ALWAYS_REPORTED)) != 0;
       if (on.file.isClosed()) {
         interests.remove(on);
       } else if (ready() != 0) {
-        tell(IN);
+        tell(POLLIN);
       }
     }
 
     void told() {
       hasNews = false;
-      isSpent = (events & ONCE) != 0;
+      isSpent = (events & EPOLLONESHOT) != 0;
     }
   }
 
@@ -107,14 +107,14 @@ public class EventChoice extends Descriptor {
     Watched on = new Watched(number, file);
     Interest present = interests.get(on);
     switch (operation) {
-      case ADD -> {
+      case EPOLL_CTL_ADD -> {
         if (present != null) {
           return -Errno.EEXIST;
         }
         present = new Interest(on);
         interests.put(on, present);
       }
-      case DELETE -> {
+      case EPOLL_CTL_DEL -> {
         if (present == null) {
           return -Errno.ENOENT;
         }
@@ -122,7 +122,7 @@ public class EventChoice extends Descriptor {
         file.leave(present);
         return 0;
       }
-      case CHANGE -> {
+      case EPOLL_CTL_MOD -> {
         if (present == null) {
           return -Errno.ENOENT;
         }
@@ -145,7 +145,7 @@ public class EventChoice extends Descriptor {
     }
     for (Interest interest : interests.values()) {
       if (interest.ready() != 0) {
-        return IN;
+        return POLLIN;
       }
     }
     isQuiet = true;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What epoll tells of files, and how often. */
-class EventChoiceTest {
+class EpollTest {
 
   private static final int ADD = 1;
   private static final int CHANGE = 3;
@@ -16,8 +16,8 @@ class EventChoiceTest {
 
   private static final Owner OWNER = () -> "n1";
 
-  private final EventChoice choice = new EventChoice(OWNER);
-  private final EventCounter counter = new EventCounter(OWNER, 0, false);
+  private final Epoll choice = new Epoll(OWNER);
+  private final EventFd counter = new EventFd(OWNER, 0, false);
 
   private List<Long> told(int most) {
     List<Long> told = new ArrayList<>();
@@ -27,7 +27,7 @@ class EventChoiceTest {
 
   @Test
   void aFileIsToldOfAsLongAsItIsReady() {
-    choice.control(ADD, 1, counter, Descriptor.IN, 7);
+    choice.control(ADD, 1, counter, Descriptor.POLLIN, 7);
     assertThat(told(9)).isEmpty();
     counter.set();
     assertThat(told(9)).containsExactly(7L);
@@ -39,31 +39,31 @@ class EventChoiceTest {
   @Test
   void newsAreToldOfOnce() {
     counter.set();
-    choice.control(ADD, 1, counter, Descriptor.IN | NEWS, 7);
+    choice.control(ADD, 1, counter, Descriptor.POLLIN | NEWS, 7);
     assertThat(told(9)).containsExactly(7L);
     assertThat(told(9)).isEmpty();
     counter.set();
     assertThat(told(9)).as("there is more of it").containsExactly(7L);
-    choice.control(CHANGE, 1, counter, Descriptor.IN | NEWS, 8);
+    choice.control(CHANGE, 1, counter, Descriptor.POLLIN | NEWS, 8);
     assertThat(told(9)).as("it is asked for anew").containsExactly(8L);
   }
 
   @Test
   void oneThatIsToldOfOnceIsQuietUntilItIsChanged() {
-    choice.control(ADD, 1, counter, Descriptor.IN | ONCE, 7);
+    choice.control(ADD, 1, counter, Descriptor.POLLIN | ONCE, 7);
     counter.set();
     assertThat(told(9)).containsExactly(7L);
     counter.set();
     assertThat(told(9)).isEmpty();
-    choice.control(CHANGE, 1, counter, Descriptor.IN | ONCE, 7);
+    choice.control(CHANGE, 1, counter, Descriptor.POLLIN | ONCE, 7);
     assertThat(told(9)).containsExactly(7L);
   }
 
   @Test
   void whatDidNotFitComesFirstNextTime() {
     for (int i = 0; i < 3; i++) {
-      EventCounter each = new EventCounter(OWNER, 1, false);
-      choice.control(ADD, i, each, Descriptor.IN, i);
+      EventFd each = new EventFd(OWNER, 1, false);
+      choice.control(ADD, i, each, Descriptor.POLLIN, i);
     }
     assertThat(told(2)).containsExactly(0L, 1L);
     assertThat(told(2)).containsExactly(2L, 0L);
@@ -72,10 +72,10 @@ class EventChoiceTest {
 
   @Test
   void aClosedFileIsForgotten() {
-    choice.control(ADD, 1, counter, Descriptor.IN, 7);
+    choice.control(ADD, 1, counter, Descriptor.POLLIN, 7);
     counter.close();
     assertThat(told(9)).isEmpty();
-    assertThat(choice.control(ADD, 1, new EventCounter(OWNER, 0, false), Descriptor.IN, 7))
+    assertThat(choice.control(ADD, 1, new EventFd(OWNER, 0, false), Descriptor.POLLIN, 7))
         .isZero();
   }
 }

@@ -3,10 +3,10 @@ package dev.faultline.harness.unmodified.descriptors;
 import java.nio.ByteBuffer;
 
 /** An emulated eventfd: a 64-bit counter that is readable while it is nonzero. See eventfd(2). */
-public final class EventCounter extends Descriptor {
+public final class EventFd extends Descriptor {
 
   /** The maximum value of the counter, 2^64 - 2, as an unsigned number. */
-  private static final long MOST = -2;
+  private static final long MAX_COUNT = -2;
 
   private final boolean isOneByOne;
   private long count;
@@ -17,7 +17,7 @@ public final class EventCounter extends Descriptor {
    * @param isOneByOne whether a read decrements the counter by 1 instead of resetting it
    *     (EFD_SEMAPHORE)
    */
-  public EventCounter(Owner owner, long count, boolean isOneByOne) {
+  public EventFd(Owner owner, long count, boolean isOneByOne) {
     super(owner);
     this.count = count;
     this.isOneByOne = isOneByOne;
@@ -25,13 +25,13 @@ public final class EventCounter extends Descriptor {
 
   @Override
   protected int events() {
-    return (count == 0 ? 0 : IN) | (Long.compareUnsigned(count, MOST) < 0 ? OUT : 0);
+    return (count == 0 ? 0 : POLLIN) | (Long.compareUnsigned(count, MAX_COUNT) < 0 ? POLLOUT : 0);
   }
 
   /** Increments the counter and notifies watchers. */
   public void set() {
     count++;
-    changed(IN);
+    changed(POLLIN);
   }
 
   /** Resets the counter to zero, and returns whether it was nonzero. */
@@ -52,7 +52,7 @@ public final class EventCounter extends Descriptor {
     long taken = isOneByOne ? 1 : count;
     to.putLong(taken);
     count -= taken;
-    changed(OUT);
+    changed(POLLOUT);
     return Long.BYTES;
   }
 
@@ -65,11 +65,11 @@ public final class EventCounter extends Descriptor {
     if (added == -1) {
       return -Errno.EINVAL;
     }
-    if (Long.compareUnsigned(added, MOST - count) > 0) {
+    if (Long.compareUnsigned(added, MAX_COUNT - count) > 0) {
       return -Errno.EAGAIN;
     }
     count += added;
-    changed(IN);
+    changed(POLLIN);
     return Long.BYTES;
   }
 

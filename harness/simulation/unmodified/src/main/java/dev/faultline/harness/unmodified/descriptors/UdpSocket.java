@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * An emulated UDP socket. Datagrams may be lost, delayed, duplicated or reordered, depending on the
  * state of the network link. See udp(7).
  */
-public final class DatagramPort extends NetworkSocket {
+public final class UdpSocket extends NetworkSocket {
 
   /** The maximum payload of a UDP datagram over IPv4, in bytes. */
-  private static final int LONGEST = 65_507;
+  private static final int MAX_PAYLOAD_BYTES = 65_507;
 
   /** The default value of SO_SNDBUF and SO_RCVBUF. */
   private static final int BUFFER_BYTES = 106_496;
@@ -41,10 +41,10 @@ public final class DatagramPort extends NetworkSocket {
 
   private boolean isUnreachable;
 
-  public DatagramPort(LoopbackNetwork network, Owner owner, boolean isIpv6) {
+  public UdpSocket(LoopbackNetwork network, Owner owner, boolean isIpv6) {
     super(network, owner, isIpv6);
-    set(SOCKET, SEND_BUFFER, BUFFER_BYTES);
-    set(SOCKET, RECEIVE_BUFFER, BUFFER_BYTES);
+    set(SOL_SOCKET, SO_SNDBUF, BUFFER_BYTES);
+    set(SOL_SOCKET, SO_RCVBUF, BUFFER_BYTES);
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class DatagramPort extends NetworkSocket {
 
   @Override
   protected int events() {
-    return (received.isEmpty() ? 0 : IN) | OUT | (isUnreachable ? ERROR : 0);
+    return (received.isEmpty() ? 0 : POLLIN) | POLLOUT | (isUnreachable ? POLLERR : 0);
   }
 
   @Override
@@ -136,7 +136,7 @@ public final class DatagramPort extends NetworkSocket {
       return -Errno.EDESTADDRREQ;
     }
     int length = data.remaining();
-    if (length > LONGEST) {
+    if (length > MAX_PAYLOAD_BYTES) {
       return -Errno.EMSGSIZE;
     }
     bindIfUnbound();
@@ -149,14 +149,14 @@ public final class DatagramPort extends NetworkSocket {
     Datagram sent =
         new Datagram(new InetSocketAddress(from, local().getPort()), Bytes.take(data, length));
     if (host.isMulticastAddress()) {
-      for (DatagramPort member : network.datagrams().at(host, target.getPort())) {
+      for (UdpSocket member : network.datagrams().at(host, target.getPort())) {
         boolean isOwn = member.owner().equals(owner());
-        if (member.hears(host, from) && (!isOwn || get(IP, MULTICAST_LOOP) != 0)) {
+        if (member.hears(host, from) && (!isOwn || get(IPPROTO_IP, IP_MULTICAST_LOOP) != 0)) {
           sendTo(member, sent);
         }
       }
     } else {
-      DatagramPort there = receiver(target, sent.from());
+      UdpSocket there = receiver(target, sent.from());
       if (there == null) {
         network.deliver(null, 0, this::isRefused);
       } else {
@@ -171,9 +171,9 @@ public final class DatagramPort extends NetworkSocket {
    * connected to the sender, or else the most recently bound unconnected one. Returns null if there
    * is neither.
    */
-  private @Nullable DatagramPort receiver(InetSocketAddress at, InetSocketAddress from) {
-    DatagramPort found = null;
-    for (DatagramPort each : network.datagrams().at(at.getAddress(), at.getPort())) {
+  private @Nullable UdpSocket receiver(InetSocketAddress at, InetSocketAddress from) {
+    UdpSocket found = null;
+    for (UdpSocket each : network.datagrams().at(at.getAddress(), at.getPort())) {
       if (from.equals(each.remote())) {
         return each;
       }
@@ -184,7 +184,7 @@ public final class DatagramPort extends NetworkSocket {
     return found;
   }
 
-  private void sendTo(DatagramPort to, Datagram sent) {
+  private void sendTo(UdpSocket to, Datagram sent) {
     network.deliver(
         LoopbackNetwork.link(owner(), to.owner()), sent.data().length, () -> to.arrived(sent));
   }
@@ -201,10 +201,10 @@ public final class DatagramPort extends NetworkSocket {
     InetSocketAddress only = remote();
     if (!isClosed()
         && (only == null || only.equals(datagram.from()))
-        && receivedBytes + datagram.data().length <= 2L * get(SOCKET, RECEIVE_BUFFER)) {
+        && receivedBytes + datagram.data().length <= 2L * get(SOL_SOCKET, SO_RCVBUF)) {
       received.add(datagram);
       receivedBytes += datagram.data().length;
-      changed(IN);
+      changed(POLLIN);
     }
   }
 
