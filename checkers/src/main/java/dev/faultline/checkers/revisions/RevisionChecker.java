@@ -94,7 +94,7 @@ public final class RevisionChecker implements Checker {
     }
     boolean inTime = judge(recorded, known, violations, endNanos);
     if (recorded.writes.stream().anyMatch(write -> write.isLeased)) {
-      violations.addAll(InstanceJudge.judge(recorded));
+      violations.addAll(InstanceChecker.judge(recorded));
     }
     if (recorded.malformed >= 0) {
       return "the result of operation #%d is malformed".formatted(recorded.malformed);
@@ -110,15 +110,15 @@ public final class RevisionChecker implements Checker {
   /** Checks the writes, watches and reads. Returns false if the deadline passed first. */
   private static boolean judge(
       Recorded recorded, KnownChanges known, List<BrokenPromise> violations, long endNanos) {
-    WatchJudge watches = new WatchJudge(known, recorded);
+    WatchChecker watches = new WatchChecker(known, recorded);
     boolean inTime =
         judge(recorded.writes, write -> happened(write, known), violations, endNanos)
-            && judge(recorded.watches, WatchJudge::order, violations, endNanos)
+            && judge(recorded.watches, WatchChecker::order, violations, endNanos)
             // Also infers revisions that the following checks need.
             && judge(recorded.watches, watches::events, violations, endNanos)
             && judge(recorded.watches, watches::missing, violations, endNanos)
             && judge(recorded.watches, watches::previous, violations, endNanos)
-            && judge(recorded.reads, new ReadJudge(known)::judge, violations, endNanos);
+            && judge(recorded.reads, new ReadChecker(known)::judge, violations, endNanos);
     if (!inTime) {
       return false;
     }

@@ -79,11 +79,11 @@ final class Sightings {
                 RevisionAnomaly.STALE_READ,
                 "%s, although client %d had read %s at revision %d"
                     .formatted(
-                        ReadJudge.told(read, key, value),
+                        ReadChecker.told(read, key, value),
                         other.process(),
-                        ReadJudge.text(key, before.getValue().value()),
+                        ReadChecker.text(key, before.getValue().value()),
                         other.revision()),
-                ReadJudge.seen(read, key, value).withRevisions(read.revision(), other.revision()),
+                ReadChecker.seen(read, key, value).withRevisions(read.revision(), other.revision()),
                 other.invocation(),
                 read.invocation());
           }
@@ -105,12 +105,12 @@ final class Sightings {
                     watch.from(),
                     through,
                     read.process(),
-                    ReadJudge.text(one.key(), one.value()),
+                    ReadChecker.text(one.key(), one.value()),
                     read.revision());
         throw new BrokenPromise(
             RevisionAnomaly.MISSED_CHANGE,
             claim,
-            ReadJudge.seen(read, one.key(), one.value()),
+            ReadChecker.seen(read, one.key(), one.value()),
             read.invocation(),
             watch.invocation());
       }

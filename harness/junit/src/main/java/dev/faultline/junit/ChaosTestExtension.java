@@ -5,7 +5,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.docker.Engine;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -62,7 +62,7 @@ final class ChaosTestExtension
           Engine.connect();
           yield "";
         }
-        case PROCESS -> Preparation.ask(scenario, system -> missingProgram(system, scenario));
+        case PROCESS -> RunSetup.ask(scenario, system -> missingProgram(system, scenario));
       };
     } catch (EnvironmentException e) {
       return text(e);

@@ -5,7 +5,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.nemesis.FaultRecord;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.StandingCluster;
 import dev.faultline.harness.system.machine.RunCertificates;
@@ -40,12 +40,12 @@ import javax.net.ssl.SSLContext;
  */
 public final class Cluster implements AutoCloseable {
 
-  private final Preparation preparation;
+  private final RunSetup preparation;
   private final StandingCluster cluster;
   private final RecordedHistory history;
   private final Seed seed;
 
-  private Cluster(Preparation preparation, StandingCluster cluster, RecordedHistory history) {
+  private Cluster(RunSetup preparation, StandingCluster cluster, RecordedHistory history) {
     this.preparation = preparation;
     this.cluster = cluster;
     this.history = history;
@@ -57,9 +57,9 @@ public final class Cluster implements AutoCloseable {
    * reproduce it.
    */
   static Cluster start(ScenarioBuilder scenario, List<String> again) {
-    Preparation preparation;
+    RunSetup preparation;
     try {
-      preparation = Preparation.ofCluster(scenario.faults("none").build(), Faultline.runs(), again);
+      preparation = RunSetup.ofCluster(scenario.faults("none").build(), Faultline.runs(), again);
     } catch (UserError e) {
       throw Faultline.unchecked(e);
     }

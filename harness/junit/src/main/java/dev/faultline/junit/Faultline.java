@@ -2,7 +2,7 @@ package dev.faultline.junit;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class Faultline {
    *     reproduce it
    */
   static Report run(ScenarioBuilder scenario, List<String> again) {
-    try (Preparation preparation = Preparation.of(scenario.build(), runs(), again)) {
+    try (RunSetup preparation = RunSetup.of(scenario.build(), runs(), again)) {
       return await(new Run(preparation.request(), RunListener.SILENT));
     } catch (UserError e) {
       throw unchecked(e);

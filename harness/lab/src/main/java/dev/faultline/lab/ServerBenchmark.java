@@ -2,7 +2,7 @@ package dev.faultline.lab;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.StandingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -152,7 +152,7 @@ final class ServerBenchmark extends LabCommand {
                 .with(ClusterSettings.NODES, Integer.toString(nodes))
                 .with(ClusterSettings.LINKS, "direct")
                 .with(FaultSettings.FAULTS, "none"));
-    try (Preparation prepared = Preparation.ofCluster(scenario, runs, List.of());
+    try (RunSetup prepared = RunSetup.ofCluster(scenario, runs, List.of());
         StandingCluster cluster = StandingCluster.start(prepared.request(), unused -> {});
         ClientFactory clients = prepared.request().system().clients(cluster.addresses(), TIMEOUT);
         ServerTrial trial = new ServerTrial(load, cluster.nodes(), clients)) {

@@ -3,7 +3,7 @@ package dev.faultline.lab;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -74,7 +74,7 @@ final class SimulationBenchmark extends LabCommand {
               options
                   .with(ClusterSettings.CLUSTER, "simulated")
                   .with(Scenario.SEED, new Seed(runs + 1).toString()));
-      try (Preparation preparation = Preparation.of(scenario)) {
+      try (RunSetup preparation = RunSetup.of(scenario)) {
         SimulatedRun run = SimulatedRun.of(preparation.request());
         return new Cost(
             runs + 1,

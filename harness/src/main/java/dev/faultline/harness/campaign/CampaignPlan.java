@@ -6,7 +6,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.CampaignFile.Part;
 import dev.faultline.harness.campaign.CampaignFile.Part.Choice;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -185,7 +185,7 @@ public final class CampaignPlan {
   private static boolean knowsItsDeviation(Scenario scenario) {
     Optional<String> deviation = scenario.cluster().options().deviation();
     return deviation.isEmpty()
-        || Preparation.ask(
+        || RunSetup.ask(
             scenario,
             system ->
                 system.deviations().stream().anyMatch(bug -> bug.name().equals(deviation.get())));
@@ -194,7 +194,7 @@ public final class CampaignPlan {
   /** Validates a configuration up front, so that a mistake does not surface only after hours. */
   private void refuseWhatCannotBe(String place, Scenario scenario) {
     try {
-      Preparation.of(scenario).close();
+      RunSetup.of(scenario).close();
     } catch (UserError e) {
       throw scenario.places().containsValue(e.where())
           ? e

@@ -2,7 +2,7 @@ package dev.faultline.harness.campaign;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
@@ -180,7 +180,7 @@ public final class CampaignRunner {
     ExitCode code;
     String why;
     String screen;
-    try (Preparation preparation = Preparation.of(scenario, directory.runs(), again)) {
+    try (RunSetup preparation = RunSetup.of(scenario, directory.runs(), again)) {
       if (series.isInterrupted()) {
         return Optional.empty();
       }

@@ -8,7 +8,7 @@ import dev.faultline.harness.compare.ComparedSystem;
 import dev.faultline.harness.compare.ComparisonPlan;
 import dev.faultline.harness.compare.ComparisonRunner;
 import dev.faultline.harness.run.NotKeptException;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -146,7 +146,7 @@ final class CompareCommand extends FaultlineCommand {
           "--fail-if-slower",
           "the simulator does not model CPU or write time, so a slower version would pass; use another --cluster");
     }
-    List<String> functions = Preparation.askWorkload(Scenario.resolve(given), Workload::functions);
+    List<String> functions = RunSetup.askWorkload(Scenario.resolve(given), Workload::functions);
     return read("--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
   }
 

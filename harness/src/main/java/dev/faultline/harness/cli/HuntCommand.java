@@ -10,17 +10,17 @@ import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
-import dev.faultline.harness.hunt.Leads;
+import dev.faultline.harness.hunt.Corpus;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.run.NotKeptException;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
@@ -148,11 +148,11 @@ final class HuntCommand extends FaultlineCommand {
     GivenOptions given = ScenarioOptions.given(begun.options(), begun.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
     refuseWhatCannotBeSimulated(common);
-    boolean unmodified = Preparation.ask(common, OtherJvm::isUnmodified);
+    boolean unmodified = RunSetup.ask(common, OtherJvm::isUnmodified);
     if (beside != null) {
       Scenario other = Scenario.resolve(given.with(ClusterSettings.SYSTEM, beside));
       refuseWhatCannotBeSimulated(other);
-      if (!unmodified || !Preparation.ask(other, OtherJvm::isUnmodified)) {
+      if (!unmodified || !RunSetup.ask(other, OtherJvm::isUnmodified)) {
         throw mistake(
             "--baseline requires that both it and --system are unmodified servers, such as zookeeper:3.9.3");
       }
@@ -200,7 +200,7 @@ final class HuntCommand extends FaultlineCommand {
       if (totals.runs() == 0 && !part.whole()) {
         screen.line(
             "note: this shard got no runs, because runs are assigned in blocks of "
-                + Leads.BLOCK
+                + Corpus.BLOCK
                 + ". Raise --runs, or use --time-limit instead.");
       }
       if (totals.last() == inThisJvm && inThisJvm < runs && !(untilFound && totals.broken() > 0)) {
@@ -216,8 +216,8 @@ final class HuntCommand extends FaultlineCommand {
 
   private static void refuseWhatCannotBeSimulated(Scenario scenario) {
     Optional<String> refusal =
-        Preparation.ask(
-            scenario, system -> Preparation.whyNotSimulated(system, scenario.cluster().options()));
+        RunSetup.ask(
+            scenario, system -> RunSetup.whyNotSimulated(system, scenario.cluster().options()));
     if (refusal.isPresent()) {
       throw new UserError("cluster", refusal.get());
     }
@@ -261,20 +261,20 @@ final class HuntCommand extends FaultlineCommand {
       SequencedMap<ScenarioKey<?>, String> run, String hunted, boolean unmodified) {
     Scenario before = Scenario.resolve(GivenOptions.ofOptions(run));
     String system = before.cluster().system();
-    if (Gallery.withoutVersion(system).equals(Gallery.withoutVersion(hunted))) {
+    if (BuiltInSystems.withoutVersion(system).equals(BuiltInSystems.withoutVersion(hunted))) {
       run.replace(ClusterSettings.SYSTEM, hunted);
       return true;
     }
     return !unmodified
         && !SystemFile.isNamedBy(system)
-        && Gallery.file(system).isEmpty()
-        && !Preparation.ask(before, OtherJvm::isUnmodified);
+        && BuiltInSystems.file(system).isEmpty()
+        && !RunSetup.ask(before, OtherJvm::isUnmodified);
   }
 
   private static long lastInThisJvm(HuntFile begun) {
     long last = begun.record().totals().last();
     for (int i = 0; i < OtherJvm.MOST_RUNS; i++) {
-      last = Leads.next(last, begun.part());
+      last = Corpus.next(last, begun.part());
     }
     return last;
   }
@@ -360,7 +360,7 @@ final class HuntCommand extends FaultlineCommand {
             options,
             part,
             new HuntRecord(),
-            new Leads());
+            new Corpus());
     hunt.follow(out);
     return hunt;
   }
@@ -425,7 +425,7 @@ final class HuntCommand extends FaultlineCommand {
       HuntFile whole = HuntFile.merge(parts);
       whole.follow(out);
       GivenOptions given = ScenarioOptions.given(whole.options(), whole.scenario().orElse(null));
-      if (Preparation.ask(Scenario.resolve(given), OtherJvm::isUnmodified) && !OtherJvm.isHere()) {
+      if (RunSetup.ask(Scenario.resolve(given), OtherJvm::isUnmodified) && !OtherJvm.isHere()) {
         return OtherJvm.run(spec);
       }
       keep(whole, out);

@@ -6,7 +6,7 @@ import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -73,7 +73,7 @@ record HuntReport(
     }
     Scenario common = Scenario.resolve(given);
     List<String> points =
-        Preparation.ask(
+        RunSetup.ask(
             common,
             system ->
                 system instanceof SimulatedSystem simulated
@@ -87,7 +87,7 @@ record HuntReport(
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().broken() == 0) {
       new CodeFile(runs).summary().ifPresent(text -> lines.add("code coverage: " + text));
-      if (!isInjected && Preparation.ask(common, RaftSystem.class::isInstance)) {
+      if (!isInjected && RunSetup.ask(common, RaftSystem.class::isInstance)) {
         DetectionRates rates = DetectionRates.measured();
         lines.add(
             "a hunt of this length typically finds %s of the server's %s injectable bugs"
@@ -214,7 +214,7 @@ record HuntReport(
       throws IOException {
     GivenOptions own = GivenOptions.ofOptions(finding.options());
     Scenario scenario = Scenario.resolve(finding.number() == 0 ? own : given.overlaidWith(own));
-    try (Preparation preparation = Preparation.of(scenario, runs, again)) {
+    try (RunSetup preparation = RunSetup.of(scenario, runs, again)) {
       return Optional.of(new Run(preparation.request(), RunListener.SILENT).execute().directory());
     } catch (EnvironmentException unused) {
       return Optional.empty(); // It did not start during the hunt either.

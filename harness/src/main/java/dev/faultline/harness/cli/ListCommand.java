@@ -5,7 +5,7 @@ import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Checkers;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -13,7 +13,7 @@ import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -117,7 +117,7 @@ final class ListCommand extends FaultlineCommand {
                   .with(
                       ClusterSettings.PLUGIN,
                       plugins.stream().map(Path::toString).collect(Collectors.joining(","))));
-      faults.addAll(Preparation.ask(scenario, SystemUnderTest::faults));
+      faults.addAll(RunSetup.ask(scenario, SystemUnderTest::faults));
     }
     ServiceLoader.load(FaultProvider.class, loader).forEach(faults::add);
     return faults;
@@ -161,7 +161,7 @@ final class ListCommand extends FaultlineCommand {
       }
       case SYSTEMS -> {
         Systems.in(loader).all().forEach(system -> rows.put(system.name(), system.description()));
-        rows.putAll(Gallery.descriptions());
+        rows.putAll(BuiltInSystems.descriptions());
       }
       case DEVIATIONS -> {
         for (SystemUnderTest system : Systems.in(loader).all()) {

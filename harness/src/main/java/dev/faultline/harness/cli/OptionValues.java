@@ -5,7 +5,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.workloads.WorkloadFactory;
@@ -28,7 +28,7 @@ final class OptionValues {
           () ->
               Stream.concat(
                       Systems.ofClassPath().all().stream().map(SystemUnderTest::name),
-                      Gallery.descriptions().keySet().stream())
+                      BuiltInSystems.descriptions().keySet().stream())
                   .iterator();
       case "workload" -> () -> Workloads.ALL.stream().map(WorkloadFactory::name).iterator();
       case "faults" ->

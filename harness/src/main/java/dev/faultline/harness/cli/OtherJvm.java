@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.process.ParentDeath;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
@@ -79,7 +79,7 @@ final class OtherJvm {
 
   private static boolean takesLinuxPrograms(Scenario scenario) {
     UnmodifiedServers servers = UnmodifiedServers.find().orElseThrow();
-    return Preparation.ask(
+    return RunSetup.ask(
         scenario,
         system -> {
           try {

@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunRequest;
@@ -78,7 +78,7 @@ final class RunCommand extends FaultlineCommand {
     List<String> again =
         ScenarioOptions.again(
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
-    try (Preparation preparation = Preparation.of(scenario, out, again)) {
+    try (RunSetup preparation = RunSetup.of(scenario, out, again)) {
       RunRequest request = preparation.request().keepingData(keepData);
       if (request.needsOtherJvm()) {
         return OtherJvm.run(spec);

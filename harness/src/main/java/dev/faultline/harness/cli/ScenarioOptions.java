@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.hunt.ScenarioDrawer;
+import dev.faultline.harness.hunt.ScenarioGenerator;
 import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -103,7 +103,7 @@ final class ScenarioOptions {
     if (command.equals("hunt") && key.word().equals("stalled-holders")) {
       return key.description() + " Default: 0.";
     }
-    return command.equals("hunt") && ScenarioDrawer.varies(key)
+    return command.equals("hunt") && ScenarioGenerator.varies(key)
         ? key.description() + " Default: varied."
         : key.help();
   }

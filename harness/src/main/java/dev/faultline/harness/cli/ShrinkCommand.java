@@ -1,7 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.shrink.FindingShrinker;
 import dev.faultline.harness.shrink.FindingShrinker.SmallFinding;
 import dev.faultline.harness.shrink.StoredFinding;
@@ -108,7 +108,7 @@ final class ShrinkCommand extends FaultlineCommand {
     boolean simulated = finding.isSimulated();
     if (simulated
         && !OtherJvm.isHere()
-        && Preparation.ask(finding.scenario(), OtherJvm::isUnmodified)) {
+        && RunSetup.ask(finding.scenario(), OtherJvm::isUnmodified)) {
       return OtherJvm.run(spec);
     }
     String usual = !simulated ? "15m" : OtherJvm.isHere() ? "5m" : "1m";

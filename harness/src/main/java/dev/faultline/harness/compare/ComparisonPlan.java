@@ -4,8 +4,8 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
-import dev.faultline.harness.hunt.ScenarioDrawer;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.hunt.ScenarioGenerator;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -43,7 +43,7 @@ public record ComparisonPlan(
     SequencedMap<String, ComparedSystem> systems,
     GivenOptions options,
     Seed seed,
-    Optional<ScenarioDrawer> drawer) {
+    Optional<ScenarioGenerator> drawer) {
 
   private static final String WARM_UP = "10s";
   private static final ScenarioKey<?> SLEEPERS = Scenario.key("sleepers").orElseThrow();
@@ -62,7 +62,7 @@ public record ComparisonPlan(
     List<Scenario> scenarios =
         systems.stream().map(system -> Scenario.resolve(system.in(shared))).toList();
     LinkBackend links =
-        Preparation.commonLinks(scenarios)
+        RunSetup.commonLinks(scenarios)
             .orElseThrow(() ->
                 new UserError(
                     "systems",
@@ -79,7 +79,7 @@ public record ComparisonPlan(
    * Returns a scenario generator that suits all systems; empty if none of them is a simulated
    * unmodified server.
    */
-  private static Optional<ScenarioDrawer> drawer(
+  private static Optional<ScenarioGenerator> drawer(
       List<ComparedSystem> systems, GivenOptions options, List<Scenario> scenarios) {
     int first = 0;
     while (first < systems.size() && !isAsReleased(scenarios.get(first))) {
@@ -88,7 +88,7 @@ public record ComparisonPlan(
     if (first == systems.size()) {
       return Optional.empty();
     }
-    ScenarioDrawer drawer = drawer(systems.get(first), options, scenarios.get(first));
+    ScenarioGenerator drawer = drawer(systems.get(first), options, scenarios.get(first));
     for (int i = 0; i < systems.size(); i++) {
       if (i != first) {
         drawer = drawer.inCommonWith(drawer(systems.get(i), options, scenarios.get(i)));
@@ -98,7 +98,7 @@ public record ComparisonPlan(
   }
 
   private static boolean isAsReleased(Scenario scenario) {
-    return Preparation.ask(
+    return RunSetup.ask(
         scenario, system -> UnmodifiedServers.areIn(scenario.cluster().kind(), system));
   }
 
@@ -106,9 +106,9 @@ public record ComparisonPlan(
    * Returns the scenario generator for one system. It also varies node counts and faults that only
    * the system file specifies, but not the workload.
    */
-  private static ScenarioDrawer drawer(
+  private static ScenarioGenerator drawer(
       ComparedSystem system, GivenOptions options, Scenario scenario) {
-    return ScenarioDrawer.of(system.in(options).with(Workloads.WORKLOAD, scenario.workload()));
+    return ScenarioGenerator.of(system.in(options).with(Workloads.WORKLOAD, scenario.workload()));
   }
 
   public boolean areHunted() {
@@ -138,7 +138,7 @@ public record ComparisonPlan(
     Map<FaultKind, List<Variant>> common = Map.of();
     for (ComparedSystem compared : systems) {
       Scenario scenario = Scenario.resolve(compared.in(options));
-      try (Preparation preparation = Preparation.of(scenario)) {
+      try (RunSetup preparation = RunSetup.of(scenario)) {
         SystemUnderTest system = preparation.request().system();
         String name = compared.nameBeside(system.name());
         if (named.put(name, compared) != null) {
@@ -214,7 +214,7 @@ public record ComparisonPlan(
    * Prepares a short warm-up run that is excluded from the comparison. Clients and proxies are
    * slowest in a JVM's first run, which would otherwise always penalize the first system.
    */
-  Preparation warmUp(Path runs) {
+  RunSetup warmUp(Path runs) {
     Map<ScenarioKey<?>, String> own = new HashMap<>();
     own.put(Scenario.SEED, seed.fork("warm-up").toString());
     own.put(Scenario.NAME, "warm-up");
@@ -224,7 +224,7 @@ public record ComparisonPlan(
     return prepare(systems.firstEntry().getKey(), own, runs);
   }
 
-  Preparation run(int round, String system, Path runs) {
+  RunSetup run(int round, String system, Path runs) {
     Seed ofRound = seed.fork("round " + round);
     Map<ScenarioKey<?>, String> own = new HashMap<>();
     if (drawer.isPresent()) {
@@ -235,12 +235,12 @@ public record ComparisonPlan(
     return prepare(system, own, runs);
   }
 
-  private Preparation prepare(String system, Map<ScenarioKey<?>, String> own, Path runs) {
+  private RunSetup prepare(String system, Map<ScenarioKey<?>, String> own, Path runs) {
     Scenario scenario =
         Scenario.resolve(
             Objects.requireNonNull(systems.get(system), system)
                 .in(options)
                 .overlaidWith(GivenOptions.ofOptions(own)));
-    return Preparation.of(scenario, runs, List.of());
+    return RunSetup.of(scenario, runs, List.of());
   }
 }

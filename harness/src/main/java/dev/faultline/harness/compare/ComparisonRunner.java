@@ -2,7 +2,7 @@ package dev.faultline.harness.compare;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
@@ -145,7 +145,7 @@ public final class ComparisonRunner {
   }
 
   private void warmUp(Path runs) throws IOException {
-    try (Preparation preparation = plan.warmUp(runs)) {
+    try (RunSetup preparation = plan.warmUp(runs)) {
       RunReport report =
           series.execute(
               new Run(preparation.request(), listener.warmUpBegins(), new MetricsCollector()));
@@ -167,7 +167,7 @@ public final class ComparisonRunner {
 
   private void execute(int round, int planned, String system, Path runs)
       throws EnvironmentException, IOException {
-    try (Preparation preparation = plan.run(round, system, runs)) {
+    try (RunSetup preparation = plan.run(round, system, runs)) {
       Scenario scenario = preparation.request().scenario();
       MetricsCollector metrics = new MetricsCollector();
       try {
@@ -220,7 +220,7 @@ public final class ComparisonRunner {
    *
    * @param version the version that the system reported, if any
    */
-  private static Map<String, String> settings(Preparation preparation, Optional<String> version) {
+  private static Map<String, String> settings(RunSetup preparation, Optional<String> version) {
     Scenario scenario = preparation.request().scenario();
     ClusterSettings cluster = scenario.cluster();
     SystemOptions options = cluster.options();

@@ -7,7 +7,7 @@ import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.HostConfig;
 import dev.faultline.harness.commands.CommandEnd;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.compose.ComposeFile;
@@ -45,7 +45,7 @@ record ContainerCommands(
     Map<String, String> labels,
     Executor workers,
     AtomicInteger started)
-    implements CommandPlace {
+    implements CommandRunner {
 
   private static final int EXECUTABLE = 0111;
 

@@ -4,7 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.disk.ClusterDisks;
@@ -182,7 +182,7 @@ final class DockerInfrastructure implements Closeable {
   }
 
   /** Returns the runner for test commands in the container of {@code node}, which may have none. */
-  CommandPlace commands(String node) {
+  CommandRunner commands(String node) {
     return new ContainerCommands(
         engine.client(), node, containerName(node), labels(), workers, new AtomicInteger());
   }

@@ -16,7 +16,7 @@ import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.Volume;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterNode;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.system.ContainerImage;
@@ -71,7 +71,7 @@ final class NodeContainer implements ClusterNode {
   private String id;
   private boolean mayEnd;
   private boolean isWantedDown;
-  private volatile @Nullable ContainerLife life;
+  private volatile @Nullable ContainerIncarnation life;
 
   /**
    * Creates a node's container in the network namespace of its pod, without starting it.
@@ -202,7 +202,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   @Override
-  public Optional<CommandPlace> commands() {
+  public Optional<CommandRunner> commands() {
     return service.usesNames() ? Optional.of(infrastructure.commands(node)) : Optional.empty();
   }
 
@@ -227,7 +227,7 @@ final class NodeContainer implements ClusterNode {
    * Returns whether an unrequested exit is acceptable. That is so if the service's restart policy
    * applies, in which case a restart is scheduled, or if a supporting service exited with code 0.
    */
-  private boolean mayEndWith(int exitCode, @Nullable ContainerLife ended) {
+  private boolean mayEndWith(int exitCode, @Nullable ContainerIncarnation ended) {
     if (service.restart().follows(exitCode)) {
       infrastructure.later(START_AGAIN_AFTER, () -> startAgain(ended));
       return true;
@@ -236,7 +236,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   /** Restarts the container, unless the harness has killed or started it in the meantime. */
-  private synchronized void startAgain(@Nullable ContainerLife ended) {
+  private synchronized void startAgain(@Nullable ContainerIncarnation ended) {
     if (life == ended && !isWantedDown) {
       try {
         start();
@@ -252,8 +252,8 @@ final class NodeContainer implements ClusterNode {
     if (isRunning()) {
       return;
     }
-    ContainerLife next =
-        new ContainerLife(
+    ContainerIncarnation next =
+        new ContainerIncarnation(
             client,
             id,
             node,
@@ -278,7 +278,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public synchronized void kill() throws IOException {
     isWantedDown = true;
-    ContainerLife current = life;
+    ContainerIncarnation current = life;
     if (current == null || !isRunning()) {
       disk.nodeIsGone();
       return; // An exit before the kill still counts as unexpected.
@@ -306,7 +306,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public void mayEnd(boolean may) {
     mayEnd = may;
-    ContainerLife current = life;
+    ContainerIncarnation current = life;
     if (current != null && isRunning()) {
       current.mayEnd(may);
     }
@@ -343,7 +343,7 @@ final class NodeContainer implements ClusterNode {
    * changed.
    */
   private void replace(Launch next, boolean withData) throws IOException {
-    ContainerLife last = life;
+    ContainerIncarnation last = life;
     if (last != null) {
       last.awaitLog();
     }
@@ -425,7 +425,7 @@ final class NodeContainer implements ClusterNode {
     if (Boolean.TRUE.equals(state.getRunning())) {
       return NodeCondition.RUNNING;
     }
-    ContainerLife current = life;
+    ContainerIncarnation current = life;
     if (current == null || current.isEndExcused()) {
       return NodeCondition.DOWN;
     }
@@ -481,7 +481,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public synchronized void end() {
     isWantedDown = true;
-    ContainerLife current = life;
+    ContainerIncarnation current = life;
     if (current != null) {
       current.mayEnd(true);
       stop();

@@ -5,7 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.KeptRun;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.SimulatedRun;
@@ -73,7 +73,7 @@ public final class Hunt {
   }
 
   private final GivenOptions given;
-  private final ScenarioDrawer drawer;
+  private final ScenarioGenerator drawer;
   private final Seed seed;
   private final Limits limits;
   private final Listener listener;
@@ -94,7 +94,7 @@ public final class Hunt {
    */
   public Hunt(GivenOptions given, Seed seed, Limits limits, Listener listener) {
     this.given = given;
-    this.drawer = ScenarioDrawer.of(given);
+    this.drawer = ScenarioGenerator.of(given);
     this.seed = seed;
     this.limits = limits;
     this.listener = listener;
@@ -142,9 +142,9 @@ public final class Hunt {
     }
   }
 
-  /** Executes the whole hunt from its first run; see {@link #run(int, Shard, long, Leads)}. */
+  /** Executes the whole hunt from its first run; see {@link #run(int, Shard, long, Corpus)}. */
   public void run(int threads) throws IOException, EnvironmentException {
-    run(threads, Shard.WHOLE, 0, new Leads());
+    run(threads, Shard.WHOLE, 0, new Corpus());
   }
 
   /**
@@ -157,19 +157,19 @@ public final class Hunt {
    * @param leads the corpus of runs to branch from; updated by this method
    * @throws UserError if the options conflict
    */
-  public void run(int threads, Shard part, long done, Leads leads)
+  public void run(int threads, Shard part, long done, Corpus leads)
       throws IOException, EnvironmentException {
     // Unmodified servers need the JVM to themselves, so their runs never overlap, and each is
     // planned after the previous one has finished.
     boolean alone =
-        Preparation.ask(Scenario.resolve(given), system -> !(system instanceof SimulatedSystem));
-    int behind = alone ? 1 : Leads.BEHIND;
+        RunSetup.ask(Scenario.resolve(given), system -> !(system instanceof SimulatedSystem));
+    int behind = alone ? 1 : Corpus.BEHIND;
     end.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
     series.make(
         threads,
         behind,
         new RunSeries.Plan<HuntedRun>() {
-          private long next = Leads.next(done, part);
+          private long next = Corpus.next(done, part);
 
           @Override
           public Optional<Callable<Optional<HuntedRun>>> next() {
@@ -177,7 +177,7 @@ public final class Hunt {
             if (number > limits.runs() || end.isDone()) {
               return Optional.empty();
             }
-            next = Leads.next(number, part);
+            next = Corpus.next(number, part);
             Seed own = seed.fork("run " + number);
             Optional<SequencedMap<ScenarioKey<?>, String>> lead = leads.follow(number, own, behind);
             return Optional.of(() ->
@@ -213,10 +213,10 @@ public final class Hunt {
       throws IOException, EnvironmentException {
     Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
     Keeping how = keeping;
-    try (Preparation preparation =
+    try (RunSetup preparation =
         how == null
-            ? Preparation.of(scenario)
-            : Preparation.of(scenario, how.runs(), how.again().apply(number, options))) {
+            ? RunSetup.of(scenario)
+            : RunSetup.of(scenario, how.runs(), how.again().apply(number, options))) {
       RunRequest request = preparation.request();
       if (request.system() instanceof SimulatedSystem) {
         return make(number, options, () -> SimulatedRun.of(request, end), false)
@@ -290,7 +290,7 @@ public final class Hunt {
       long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
       throws IOException, EnvironmentException {
     Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
-    try (Preparation preparation = Preparation.of(scenario)) {
+    try (RunSetup preparation = RunSetup.of(scenario)) {
       return make(number, options, () -> SimulatedRun.of(preparation.request(), end), true);
     }
   }

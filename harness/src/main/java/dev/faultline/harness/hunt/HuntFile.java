@@ -38,7 +38,7 @@ public record HuntFile(
     SequencedMap<ScenarioKey<?>, String> options,
     Shard part,
     HuntRecord record,
-    Leads leads) {
+    Corpus leads) {
 
   private static final String NAME = "hunt.json";
   private static final int VERSION = 1;
@@ -51,7 +51,7 @@ public record HuntFile(
       @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
       @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String shard,
       @JsonUnwrapped HuntRecord record,
-      @JsonUnwrapped Leads leads) {}
+      @JsonUnwrapped Corpus leads) {}
 
   /**
    * Reads the hunt stored in {@code directory}.

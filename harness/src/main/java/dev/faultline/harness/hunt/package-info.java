@@ -2,7 +2,7 @@
  * Hunts: randomized simulation testing that searches for bugs with thousands of varied runs, each
  * reproducible from a single command line.
  *
- * <p>Tested by {@code HuntTest} and {@code ScenarioDrawerTest}.
+ * <p>Tested by {@code HuntTest} and {@code ScenarioGeneratorTest}.
  */
 @NullMarked
 package dev.faultline.harness.hunt;

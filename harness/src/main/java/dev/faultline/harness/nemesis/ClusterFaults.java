@@ -13,7 +13,7 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.OfferedFault;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import java.time.Duration;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the custom faults of a system and its plugins to one cluster. */
-public final class ClusterFaults implements OwnFaults {
+public final class ClusterFaults implements CustomFaults {
 
   /** The deadline of each call to a provider. Commands time out slightly earlier. */
   private static final Duration DONE_WITHIN = Duration.ofSeconds(11);
@@ -50,7 +50,7 @@ public final class ClusterFaults implements OwnFaults {
   private final Scheduler loop;
   private final ManagedCluster cluster;
   private final Consumer<String> ledger;
-  private final Map<OwnFault, Known> known = new LinkedHashMap<>();
+  private final Map<CustomFault, Known> known = new LinkedHashMap<>();
 
   /** A custom fault and the locations where it is active. */
   private record Known(FaultProvider provider, OfferedFault offer, Map<String, Place> places) {}
@@ -112,7 +112,7 @@ public final class ClusterFaults implements OwnFaults {
       FaultProvider provider, ClusterKind kind, SystemUnderTest system) {
     boolean isMadeUp = kind == ClusterKind.SIMULATED && system instanceof SimulatedSystem;
     return new OfferedFault(
-        new OwnFault(provider.name()),
+        new CustomFault(provider.name()),
         provider.description(),
         provider.reach(),
         provider.endsNodes(),
@@ -127,7 +127,7 @@ public final class ClusterFaults implements OwnFaults {
   }
 
   @Override
-  public CompletionStage<Void> apply(OwnFault fault, Set<String> nodes) {
+  public CompletionStage<Void> apply(CustomFault fault, Set<String> nodes) {
     Known of = Objects.requireNonNull(known.get(fault), fault.word());
     Map<String, List<String>> wanted = new TreeMap<>();
     if (of.offer().reach() != Reach.CLUSTER) {
@@ -327,7 +327,7 @@ public final class ClusterFaults implements OwnFaults {
   }
 
   @Override
-  public CompletionStage<Sight> look(OwnFault fault, String node) {
+  public CompletionStage<Sight> look(CustomFault fault, String node) {
     Known of = Objects.requireNonNull(known.get(fault), fault.word());
     Place place = of.places().get(of.offer().reach() == Reach.CLUSTER ? EVERYWHERE : node);
     if (place == null || !place.failure.isEmpty()) {

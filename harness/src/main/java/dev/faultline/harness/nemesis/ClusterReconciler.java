@@ -11,7 +11,7 @@ import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.OfferedFault;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +38,7 @@ final class ClusterReconciler {
   /**
    * For each custom fault used so far, the reconciler of the set of nodes on which it is active.
    */
-  private final Map<OwnFault, Reconciler<Set<String>>> own = new LinkedHashMap<>();
+  private final Map<CustomFault, Reconciler<Set<String>>> own = new LinkedHashMap<>();
 
   private ActiveFaults faults = ActiveFaults.NONE;
 
@@ -156,7 +156,7 @@ final class ClusterReconciler {
   /**
    * Reconciles a custom fault with the active set, and restarts the nodes that it may have crashed.
    */
-  private void wantOwn(OwnFault fault, List<Node> touched, Consumer<Settled> then) {
+  private void wantOwn(CustomFault fault, List<Node> touched, Consumer<Settled> then) {
     own.computeIfAbsent(
             fault,
             unused ->
@@ -198,7 +198,7 @@ final class ClusterReconciler {
         wishes.add(node::wantProcess);
       }
     }
-    if (touched != null && touched.fault().kind() instanceof OwnFault fault) {
+    if (touched != null && touched.fault().kind() instanceof CustomFault fault) {
       List<Node> hit =
           nodes.stream().filter(node -> touched.targets().contains(node.name)).toList();
       wishes.add(told -> wantOwn(fault, hit, told));

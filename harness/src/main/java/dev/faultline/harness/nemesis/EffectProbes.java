@@ -8,7 +8,7 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.Fault.Symptom;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.results.text.NumberText;
 import java.time.Duration;
@@ -119,7 +119,7 @@ final class EffectProbes {
       case Symptom.WrongTime unused -> ofTargets(probes, visibility::showsClock, this::clock);
       case Symptom.BadDisk(DiskState disk) ->
           ofTargets(probes, visibility::showsDisk, node -> disk(node, disk));
-      case Symptom.Own(OwnFault own) -> {
+      case Symptom.Own(CustomFault own) -> {
         boolean isOfAll =
             runner.own.offer(own).filter(offer -> offer.reach() == Reach.CLUSTER).isPresent();
         visible(fault.targets(), visibility::showsAbsence).stream()
@@ -229,7 +229,7 @@ final class EffectProbes {
         });
   }
 
-  private Probe<OwnFaults.Sight> own(OwnFault own, String node) {
+  private Probe<CustomFaults.Sight> own(CustomFault own, String node) {
     return new Probe<>(
         () -> runner.own.look(own, node),
         PlanRunner.APPLIED_WITHIN,

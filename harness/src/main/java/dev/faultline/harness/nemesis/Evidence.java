@@ -6,7 +6,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.EffectProbes.Probe;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.Fault.Symptom;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -161,7 +161,7 @@ final class Evidence {
                   ? "there was no node and no link for it to touch"
                   : "none of " + asked + " probes told anything of it";
       case INEFFECTIVE ->
-          fault.fault().kind() instanceof OwnFault
+          fault.fault().kind() instanceof CustomFault
               ? last // The custom probe's message already gives the reason.
               : "not seen by " + asked + " probes; " + last;
     };

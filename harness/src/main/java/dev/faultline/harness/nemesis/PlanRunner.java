@@ -53,7 +53,7 @@ public final class PlanRunner {
   // Shared by all steps.
   final Scheduler loop;
   final Cluster cluster;
-  final OwnFaults own;
+  final CustomFaults own;
   final FaultLog log;
   final LeaderFinder leaders;
   final ClusterReconciler reconciler;
@@ -82,7 +82,7 @@ public final class PlanRunner {
 
   /** Creates a runner for a plan that has only built-in faults. */
   public PlanRunner(Scheduler loop, Cluster cluster, FaultPlan plan, FaultLog log) {
-    this(loop, cluster, OwnFaults.NONE, plan, log);
+    this(loop, cluster, CustomFaults.NONE, plan, log);
   }
 
   /**
@@ -91,7 +91,7 @@ public final class PlanRunner {
    * @param own the custom faults that the cluster's system and plugins provide
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the plan
    */
-  public PlanRunner(Scheduler loop, Cluster cluster, OwnFaults own, FaultPlan plan, FaultLog log) {
+  public PlanRunner(Scheduler loop, Cluster cluster, CustomFaults own, FaultPlan plan, FaultLog log) {
     plan.check(
         cluster.nodes(),
         new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), own.offers()));

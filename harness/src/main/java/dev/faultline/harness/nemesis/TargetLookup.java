@@ -4,7 +4,7 @@ import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.OfferedFault;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -103,7 +103,7 @@ final class TargetLookup {
       return;
     }
     Optional<OfferedFault> offer =
-        step.fault().kind() instanceof OwnFault own ? runner.own.offer(own) : Optional.empty();
+        step.fault().kind() instanceof CustomFault own ? runner.own.offer(own) : Optional.empty();
     ActiveFault fault =
         step.fault()
             .resolve(step.id(), runner.cluster.nodes(), leader == null ? null : leader.node())
@@ -186,7 +186,7 @@ final class TargetLookup {
       case DOWN -> step.fault().kind() == StandardFault.MEMBER; // A dead node is replaced.
       case PAUSED ->
           step.fault().kind() != StandardFault.PAUSE
-              && !(step.fault().kind() instanceof OwnFault); // It could not answer.
+              && !(step.fault().kind() instanceof CustomFault); // It could not answer.
       // Not known: better to hit one that is down than to leave out one that runs.
       case RUNNING -> true;
       case null -> true;

@@ -2,7 +2,7 @@ package dev.faultline.harness.process;
 
 import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.ledger.RunLedger;
@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** Runs the test commands in a local directory as child processes. */
-public final class CommandFolder implements CommandPlace, AutoCloseable {
+public final class CommandFolder implements CommandRunner, AutoCloseable {
 
   private static final long GONE_WITHIN_SECONDS = 10;
 

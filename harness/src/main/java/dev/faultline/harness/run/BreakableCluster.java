@@ -18,12 +18,12 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
-import dev.faultline.nemeses.plan.PlanDrawer;
+import dev.faultline.nemeses.plan.PlanGenerator;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -60,7 +60,7 @@ record BreakableCluster(
       Scenario scenario, SystemUnderTest system, LoadedSystem loaded, boolean anyFault) {
     BreakableCluster ours = new BreakableCluster(scenario, system, List.of(), loaded.plan());
     List<? extends FaultKind> asked = ours.asked().toList();
-    return anyFault || asked.stream().anyMatch(OwnFault.class::isInstance)
+    return anyFault || asked.stream().anyMatch(CustomFault.class::isInstance)
         ? new BreakableCluster(scenario, system, loaded.faults(system, asked), loaded.plan())
         : ours;
   }
@@ -109,7 +109,7 @@ record BreakableCluster(
           "--cluster existing requires --endpoints, for example --endpoints 10.0.0.1:2379");
     }
     if (cluster.kind() == ClusterKind.SIMULATED) {
-      Optional<String> refusal = Preparation.whyNotSimulated(system, cluster.options());
+      Optional<String> refusal = RunSetup.whyNotSimulated(system, cluster.options());
       if (refusal.isPresent()) {
         throw new UserError("cluster", refusal.get());
       }
@@ -178,14 +178,14 @@ record BreakableCluster(
                   ? "."
                   : ", and specify an image with --image."));
     }
-    if (Preparation.isAskedFor(StandardFault.MEMBER, scenario)
+    if (RunSetup.isAskedFor(StandardFault.MEMBER, scenario)
         && !system.changesMembers()
         && !(system instanceof SimulatedSystem)) {
       sentences.add(
           "%s does not define how to change its membership: add 'members' to its system file, or membership() to its driver."
               .formatted(system.name()));
     }
-    if (Preparation.isAskedFor(StandardFault.CLOCK, scenario)
+    if (RunSetup.isAskedFor(StandardFault.CLOCK, scenario)
         && !capabilities.containsAll(CLOCKS)) {
       boolean wantsConsent =
           scenario.cluster().kind() == ClusterKind.SSH
@@ -197,7 +197,7 @@ record BreakableCluster(
               : "Some clock faults are not possible for %s: %s."
                   .formatted(system.name(), system.timekeeping().reason()));
     }
-    if (Preparation.isAskedFor(StandardFault.DISK, scenario)
+    if (RunSetup.isAskedFor(StandardFault.DISK, scenario)
         && !capabilities.contains(Capability.DISK)) {
       FailingDisks.missing(scenario.cluster().kind())
           .ifPresent(what -> sentences.add("Disk faults require " + what + "."));
@@ -213,10 +213,10 @@ record BreakableCluster(
 
   private FaultPlan draw(SupportedFaults supported, List<String> remarks) {
     FaultSettings faults = scenario.faults();
-    PlanDrawer.Drawn drawn =
-        PlanDrawer.draw(
+    PlanGenerator.Drawn drawn =
+        PlanGenerator.draw(
             scenario.seed().fork("faults").random(),
-            new PlanDrawer.Settings(
+            new PlanGenerator.Settings(
                 scenario.cluster().nodeNames(),
                 supported,
                 faults.kinds().stream().distinct().toList(),

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a run during which the cluster exists. It starts the cluster, executes the
- * {@linkplain RunLife life} cycle of the run (load, faults, recovery and final reads), and stops
+ * {@linkplain RunLifecycle life} cycle of the run (load, faults, recovery and final reads), and stops
  * the cluster regardless of the outcome.
  *
  * <p>It never blocks. Time and threads are the {@linkplain RunEnvironment environment's}, and all
@@ -159,8 +159,8 @@ record ClusterPhase(
     Scheduler clock = new RunClock(environment.scheduler(), environment.scheduler().nowNanos());
     recorder.record(
         NemesisEvents.clock(new WallReading(environment.wallClock().instant(), clock.nowNanos())));
-    RunLife life =
-        new RunLife(
+    RunLifecycle life =
+        new RunLifecycle(
             request,
             clock,
             cluster,

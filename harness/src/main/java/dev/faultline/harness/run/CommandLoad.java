@@ -6,7 +6,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.commands.CommandEnd;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.Composer;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.interpreter.Recorder;
@@ -48,7 +48,7 @@ final class CommandLoad implements Composer.Log {
    * @param people receives error messages for the user
    */
   CommandLoad(
-      List<CommandPlace> places,
+      List<CommandRunner> places,
       Scheduler scheduler,
       RandomGenerator random,
       Recorder recorder,
@@ -97,7 +97,7 @@ final class CommandLoad implements Composer.Log {
   }
 
   @Override
-  public void began(int slot, CommandPlace place, TestCommand command) {
+  public void began(int slot, CommandRunner place, TestCommand command) {
     record(process(slot), EventType.INVOKE, command, place.name(), null);
   }
 

@@ -2,7 +2,7 @@ package dev.faultline.harness.run;
 
 import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandKind;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import java.io.IOException;
@@ -22,8 +22,8 @@ import java.util.function.Function;
  * @param others the locations that may contain the cluster's own commands
  */
 record HealthPlace(
-    List<String> nodes, Function<String, CompletionStage<Void>> check, List<CommandPlace> others)
-    implements CommandPlace {
+    List<String> nodes, Function<String, CompletionStage<Void>> check, List<CommandRunner> others)
+    implements CommandRunner {
 
   private static final TestCommand LOOK =
       new TestCommand("", CommandKind.ANYTIME, CommandKind.ANYTIME.prefix() + "health");
@@ -36,7 +36,7 @@ record HealthPlace(
   @Override
   public CompletionStage<List<TestCommand>> list() {
     CompletionStage<List<TestCommand>> own = CompletableFuture.completedFuture(List.of(LOOK));
-    for (CommandPlace other : others) {
+    for (CommandRunner other : others) {
       own = own.thenCombine(other.list(), (look, found) -> found.isEmpty() ? look : List.of());
     }
     return own;

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Collects external events that affect a run: interruption by the user, infrastructure failures,
- * and unexpected node exits. They are delivered to the run's {@linkplain RunLife life} cycle as
+ * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life} cycle as
  * soon as it has started. Thread-safe.
  */
 final class Interruptions {
@@ -18,10 +18,10 @@ final class Interruptions {
 
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
   private final CompletableFuture<String> loss = new CompletableFuture<>();
-  private final CompletableFuture<RunLife> begun = new CompletableFuture<>();
+  private final CompletableFuture<RunLifecycle> begun = new CompletableFuture<>();
 
   /** Completes when all events so far have been delivered, in order. */
-  private CompletableFuture<RunLife> told = begun;
+  private CompletableFuture<RunLifecycle> told = begun;
 
   /** Signals that the user has interrupted the run. */
   void interrupt() {
@@ -59,7 +59,7 @@ final class Interruptions {
   }
 
   /** Delivers a node event to the run, or queues it until the run has started. */
-  synchronized void tell(Consumer<RunLife> news) {
+  synchronized void tell(Consumer<RunLifecycle> news) {
     told =
         told.thenApply(life -> {
           news.accept(life);
@@ -67,7 +67,7 @@ final class Interruptions {
         });
   }
 
-  void living(RunLife life) {
+  void living(RunLifecycle life) {
     begun.complete(life);
     var unused = interrupted.whenComplete((unused2, unused3) -> life.stop(INTERRUPTED));
     var unused4 = loss.thenAccept(life::stop);

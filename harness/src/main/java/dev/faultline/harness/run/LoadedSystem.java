@@ -17,13 +17,13 @@ import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.fault.FaultKind;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.workloads.Workload;
@@ -86,7 +86,7 @@ record LoadedSystem(
     try {
       Optional<Path> file = scenario.faults().plan();
       Optional<FaultPlan> plan =
-          file.isPresent() ? Optional.of(Preparation.readPlan(file.get())) : Optional.empty();
+          file.isPresent() ? Optional.of(RunSetup.readPlan(file.get())) : Optional.empty();
       return new LoadedSystem(
           system(scenario, plan, plugins),
           cluster.plugins().isEmpty() ? WorkloadCatalog.ofClassPath() : WorkloadCatalog.in(plugins),
@@ -103,7 +103,7 @@ record LoadedSystem(
     ClusterSettings cluster = scenario.cluster();
     String name = cluster.system();
     List<String> arguments = new ArrayList<>(cluster.options().arguments());
-    if (Preparation.isAskedFor(StandardFault.MEMBER, scenario)
+    if (RunSetup.isAskedFor(StandardFault.MEMBER, scenario)
         || plan.stream().anyMatch(given -> given.kinds().contains(StandardFault.MEMBER))) {
       arguments.addFirst(MEMBERS_CHANGE); // The user's arguments come later and override it.
     }
@@ -117,7 +117,7 @@ record LoadedSystem(
       if (CLASS_NAME.matcher(name).matches()) {
         return Plugins.instance(SystemUnderTest.class, name, "system", plugins);
       }
-      Optional<SystemUnderTest> shipped = Gallery.system(name, arguments, plugins);
+      Optional<SystemUnderTest> shipped = BuiltInSystems.system(name, arguments, plugins);
       if (shipped.isPresent()) {
         return shipped.get();
       }
@@ -148,7 +148,7 @@ record LoadedSystem(
         faults.add(found);
       }
       for (FaultKind kind : asked) {
-        if (kind instanceof OwnFault own && own.isClass() && !has(faults, own.word())) {
+        if (kind instanceof CustomFault own && own.isClass() && !has(faults, own.word())) {
           faults.add(Plugins.instance(FaultProvider.class, own.word(), "faults", plugins));
         }
       }
@@ -157,7 +157,7 @@ record LoadedSystem(
     }
     for (FaultProvider fault : faults) {
       String name = fault.name();
-      if (!OwnFault.isName(name)
+      if (!CustomFault.isName(name)
           || faults.stream().filter(other -> other.name().equals(name)).count() > 1) {
         throw new UserError(
             "faults",

@@ -7,7 +7,7 @@ import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.docker.DockerCluster;
 import dev.faultline.harness.existing.ExistingCluster;
 import dev.faultline.harness.existing.KeySweeper;
@@ -171,8 +171,8 @@ final class LocalEnvironment implements RunEnvironment {
   }
 
   @Override
-  public List<CommandPlace> commandPlaces(ManagedCluster cluster) {
-    List<CommandPlace> places = new ArrayList<>(cluster.commandPlaces());
+  public List<CommandRunner> commandPlaces(ManagedCluster cluster) {
+    List<CommandRunner> places = new ArrayList<>(cluster.commandPlaces());
     Optional<Path> folder = request.scenario().load().commands();
     if (folder.isPresent()) {
       commands =

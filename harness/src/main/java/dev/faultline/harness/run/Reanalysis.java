@@ -103,7 +103,7 @@ public final class Reanalysis {
         before.map(RunSummary::system).orElseGet(() -> systemName(scenario)),
         before.map(RunSummary::links),
         before.map(RunSummary::systemVersion),
-        Preparation.readPlan(directory.planJson()).kinds(),
+        RunSetup.readPlan(directory.planJson()).kinds(),
         before.map(RunSummary::faultline).orElse(Run.VERSION),
         before
             .map(RunSummary::started)

@@ -107,7 +107,7 @@ final class RunElsewhere {
     }
     Scenario scenario = Scenario.resolve(GivenOptions.read(work.resolve(SCENARIO)));
     List<String> again = List.of(words).subList(2, words.length);
-    try (Preparation prepared = Preparation.of(scenario, Path.of(words[1]), again)) {
+    try (RunSetup prepared = RunSetup.of(scenario, Path.of(words[1]), again)) {
       Path plan = work.resolve(PLAN);
       RunRequest request =
           prepared.request().with(new PlanJson().read(Files.readString(plan), plan.toString()));

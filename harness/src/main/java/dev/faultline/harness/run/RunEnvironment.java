@@ -5,7 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.results.RunSummary.HarnessHealth;
@@ -58,7 +58,7 @@ interface RunEnvironment extends AutoCloseable {
   ManagedCluster createCluster(ClusterEvents events) throws EnvironmentException, IOException;
 
   /** Returns the locations of test commands for the running {@code cluster}. */
-  default List<CommandPlace> commandPlaces(ManagedCluster cluster) {
+  default List<CommandRunner> commandPlaces(ManagedCluster cluster) {
     return cluster.commandPlaces();
   }
 

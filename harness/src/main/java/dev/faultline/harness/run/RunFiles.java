@@ -69,7 +69,7 @@ record RunFiles(RunRequest request, RunListener listener) {
         GivenOptions.ofOptions(
             ImmutableMap.of(
                 ClusterSettings.SYSTEM, source.system(), ClusterSettings.PLUGIN, plugins));
-    return Preparation.ask(Scenario.resolve(options), action);
+    return RunSetup.ask(Scenario.resolve(options), action);
   }
 
   /** Creates the run directory and stores the resolved scenario and the fault plan in it. */

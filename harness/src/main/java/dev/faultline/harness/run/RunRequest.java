@@ -4,7 +4,7 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
-import dev.faultline.harness.nemesis.OwnFaults;
+import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import dev.faultline.harness.system.FaultProvider;
@@ -69,9 +69,9 @@ public record RunRequest(
    *
    * @param ledger receives entries for the faults that the next run must end if this one is killed
    */
-  OwnFaults ownFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
+  CustomFaults ownFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
     return faults.isEmpty()
-        ? OwnFaults.NONE
+        ? CustomFaults.NONE
         : new ClusterFaults(loop, cluster, scenario.cluster().kind(), system, faults, ledger);
   }
 

@@ -15,7 +15,7 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.loop.WatchedLoop;
 import dev.faultline.harness.scenario.Scenario;
@@ -28,7 +28,7 @@ import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.compare.RunFigure;
@@ -194,7 +194,7 @@ public record SimulatedRun(
     private @Nullable ManagedCluster created;
 
     private Optional<CommandFiles> commands = Optional.empty();
-    private List<CommandPlace> places = List.of();
+    private List<CommandRunner> places = List.of();
     private Runnable unleash = () -> {};
     private Runnable healing = () -> {};
     private Supplier<ClusterEffort> effort = () -> new ClusterEffort(0, 0, 0, 0, 0);
@@ -295,7 +295,7 @@ public record SimulatedRun(
     private static List<Path> inputs(Scenario scenario) {
       String system = scenario.cluster().system();
       Optional<Path> file =
-          SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : Gallery.file(system);
+          SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : BuiltInSystems.file(system);
       return Stream.concat(
               file.map(each -> each.toAbsolutePath().resolveSibling("")).stream(),
               scenario.load().commands().stream())
@@ -367,7 +367,7 @@ public record SimulatedRun(
     }
 
     @Override
-    public List<CommandPlace> commandPlaces(ManagedCluster cluster) {
+    public List<CommandRunner> commandPlaces(ManagedCluster cluster) {
       return places;
     }
 

@@ -9,12 +9,12 @@ import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.nemesis.FaultRecord;
-import dev.faultline.harness.nemesis.OwnFaults;
+import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.fault.FaultDrawer;
+import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -59,8 +59,8 @@ public final class StandingCluster implements AutoCloseable {
   private final List<NodeExit> exits = new CopyOnWriteArrayList<>();
   private final CompletableFuture<NodeExit> firstExit = new CompletableFuture<>();
   private final FaultReporter log;
-  private final OwnFaults own;
-  private final FaultDrawer drawer;
+  private final CustomFaults own;
+  private final FaultGenerator drawer;
   private PlanRunner nemesis;
   private int strikes;
 
@@ -84,7 +84,7 @@ public final class StandingCluster implements AutoCloseable {
             environment.scheduler(), recorder, environment::note, unused -> {}, unused -> {});
     this.own = request.ownFaults(environment.scheduler(), cluster, environment::note);
     this.drawer =
-        new FaultDrawer(
+        new FaultGenerator(
             request.scenario().seed().fork("strikes").random(),
             cluster.nodes(),
             new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), own.offers()));

@@ -12,7 +12,7 @@
  * <p>A {@link dev.faultline.harness.run.RunEnvironment} supplies time, threads and the cluster.
  * {@link dev.faultline.harness.run.LocalEnvironment} uses the real machine, and is the only place
  * where a run blocks. Tests execute whole runs in virtual time on a single thread; see {@code
- * RunLifeTest} and {@code ClusterPhaseTest}.
+ * RunLifecycleTest} and {@code ClusterPhaseTest}.
  */
 @NullMarked
 package dev.faultline.harness.run;

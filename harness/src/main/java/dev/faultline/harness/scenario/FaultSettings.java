@@ -3,10 +3,10 @@ package dev.faultline.harness.scenario;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.system.FaultProvider;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.nemeses.fault.FaultSpec;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +83,7 @@ public record FaultSettings(
   private static List<FaultSpec> specs(GivenOptions.Given given, GivenOptions all) {
     List<FaultSpec> specs = given.elements().map(FaultSpec::parse).toList();
     Optional<FaultSpec> own =
-        specs.stream().filter(spec -> spec.kind() instanceof OwnFault).findFirst();
+        specs.stream().filter(spec -> spec.kind() instanceof CustomFault).findFirst();
     if (own.isPresent() && !mayBringFaults(all)) {
       new SupportedFaults(1, Set.of()).require(own.get());
     }
@@ -94,7 +94,7 @@ public record FaultSettings(
     String system = ClusterSettings.SYSTEM.read(all);
     if (!ClusterSettings.PLUGIN.read(all).isEmpty()
         || system.contains(".")
-        || Gallery.file(system).isPresent()
+        || BuiltInSystems.file(system).isPresent()
         || ServiceLoader.load(FaultProvider.class, FaultProvider.class.getClassLoader())
             .iterator()
             .hasNext()) {

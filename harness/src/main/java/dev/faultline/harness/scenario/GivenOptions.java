@@ -6,7 +6,7 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.scenario.GivenOptions.Given;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.io.IOException;
@@ -141,7 +141,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
    */
   public GivenOptions overThoseOf(String system) {
     Optional<Path> file =
-        SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : Gallery.file(system);
+        SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : BuiltInSystems.file(system);
     if (file.isEmpty() || !Files.isRegularFile(file.get())) {
       return this;
     }

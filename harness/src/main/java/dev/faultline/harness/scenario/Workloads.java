@@ -4,7 +4,7 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;
 import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.commands.CommandsWorkload;
-import dev.faultline.workloads.coordination.CustodyWorkload;
+import dev.faultline.workloads.coordination.ExclusiveResourceWorkload;
 import dev.faultline.workloads.log.LogWorkload;
 import dev.faultline.workloads.objects.StoredObjects;
 import dev.faultline.workloads.register.RegisterWorkload;
@@ -34,7 +34,7 @@ public final class Workloads {
               LogWorkload.FACTORIES,
               List.of(
                   WatchWorkload.FACTORY, WatchWorkload.CONFIGURATION, DiscoveryWorkload.FACTORY),
-              List.of(CustodyWorkload.LOCK, CustodyWorkload.FENCED_LOCK, CustodyWorkload.ELECTION),
+              List.of(ExclusiveResourceWorkload.LOCK, ExclusiveResourceWorkload.FENCED_LOCK, ExclusiveResourceWorkload.ELECTION),
               List.of(RequestsWorkload.FACTORY))
           .flatMap(List::stream)
           .toList();

@@ -4,8 +4,8 @@ import com.google.common.collect.EvictingQueue;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.MachineEvent.LeftFile;
 import dev.faultline.harness.simulation.MachineEvent.LostPower;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class DiskSteps {
 
   private final Queue<NewFiles> newFiles = EvictingQueue.create(MOST_NEW_FILES);
 
-  private record NewFiles(LifeEvent.Synced synced, List<String> names) {}
+  private record NewFiles(IncarnationEvent.Synced synced, List<String> names) {}
 
   DiskSteps(Subject subject, Teller teller) {
     this.subject = subject;
@@ -75,15 +75,15 @@ final class DiskSteps {
    * Tracks the files that a sync created or deleted. If the finding is about data missing from a
    * node's disk, it matters which file held that data.
    */
-  void synced(LifeEvent.Synced synced) {
+  void synced(IncarnationEvent.Synced synced) {
     List<String> before = files.put(synced.node(), synced.files());
     if (before == null
         || !subject.about().nodes().contains(synced.node())
         || !subject.breaks(
-            ServerPromise.PERSISTENT_STATE,
-            ServerPromise.STABLE_STORAGE,
-            ServerPromise.LOG_COMPACTION,
-            ServerPromise.COMMITTED_SNAPSHOT)) {
+            ServerInvariant.PERSISTENT_STATE,
+            ServerInvariant.STABLE_STORAGE,
+            ServerInvariant.LOG_COMPACTION,
+            ServerInvariant.COMMITTED_SNAPSHOT)) {
       return;
     }
     List<String> begun = synced.files().stream().filter(name -> !before.contains(name)).toList();

@@ -1,7 +1,7 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
@@ -83,7 +83,7 @@ public final class FindingShrinker {
   private RunReport keep(Candidate smallest, NodeStory nodes)
       throws IOException, EnvironmentException {
     try (PlannedRun planned = PlannedRun.of(smallest);
-        Preparation preparation = planned.prepare(out)) {
+        RunSetup preparation = planned.prepare(out)) {
       RunReport report = new Run(preparation.request().with(nodes), RunListener.SILENT).execute();
       planned.settle(report.directory());
       return report;

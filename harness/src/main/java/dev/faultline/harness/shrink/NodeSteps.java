@@ -6,9 +6,9 @@ import dev.faultline.harness.shrink.Story.StoryStep;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.StackText;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.results.text.NumberText;
@@ -39,7 +39,7 @@ abstract class NodeSteps {
   private final Set<String> told = new HashSet<>();
 
   /** The state that each node recovered from disk for its next incarnation. */
-  private final Map<String, LifeEvent.Found> boots = new HashMap<>();
+  private final Map<String, IncarnationEvent.Found> boots = new HashMap<>();
 
   /** The incarnation number that each node used last. */
   private final Map<String, Long> incarnations = new HashMap<>();
@@ -48,7 +48,7 @@ abstract class NodeSteps {
   private final Map<String, LogEntry> effects = new HashMap<>();
 
   /** The first application of the latest compaction entry, which discards old revisions. */
-  private LifeEvent.@Nullable Applied compaction;
+  private IncarnationEvent.@Nullable Applied compaction;
 
   /** Whether a state machine failed to apply a command. */
   private boolean hasUnappliedEntry;
@@ -95,16 +95,16 @@ abstract class NodeSteps {
       case NodeEvent.Failed failed when isNew("failure") -> fail(failed);
       case MachineEvent.Struck struck -> tell(struck, Weight.BACKGROUND, struck.what());
       case MachineEvent.LostPower lost -> disk.lostPower(lost);
-      case LifeEvent.NotApplied failed -> {
+      case IncarnationEvent.NotApplied failed -> {
         hasUnappliedEntry = true;
         prove(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
       }
-      case LifeEvent.ProposedEnd end
-          when subject.breaks(ServerPromise.LEASES_END, ServerPromise.LEASES_LAST) ->
+      case IncarnationEvent.ProposedEnd end
+          when subject.breaks(ServerInvariant.LEASES_END, ServerInvariant.LEASES_LAST) ->
           tell(end, Weight.TURN, "proposes to expire lease " + end.lease());
-      case LifeEvent.Found found -> boots.put(found.node(), found);
-      case LifeEvent.Forwarded forwarded -> forward(forwarded);
-      case LifeEvent.Synced synced -> disk.synced(synced);
+      case IncarnationEvent.Found found -> boots.put(found.node(), found);
+      case IncarnationEvent.Forwarded forwarded -> forward(forwarded);
+      case IncarnationEvent.Synced synced -> disk.synced(synced);
       default -> snapshots.see(event);
     }
   }
@@ -134,14 +134,14 @@ abstract class NodeSteps {
 
   private void begin(NodeEvent.Began began) {
     disk.began(began.node());
-    LifeEvent.Found found = boots.get(began.node());
+    IncarnationEvent.Found found = boots.get(began.node());
     List<LogEntry> gone = found == null ? List.of() : found.lost();
     Long before = found == null ? null : incarnations.put(began.node(), found.incarnation());
     if (began.life() > 1) {
       boolean again = before != null && found != null && found.incarnation() <= before;
       long snapshot = found == null ? 0 : found.snapshotIndex();
       String withoutSnapshot =
-          subject.breaks(ServerPromise.MEMBERS_OF_LOG) ? ", from its log: it has no snapshot" : "";
+          subject.breaks(ServerInvariant.MEMBERS_OF_LOG) ? ", from its log: it has no snapshot" : "";
       tell(
           began,
           again || gone.stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
@@ -157,7 +157,7 @@ abstract class NodeSteps {
    * Adds a step for a forwarded proposal if the finding is a read of a rejected write, where it
    * matters how that write took effect.
    */
-  private void forward(LifeEvent.Forwarded forwarded) {
+  private void forward(IncarnationEvent.Forwarded forwarded) {
     LogEntry proposal = forwarded.proposal();
     if (subject.finding().is(RevisionAnomaly.ABORTED_READ)
         && proposal.value() != null // Deletions of a key are indistinguishable.
@@ -174,7 +174,7 @@ abstract class NodeSteps {
    * Adds a step for a proposal that is applied twice, or that is wrongly skipped as a duplicate
    * because another had the same number.
    */
-  final void applied(LifeEvent.Applied applies) {
+  final void applied(IncarnationEvent.Applied applies) {
     LogEntry entry = applies.entry();
     if (LogEntry.OLDEST_REVISION.equals(entry.key())
         && (compaction == null || compaction.entry().index() < entry.index())) {
@@ -191,7 +191,7 @@ abstract class NodeSteps {
     // If the state machines diverge, it is unknown which entry caused it.
     if (first.index() != entry.index()
         && same != applies.duplicate()
-        && (subject.breaks(ServerPromise.SAME_CONTENTS, ServerPromise.SAME_SNAPSHOT)
+        && (subject.breaks(ServerInvariant.SAME_CONTENTS, ServerInvariant.SAME_SNAPSHOT)
             || subject.includes(entry))
         && isNew("applied again " + entry.index())) {
       prove(

@@ -4,7 +4,7 @@ import com.google.common.collect.MapMaker;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.shrink.Story.StoryStep;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.PaxosEvent;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
@@ -72,7 +72,7 @@ final class NodeStory implements NodeWatch {
           sentNanos.put(sent.message(), sent.nanos());
         }
       }
-      case LifeEvent.HeardLast heard -> hear(heard);
+      case IncarnationEvent.HeardLast heard -> hear(heard);
       case NodeEvent.Ran unused -> {}
       case NodeEvent.LostTurn unused -> {}
       case NodeEvent.Called unused -> {}
@@ -88,7 +88,7 @@ final class NodeStory implements NodeWatch {
    * Inserts a received message before the events that it caused, since it is reported only after
    * them.
    */
-  private void hear(LifeEvent.HeardLast heard) {
+  private void hear(IncarnationEvent.HeardLast heard) {
     int first = events.size();
     while (first > 0
         && events.get(first - 1).nanos() == heard.nanos()
@@ -127,7 +127,7 @@ final class NodeStory implements NodeWatch {
     List<NodeEvent> before = until(endNanos - offsetNanos, NodeEvent.class).toList();
     List<StoryStep> steps = new ArrayList<>(ofNodes.of(before));
     if (subject.waits()) {
-      steps.addAll(new Standstill(subject, before, endNanos - offsetNanos).of(lastWords.values()));
+      steps.addAll(new StallExplainer(subject, before, endNanos - offsetNanos).of(lastWords.values()));
     }
     for (int invocation : subject.invocations()) {
       String node = history.node(invocation);
@@ -157,10 +157,10 @@ final class NodeStory implements NodeWatch {
    */
   private Optional<StoryStep> whyTooEarly(
       String node, long askedNanos, long answeredNanos, Subject subject) {
-    Optional<LifeEvent.ServedRead> served =
-        until(answeredNanos, LifeEvent.ServedRead.class)
+    Optional<IncarnationEvent.ServedRead> served =
+        until(answeredNanos, IncarnationEvent.ServedRead.class)
             .filter(read -> read.nanos() >= askedNanos && read.node().equals(node))
-            .min(Comparator.comparing(LifeEvent.ServedRead::confirmed)); // Unconfirmed first.
+            .min(Comparator.comparing(IncarnationEvent.ServedRead::confirmed)); // Unconfirmed first.
     long servedNanos = served.map(NodeEvent::nanos).orElse(answeredNanos);
     List<String> reasons = new ArrayList<>();
     served
@@ -173,8 +173,8 @@ final class NodeStory implements NodeWatch {
                         + ", although no majority has confirmed its leadership since the request"
                     : "answers without contacting a leader"));
     // The last relevant entry that any node had applied when the read was invoked.
-    until(askedNanos, LifeEvent.Applied.class)
-        .map(LifeEvent.Applied::entry)
+    until(askedNanos, IncarnationEvent.Applied.class)
+        .map(IncarnationEvent.Applied::entry)
         .filter(subject::includes)
         .max(Comparator.comparingLong(LogEntry::index))
         .filter(entry -> entry.index() > appliedIndex(node, servedNanos))
@@ -212,8 +212,8 @@ final class NodeStory implements NodeWatch {
    */
   Optional<String> whoWaitedLonger(String node, String place, long askedNanos, long answeredNanos) {
     SortedMap<Long, LogEntry> applied = new TreeMap<>();
-    until(answeredNanos, LifeEvent.Applied.class)
-        .map(LifeEvent.Applied::entry)
+    until(answeredNanos, IncarnationEvent.Applied.class)
+        .map(IncarnationEvent.Applied::entry)
         .forEach(entry -> applied.put(entry.index(), entry));
     String line = place.substring(0, place.lastIndexOf('/') + 1);
     long askedIndex = appliedIndex(node, askedNanos);
@@ -264,9 +264,9 @@ final class NodeStory implements NodeWatch {
       if (event.nanos() <= nanos && event.node().equals(node)) {
         index =
             switch (event) {
-              case LifeEvent.Found found -> found.snapshotIndex();
-              case LifeEvent.TookSnapshot took -> took.index();
-              case LifeEvent.Applied applied -> applied.entry().index();
+              case IncarnationEvent.Found found -> found.snapshotIndex();
+              case IncarnationEvent.TookSnapshot took -> took.index();
+              case IncarnationEvent.Applied applied -> applied.entry().index();
               default -> index;
             };
       }

@@ -5,7 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.PaxosEvent;
 import dev.faultline.harness.system.NodeEvent;
@@ -44,7 +44,7 @@ final class PaxosSteps extends NodeSteps {
   @Override
   void see(NodeEvent event) {
     switch (event) {
-      case LifeEvent.Applied applies -> apply(applies);
+      case IncarnationEvent.Applied applies -> apply(applies);
       case PaxosEvent.Asked asked -> ask(asked);
       case PaxosEvent.Promised promised -> promise(promised);
       case PaxosEvent.Proposed proposes -> propose(proposes);
@@ -170,7 +170,7 @@ final class PaxosSteps extends NodeSteps {
     }
   }
 
-  private void apply(LifeEvent.Applied applies) {
+  private void apply(IncarnationEvent.Applied applies) {
     applied(applies);
     LogEntry entry = applies.entry();
     if (entry.proposal() == null || !subject.includes(entry) || !isNew("applied " + entry)) {

@@ -1,6 +1,6 @@
 package dev.faultline.harness.shrink;
 
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -35,9 +35,9 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
    *
    * @param runs the parent directory of run directories
    */
-  Preparation prepare(Path runs) {
+  RunSetup prepare(Path runs) {
     Scenario scenario = candidate.with(FaultSettings.PLAN, plan).scenario();
-    return Preparation.of(scenario, runs, again(scenario));
+    return RunSetup.of(scenario, runs, again(scenario));
   }
 
   /**

@@ -2,10 +2,10 @@ package dev.faultline.harness.shrink;
 
 import com.google.common.collect.EvictingQueue;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.raft.core.RaftMessage;
@@ -21,12 +21,12 @@ final class RaftSteps extends NodeSteps {
 
   /** The invariants that can be violated by the handling of a single message. */
   private static final Promise[] AT_A_MESSAGE = {
-    ServerPromise.VOTES_IF_IT_CAN,
-    ServerPromise.MAJORITY_ELECTS,
-    ServerPromise.MAJORITY_COMMITS,
-    ServerPromise.ANSWERS_LEADERS,
-    ServerPromise.COMMITTED_STAYS,
-    ServerPromise.READS_ARE_CURRENT
+    ServerInvariant.VOTES_IF_IT_CAN,
+    ServerInvariant.MAJORITY_ELECTS,
+    ServerInvariant.MAJORITY_COMMITS,
+    ServerInvariant.ANSWERS_LEADERS,
+    ServerInvariant.COMMITTED_STAYS,
+    ServerInvariant.READS_ARE_CURRENT
   };
 
   private static final int MOST_READS = 3;
@@ -53,7 +53,7 @@ final class RaftSteps extends NodeSteps {
   @Override
   void see(NodeEvent event) {
     switch (event) {
-      case LifeEvent.Applied applies -> applied(applies);
+      case IncarnationEvent.Applied applies -> applied(applies);
       case RaftEvent.Voted voted -> vote(voted);
       case RaftEvent.PreVoted would -> {
         if (isProof(would)) {
@@ -94,7 +94,7 @@ final class RaftSteps extends NodeSteps {
           RaftWords.of(late.message())
               .ifPresent(words ->
                   prove(late, "sends %s %s, which is delayed".formatted(late.peer(), words)));
-      case LifeEvent.HeardLast heard -> hear(heard);
+      case IncarnationEvent.HeardLast heard -> hear(heard);
       case RaftEvent.AskedToLeave asked -> {
         if (subject.waits() && isNew(asked.node() + " is to leave")) {
           tell(
@@ -105,7 +105,7 @@ final class RaftSteps extends NodeSteps {
       }
       case RaftEvent.AskedRead asked -> askRead(asked);
       case NodeEvent.Failed failed -> {
-        if (subject.breaks(ServerPromise.READS_ARE_CURRENT) && isNew("reads")) {
+        if (subject.breaks(ServerInvariant.READS_ARE_CURRENT) && isNew("reads")) {
           allowances.forEach(this::tellRead);
         }
         seeLife(failed);
@@ -122,7 +122,7 @@ final class RaftSteps extends NodeSteps {
    * Adds a step for the last message that a node received before it failed, if handling that
    * message may be the cause.
    */
-  private void hear(LifeEvent.HeardLast heard) {
+  private void hear(IncarnationEvent.HeardLast heard) {
     List<String> answers =
         heard.answers().stream()
             .filter(answer ->

@@ -2,8 +2,8 @@ package dev.faultline.harness.shrink;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.shrink.Story.StoryStep.Weight;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,10 +34,10 @@ final class SnapshotSteps {
     this.teller = teller;
     this.weight =
         subject.breaks(
-                ServerPromise.COMMITTED_SNAPSHOT,
-                ServerPromise.SAME_SNAPSHOT,
-                ServerPromise.LOG_COMPACTION,
-                ServerPromise.REGULAR_SNAPSHOTS)
+                ServerInvariant.COMMITTED_SNAPSHOT,
+                ServerInvariant.SAME_SNAPSHOT,
+                ServerInvariant.LOG_COMPACTION,
+                ServerInvariant.REGULAR_SNAPSHOTS)
             ? Weight.PROOF
             : Weight.BACKGROUND;
   }
@@ -45,10 +45,10 @@ final class SnapshotSteps {
   /** Processes the next event, and adds a step if it is relevant. */
   void see(NodeEvent event) {
     switch (event) {
-      case LifeEvent.SentPart sent -> send(sent);
-      case LifeEvent.WantedPart wants -> want(wants);
-      case LifeEvent.KeptSnapshot kept -> keep(kept);
-      case LifeEvent.SentSnapshot sent -> {
+      case IncarnationEvent.SentPart sent -> send(sent);
+      case IncarnationEvent.WantedPart wants -> want(wants);
+      case IncarnationEvent.KeptSnapshot kept -> keep(kept);
+      case IncarnationEvent.SentSnapshot sent -> {
         if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
           teller.tell(
               sent,
@@ -58,8 +58,8 @@ final class SnapshotSteps {
                   .formatted(sent.peer(), sent.index()));
         }
       }
-      case LifeEvent.TookSnapshot took -> take(took);
-      case LifeEvent.RefusedSnapshot refused -> {
+      case IncarnationEvent.TookSnapshot took -> take(took);
+      case IncarnationEvent.RefusedSnapshot refused -> {
         senders.remove(refused.node());
         teller.tell(
             refused,
@@ -71,7 +71,7 @@ final class SnapshotSteps {
     }
   }
 
-  private void send(LifeEvent.SentPart sent) {
+  private void send(IncarnationEvent.SentPart sent) {
     String part = sent.node() + " " + sent.transfer() + " " + sent.part();
     Integer first = parts.putIfAbsent(part, sent.hash());
     if (first != null && first != sent.hash()) {
@@ -83,7 +83,7 @@ final class SnapshotSteps {
     }
   }
 
-  private void want(LifeEvent.WantedPart wants) {
+  private void want(IncarnationEvent.WantedPart wants) {
     Integer before = wanted.put(wants.peer() + " " + wants.transfer(), wants.part());
     if (before != null && wants.part() < before) {
       teller.tell(
@@ -98,9 +98,9 @@ final class SnapshotSteps {
    * Adds a step for a stored snapshot. If the finding is that a node stopped taking snapshots, it
    * matters that the node installed a newer one while writing its own.
    */
-  private void keep(LifeEvent.KeptSnapshot kept) {
+  private void keep(IncarnationEvent.KeptSnapshot kept) {
     About about = subject.about();
-    if (subject.breaks(ServerPromise.REGULAR_SNAPSHOTS)
+    if (subject.breaks(ServerInvariant.REGULAR_SNAPSHOTS)
         && about.nodes().contains(kept.node())
         && kept.index() < about.entries().getFirst()) {
       teller.tell(
@@ -116,7 +116,7 @@ final class SnapshotSteps {
     }
   }
 
-  private void take(LifeEvent.TookSnapshot took) {
+  private void take(IncarnationEvent.TookSnapshot took) {
     senders.remove(took.node());
     boolean older = took.index() <= took.committed();
     teller.tell(

@@ -3,7 +3,7 @@ package dev.faultline.harness.shrink;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Reanalysis;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -30,7 +30,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
           "this run is " + report.verdict().word() + "; only an INVALID run can be minimized");
     }
     GivenOptions options = GivenOptions.read(report.directory().scenarioYaml());
-    FaultPlan plan = Preparation.readPlan(report.directory().planJson());
+    FaultPlan plan = RunSetup.readPlan(report.directory().planJson());
     return new StoredFinding(report, new Candidate(options.with(FaultSettings.PLAN, ""), plan));
   }
 

@@ -10,9 +10,9 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.recovery.RecoveryChecker;
-import dev.faultline.harness.simulation.ClusterPromise;
+import dev.faultline.harness.simulation.ClusterInvariant;
 import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.results.FindingEvidence;
 import dev.faultline.workloads.coordination.LockOperation;
@@ -106,9 +106,9 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
   boolean waits() {
     return finding.is(RecoveryChecker.Failure.NOT_RECOVERED)
         || breaks(
-            ClusterPromise.MAJORITY_SERVES,
-            ServerPromise.MEMBERS_GET_ENTRIES,
-            ServerPromise.TAKES_PROPOSALS);
+            ClusterInvariant.MAJORITY_SERVES,
+            ServerInvariant.MEMBERS_GET_ENTRIES,
+            ServerInvariant.TAKES_PROPOSALS);
   }
 
   /** Returns whether the finding names revisions, some of which a compaction may have discarded. */

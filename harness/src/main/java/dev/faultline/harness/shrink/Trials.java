@@ -5,7 +5,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
@@ -77,7 +77,7 @@ final class Trials {
       long runNanos = System.nanoTime();
       runs++;
       try (PlannedRun planned = PlannedRun.of(next);
-          Preparation preparation = planned.prepare(out)) {
+          RunSetup preparation = planned.prepare(out)) {
         Optional<ShownFinding> shown =
             simulated ? simulate(next, preparation, below) : carryOut(planned, preparation, below);
         if (shown.isPresent()) {
@@ -103,13 +103,13 @@ final class Trials {
     return Optional.empty();
   }
 
-  private Optional<ShownFinding> simulate(Candidate candidate, Preparation preparation, long below)
+  private Optional<ShownFinding> simulate(Candidate candidate, RunSetup preparation, long below)
       throws IOException, EnvironmentException {
     SimulatedRun run = SimulatedRun.of(preparation.request());
     return shown(candidate, run.history(), run.results(), below);
   }
 
-  private Optional<ShownFinding> carryOut(PlannedRun planned, Preparation preparation, long below)
+  private Optional<ShownFinding> carryOut(PlannedRun planned, RunSetup preparation, long below)
       throws IOException, EnvironmentException {
     Run run = new Run(preparation.request(), RunListener.SILENT);
     limit.whenStopped(run::interrupt);

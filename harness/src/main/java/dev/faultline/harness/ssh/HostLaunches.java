@@ -11,7 +11,7 @@ import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.file.Gallery;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import java.io.File;
 import java.io.IOException;
@@ -58,7 +58,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     UploadedFiles files = new UploadedFiles(runDirectory, uploadLimitBytes());
     String system = settings.system();
     Optional<Path> folder =
-        (SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : Gallery.file(system))
+        (SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : BuiltInSystems.file(system))
             .map(file -> file.toAbsolutePath().normalize().getParent());
     if (folder.isPresent()) {
       // Results are often stored below the system's folder. They contain the run's TLS keys.

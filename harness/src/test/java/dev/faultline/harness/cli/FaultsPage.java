@@ -6,7 +6,7 @@ import static dev.faultline.harness.cli.ReferencePage.markdown;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FailingDisks;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -223,7 +223,7 @@ final class FaultsPage {
     }
     Scenario scenario = Scenario.resolve(given);
     try {
-      Preparation.of(scenario).close();
+      RunSetup.of(scenario).close();
       return true;
     } catch (UserError e) {
       if (!e.where().equals(FaultSettings.FAULTS.word())) {

@@ -4,7 +4,7 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -131,7 +131,7 @@ class PluginTest {
             GivenOptions.ofOptions(
                 Map.of(ClusterSettings.PLUGIN, jar.toString(), ClusterSettings.SYSTEM, "counted")));
     ClassLoader loader;
-    try (Preparation preparation = Preparation.of(scenario, directory, List.of())) {
+    try (RunSetup preparation = RunSetup.of(scenario, directory, List.of())) {
       loader = preparation.request().system().getClass().getClassLoader();
       assertThat(PluggableRaft.loadings("plugged.Counted")).isEqualTo(1);
       assertThat(loader.getResource("plugged/Counted.class")).isNotNull();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -75,7 +75,7 @@ class ComparisonPlanTest {
     for (int round = 1; round <= 8; round++) {
       List<Scenario> runs = new ArrayList<>();
       for (String system : plan.names()) {
-        try (Preparation run = plan.run(round, system, directory)) {
+        try (RunSetup run = plan.run(round, system, directory)) {
           runs.add(run.request().scenario());
         }
       }

@@ -10,7 +10,7 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.commands.CommandEnd;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.compose.ComposeFile;
@@ -122,7 +122,7 @@ class ComposedClusterIT {
   }
 
   private static void commandsRunInTheirContainer(ManagedCluster cluster, Path logs) {
-    CommandPlace client =
+    CommandRunner client =
         cluster.commandPlaces().stream()
             .filter(place -> place.name().equals("client"))
             .findFirst()

@@ -53,10 +53,10 @@ class HuntFileTest {
             List.of(finding),
             HuntFigures.of(Map.of("write-syncs", Map.of(70, 12L, 90, 30L))),
             null),
-        new Leads(
+        new Corpus(
             List.of("a vote came late, then a leader stepped down"),
             Map.of("queue", new Nearness(98, 100, true)),
-            List.of(new Leads.Lead(12, new LinkedHashMap<>(Map.of(Scenario.SEED, "6")), 1234))));
+            List.of(new Corpus.Lead(12, new LinkedHashMap<>(Map.of(Scenario.SEED, "6")), 1234))));
   }
 
   @Test
@@ -97,7 +97,7 @@ class HuntFileTest {
             List.of(finding),
             HuntFigures.of(Map.of("write-syncs", Map.of(70, last, 80, 1L))),
             null),
-        new Leads(List.of(reached), null, List.of()));
+        new Corpus(List.of(reached), null, List.of()));
   }
 
   @Test
@@ -216,7 +216,7 @@ class HuntFileTest {
     options.put(Scenario.SEED, "99");
     HuntFile next =
         new HuntFile(
-            new Seed(99), hunt().scenario(), options, Shard.WHOLE, new HuntRecord(), new Leads());
+            new Seed(99), hunt().scenario(), options, Shard.WHOLE, new HuntRecord(), new Corpus());
     next.follow(directory);
     return next;
   }

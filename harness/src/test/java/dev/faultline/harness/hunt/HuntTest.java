@@ -108,23 +108,23 @@ class HuntTest {
     List<HuntedRun> all = hunt(SHORT, 5, false, 3);
     assertThat(all).extracting(HuntedRun::number).containsExactly(1L, 2L, 3L, 4L, 5L);
     List<HuntedRun> rest = new ArrayList<>();
-    create(SHORT, 5, false, rest::add).run(2, Shard.WHOLE, 3, new Leads());
+    create(SHORT, 5, false, rest::add).run(2, Shard.WHOLE, 3, new Corpus());
     assertThat(histories(rest)).isEqualTo(histories(all.subList(3, 5)));
   }
 
   @Test
   void partsMakeTheRunsThatTheWholeMakes() throws Exception {
-    int end = Leads.BLOCK;
-    Leads reached =
-        new Leads(List.of("something that no run of the next block has reached"), null, List.of());
+    int end = Corpus.BLOCK;
+    Corpus reached =
+        new Corpus(List.of("something that no run of the next block has reached"), null, List.of());
     List<HuntedRun> whole = new ArrayList<>();
     create(SHORT, end + 3, false, whole::add).run(2, Shard.WHOLE, end, reached);
     List<HuntedRun> second = new ArrayList<>();
-    create(SHORT, end + 3, false, second::add).run(2, new Shard(2, 40), 0, new Leads());
+    create(SHORT, end + 3, false, second::add).run(2, new Shard(2, 40), 0, new Corpus());
     assertThat(second).extracting(HuntedRun::number).containsExactly(end + 1L, end + 2L, end + 3L);
     assertThat(histories(second)).isEqualTo(histories(whole));
     List<HuntedRun> third = new ArrayList<>();
-    create(SHORT, end + 3, false, third::add).run(2, new Shard(3, 40), 0, new Leads());
+    create(SHORT, end + 3, false, third::add).run(2, new Shard(3, 40), 0, new Corpus());
     assertThat(third).isEmpty();
   }
 

@@ -17,7 +17,7 @@ import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
-import dev.faultline.nemeses.plan.PlanDrawer;
+import dev.faultline.nemeses.plan.PlanGenerator;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
 import java.util.List;
@@ -236,9 +236,9 @@ class PlanRunnerTest extends PlansOnACluster {
   void afterAnyDrawnPlanEverythingIsBackAndEveryStartHasItsStop(long seed) {
     cluster.lead("n1", 1);
     FaultPlan plan =
-        PlanDrawer.draw(
+        PlanGenerator.draw(
                 new SplittableRandom(seed),
-                new PlanDrawer.Settings(
+                new PlanGenerator.Settings(
                     cluster.nodes(),
                     new SupportedFaults(cluster.nodes().size(), cluster.capabilities()),
                     Stream.of(

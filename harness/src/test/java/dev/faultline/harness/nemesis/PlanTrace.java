@@ -4,7 +4,7 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
-import dev.faultline.nemeses.plan.PlanDrawer;
+import dev.faultline.nemeses.plan.PlanGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +40,9 @@ final class PlanTrace implements FaultLog {
   private void run(long seed) {
     cluster.lead("n3", 1);
     FaultPlan plan =
-        PlanDrawer.draw(
+        PlanGenerator.draw(
                 new SplittableRandom(seed),
-                new PlanDrawer.Settings(
+                new PlanGenerator.Settings(
                     cluster.nodes(),
                     new SupportedFaults(cluster.nodes().size(), cluster.capabilities()),
                     Stream.of(

@@ -64,7 +64,7 @@ class BadDisksIT {
                     "3",
                     FaultSettings.FAULTS,
                     "disk")));
-    try (Preparation preparation = Preparation.of(scenario, runs, List.of());
+    try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
         StandingCluster cluster = StandingCluster.start(preparation.request(), _ -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       long written = 0;

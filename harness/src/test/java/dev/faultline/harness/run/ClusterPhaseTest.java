@@ -82,7 +82,7 @@ class ClusterPhaseTest {
                     ClusterSettings.NODES, "3",
                     LoadSettings.DURATION, "30s",
                     FaultSettings.FAULTS, "partition,kill,pause")));
-    try (Preparation prepared = Preparation.of(scenario)) {
+    try (RunSetup prepared = RunSetup.of(scenario)) {
       RunRequest request = prepared.request();
       return new RunRequest(
           scenario,

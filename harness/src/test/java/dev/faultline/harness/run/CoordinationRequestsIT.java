@@ -47,7 +47,7 @@ class CoordinationRequestsIT {
                     ClusterSettings.SYSTEM, system,
                     ClusterSettings.NODES, "1",
                     FaultSettings.FAULTS, "none")));
-    try (Preparation preparation = Preparation.of(scenario, runs, List.of());
+    try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
         StandingCluster cluster = StandingCluster.start(preparation.request(), _ -> {});
         var clients = new JetcdClientFactory(cluster.addresses(), PATIENCE, null)) {
       Client client = clients.open("n1").toCompletableFuture().join();

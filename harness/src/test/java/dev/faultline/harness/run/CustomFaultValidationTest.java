@@ -40,7 +40,7 @@ class CustomFaultValidationTest {
         Scenario.resolve(
             GivenOptions.ofOptions(
                 Map.of(ClusterSettings.SYSTEM, file.toString(), FaultSettings.FAULTS, faults)));
-    Preparation.of(scenario, directory.resolve(out), List.of()).close();
+    RunSetup.of(scenario, directory.resolve(out), List.of()).close();
   }
 
   @Test

@@ -3,7 +3,7 @@ package dev.faultline.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.commands.CommandEnd;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import java.io.IOException;
@@ -26,7 +26,7 @@ class HealthPlaceTest {
         .isCompletedWithValue(new CommandEnd(0, "healthy: n1, n3"));
   }
 
-  private static HealthPlace place(CommandPlace... others) {
+  private static HealthPlace place(CommandRunner... others) {
     return new HealthPlace(
         List.of("n1", "n2", "n3"),
         node ->
@@ -42,7 +42,7 @@ class HealthPlaceTest {
     assertThat(place.list().toCompletableFuture()).isCompletedWithValue(List.of());
   }
 
-  private record Place(List<TestCommand> commands) implements CommandPlace {
+  private record Place(List<TestCommand> commands) implements CommandRunner {
 
     @Override
     public String name() {

@@ -44,7 +44,7 @@ class ReplacedNodesIT {
         Scenario.resolve(
             GivenOptions.ofOptions(
                 Map.of(ClusterSettings.SYSTEM, system, ClusterSettings.NODES, "3")));
-    try (Preparation preparation = Preparation.of(scenario, runs, List.of());
+    try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
         StandingCluster cluster = StandingCluster.start(preparation.request(), _ -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       await().until(() -> ask(clients, "n1", new Operation.Write("k", 7)) instanceof Outcome.Ok);

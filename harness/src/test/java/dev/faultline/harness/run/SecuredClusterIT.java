@@ -39,7 +39,7 @@ class SecuredClusterIT {
                     ClusterSettings.SYSTEM, system,
                     ClusterSettings.NODES, "3",
                     ClusterSettings.TLS, "true")));
-    try (Preparation preparation = Preparation.of(scenario, runs, List.of())) {
+    try (RunSetup preparation = RunSetup.of(scenario, runs, List.of())) {
       RunRequest request = preparation.request();
       Path keys;
       try (StandingCluster cluster = StandingCluster.start(request, _ -> {});

@@ -7,7 +7,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import java.util.ArrayList;
@@ -30,10 +30,10 @@ class WatchedRunTest {
       List<NodeEvent> events = new ArrayList<>();
       assertThat(history(system, fault, events::add))
           .isEqualTo(history(system, fault, NodeWatch.NONE));
-      assertThat(events.stream().filter(LifeEvent.Applied.class::isInstance)).isNotEmpty();
+      assertThat(events.stream().filter(IncarnationEvent.Applied.class::isInstance)).isNotEmpty();
       assertThat(
               events.stream()
-                  .filter(event -> event instanceof LifeEvent.ServedRead read && !read.confirmed()))
+                  .filter(event -> event instanceof IncarnationEvent.ServedRead read && !read.confirmed()))
           .isEmpty();
     }
   }
@@ -50,7 +50,7 @@ class WatchedRunTest {
         .forEach((key, value) -> options.put(Scenario.key(key).orElseThrow(), value));
     options.put(Scenario.SEED, "1");
     Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(options));
-    try (Preparation preparation = Preparation.of(scenario)) {
+    try (RunSetup preparation = RunSetup.of(scenario)) {
       SimulatedRun run = SimulatedRun.of(preparation.request().with(watch));
       return IntStream.range(0, run.history().size()).mapToObj(run.history()::event).toList();
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.PaxosEvent;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +34,7 @@ class PaxosStepsTest {
                 SLOT_7,
                 new PaxosEvent.Proposed(1, "n1", 3, ONE),
                 new PaxosEvent.Accepted(2, "n3", 3, 7),
-                new LifeEvent.Applied(3, "n1", ONE, false),
+                new IncarnationEvent.Applied(3, "n1", ONE, false),
                 new PaxosEvent.Asked(4, "n2", 9, 7),
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of(new PaxosEvent.Proposal(3, ONE))),
                 new PaxosEvent.Proposed(6, "n2", 9, TWO)))
@@ -61,7 +61,7 @@ class PaxosStepsTest {
                 second,
                 promised,
                 new NodeEvent.Began(4, "n3", 2, false),
-                RaftStepsTest.found(ServerPromise.PROMISE_KEPT, first, second, promised)))
+                RaftStepsTest.found(ServerInvariant.PROMISE_KEPT, first, second, promised)))
         .containsExactly(
             "PROOF n1 asks for promises under number 3, for slots 7 and up",
             "PROOF n1 proposes under number 3, without a promise from any other node",
@@ -90,7 +90,7 @@ class PaxosStepsTest {
     assertThat(
             told(
                 SLOT_7,
-                new LifeEvent.Applied(1, "n1", ONE, false),
+                new IncarnationEvent.Applied(1, "n1", ONE, false),
                 new PaxosEvent.AllowedRead(2, "n2", "n3", 7),
                 new PaxosEvent.AllowedRead(3, "n2", "n3", 6)))
         .containsExactly(

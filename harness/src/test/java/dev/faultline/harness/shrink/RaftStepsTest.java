@@ -9,11 +9,11 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.MachineEvent.LeftFile;
-import dev.faultline.harness.simulation.bundled.LifeEvent;
+import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
-import dev.faultline.harness.simulation.bundled.ServerPromise;
+import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
@@ -40,7 +40,7 @@ class RaftStepsTest {
   }
 
   /** Returns the end of a node that has found {@code promise} broken, by what others did. */
-  static NodeEvent found(ServerPromise promise, NodeEvent... events) {
+  static NodeEvent found(ServerInvariant promise, NodeEvent... events) {
     return new NodeEvent.Failed(
         9, "n1", new BrokenPromiseException(promise, "it is so", About.NOTHING, List.of(events)));
   }
@@ -50,10 +50,10 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new LifeEvent.Found(1, "n1", 0, List.of(), 1),
+                new IncarnationEvent.Found(1, "n1", 0, List.of(), 1),
                 new NodeEvent.Began(1, "n1", 1, false),
                 new RaftEvent.Appended(2, "n1", ONE),
-                new LifeEvent.Found(3, "n1", 0, List.of(ONE), 2),
+                new IncarnationEvent.Found(3, "n1", 0, List.of(ONE), 2),
                 new NodeEvent.Began(3, "n1", 2, false)))
         .containsExactly(
             "BACKGROUND n1 appends entry 7 of term 1 (k = 1) to its log",
@@ -68,7 +68,7 @@ class RaftStepsTest {
                 new MachineEvent.LostPower(1, "n1", List.of(new LeftFile("wal-1.log", 9, 20))),
                 new MachineEvent.LostPower(2, "n2", List.of(new LeftFile("wal-1.log", 5, 20))),
                 new MachineEvent.LostPower(3, "n1", List.of(new LeftFile("wal-1.log", 40, 40))),
-                found(ServerPromise.PERSISTENT_STATE)))
+                found(ServerInvariant.PERSISTENT_STATE)))
         .containsExactly(
             "PROOF n1 stops in the middle of a write, leaving wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
             "PROOF n1 loses power and its unsynced writes; remaining: wal-1.log",
@@ -84,7 +84,7 @@ class RaftStepsTest {
                 About.NOTHING,
                 new MachineEvent.LostPower(1, "n1", files),
                 new MachineEvent.LostPower(1, "n2", files),
-                found(ServerPromise.PERSISTENT_STATE),
+                found(ServerInvariant.PERSISTENT_STATE),
                 new NodeEvent.Failed(9, "n2", new IllegalStateException("no"))))
         .containsExactly(
             "PROOF n1 loses power and its unsynced writes; remaining: a.snap with 9 of 20 bytes, c, d and e, among others",
@@ -95,12 +95,12 @@ class RaftStepsTest {
   void whenAnOldReadWasAskedAboutAndWhatWasCommittedThen() {
     assertThat(
             told(
-                About.NOTHING.withEntries(6, 7).withWhich(ServerPromise.READS_ARE_CURRENT.word()),
+                About.NOTHING.withEntries(6, 7).withWhich(ServerInvariant.READS_ARE_CURRENT.word()),
                 new RaftEvent.Committed(1, "n2", List.of(ONE), List.of("n2", "n3")),
                 new RaftEvent.AskedRead(2, "n1", "n2", 5),
                 new RaftEvent.AllowedRead(3, "n2", "n1", 5, 6, true),
                 new RaftEvent.AllowedRead(4, "n2", "n3", 8, 6, false),
-                found(ServerPromise.READS_ARE_CURRENT)))
+                found(ServerInvariant.READS_ARE_CURRENT)))
         .containsExactly(
             "PROOF n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
             "PROOF n1 asks n2 for the read index of its read 5",
@@ -126,10 +126,10 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new LifeEvent.Applied(1, "n1", ONE, false),
-                new LifeEvent.Applied(2, "n2", ONE, false),
-                new LifeEvent.Applied(3, "n1", SAME_LATER, false),
-                new LifeEvent.Applied(4, "n2", SAME_LATER, true)))
+                new IncarnationEvent.Applied(1, "n1", ONE, false),
+                new IncarnationEvent.Applied(2, "n2", ONE, false),
+                new IncarnationEvent.Applied(3, "n1", SAME_LATER, false),
+                new IncarnationEvent.Applied(4, "n2", SAME_LATER, true)))
         .containsExactly(
             "PROOF n1 applies entry 9 of term 2 (k = 1), which was already applied as entry 7");
   }
@@ -149,11 +149,11 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new LifeEvent.SentSnapshot(1, "n1", "n2", 5),
-                new LifeEvent.SentSnapshot(2, "n1", "n2", 5),
-                new LifeEvent.TookSnapshot(3, "n2", 5, 8),
-                new LifeEvent.SentSnapshot(4, "n1", "n2", 9),
-                new LifeEvent.RefusedSnapshot(5, "n2", 9, 9)))
+                new IncarnationEvent.SentSnapshot(1, "n1", "n2", 5),
+                new IncarnationEvent.SentSnapshot(2, "n1", "n2", 5),
+                new IncarnationEvent.TookSnapshot(3, "n2", 5, 8),
+                new IncarnationEvent.SentSnapshot(4, "n1", "n2", 9),
+                new IncarnationEvent.RefusedSnapshot(5, "n2", 9, 9)))
         .containsExactly(
             "BACKGROUND n1 sends n2 a snapshot up to entry 5, because it has compacted the entries that the follower needs",
             "PROOF n2 installs a snapshot up to entry 5, replacing its log, though it had committed entry 8",
@@ -166,11 +166,11 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new LifeEvent.SentPart(1, "n1", "n2", 7, 5, 1, 111),
-                new LifeEvent.SentPart(2, "n1", "n2", 7, 5, 1, 111),
-                new LifeEvent.WantedPart(3, "n2", "n1", 7, 2),
-                new LifeEvent.WantedPart(4, "n2", "n1", 7, 1),
-                new LifeEvent.SentPart(5, "n1", "n2", 7, 5, 1, 222)))
+                new IncarnationEvent.SentPart(1, "n1", "n2", 7, 5, 1, 111),
+                new IncarnationEvent.SentPart(2, "n1", "n2", 7, 5, 1, 111),
+                new IncarnationEvent.WantedPart(3, "n2", "n1", 7, 2),
+                new IncarnationEvent.WantedPart(4, "n2", "n1", 7, 1),
+                new IncarnationEvent.SentPart(5, "n1", "n2", 7, 5, 1, 222)))
         .containsExactly(
             "BACKGROUND n2 requests the snapshot of n1 from part 1 on, after it had requested part 2",
             "PROOF n1 resends n2 part 1 of the snapshot up to entry 5, with different contents");
@@ -181,13 +181,13 @@ class RaftStepsTest {
     LogEntry other = new LogEntry(9, 2, "n1/1/1", "k", "2");
     assertThat(
             told(
-                About.NOTHING.withWhich(ServerPromise.SAME_CONTENTS.word()),
-                new LifeEvent.Found(1, "n1", 0, List.of(), 1),
+                About.NOTHING.withWhich(ServerInvariant.SAME_CONTENTS.word()),
+                new IncarnationEvent.Found(1, "n1", 0, List.of(), 1),
                 new NodeEvent.Began(1, "n1", 1, false),
-                new LifeEvent.Applied(2, "n1", ONE, false),
-                new LifeEvent.Found(3, "n1", 0, List.of(), 1),
+                new IncarnationEvent.Applied(2, "n1", ONE, false),
+                new IncarnationEvent.Found(3, "n1", 0, List.of(), 1),
                 new NodeEvent.Began(3, "n1", 2, false),
-                new LifeEvent.Applied(4, "n1", other, true)))
+                new IncarnationEvent.Applied(4, "n1", other, true)))
         .containsExactly(
             "PROOF n1 restarts after a power loss, and reuses incarnation number 1",
             "PROOF n1 skips entry 9 of term 2 (k = 2) as a duplicate of entry 7 of term 1 (k = 1), because both have the proposal number n1/1/1");
@@ -204,7 +204,7 @@ class RaftStepsTest {
                 new RaftEvent.PreVoted(2, "n2", 2, "n3"),
                 vote,
                 vote,
-                found(ServerPromise.PRE_VOTE, would, vote)))
+                found(ServerInvariant.PRE_VOTE, would, vote)))
         .containsExactly(
             "PROOF n2 grants n1 a pre-vote for term 2", "PROOF n2 votes for n1 in term 2");
   }
@@ -214,15 +214,15 @@ class RaftStepsTest {
     NodeEvent vote = new RaftEvent.Voted(2, "n1", 2, "n3", new LogEnd(0, 0), new LogEnd(0, 0));
     assertThat(
             told(
-                About.NOTHING.withWhich(ServerPromise.PERSISTENT_STATE.word()).withNodes("n1"),
-                new LifeEvent.Synced(1, "n1", List.of("wal-1.log")),
+                About.NOTHING.withWhich(ServerInvariant.PERSISTENT_STATE.word()).withNodes("n1"),
+                new IncarnationEvent.Synced(1, "n1", List.of("wal-1.log")),
                 vote,
-                new LifeEvent.Synced(3, "n1", List.of("wal-1.log")),
-                new LifeEvent.Synced(4, "n1", List.of("wal-1.log", "wal-2.log")),
-                new LifeEvent.Synced(5, "n2", List.of("wal-1.log", "wal-2.log")),
-                new LifeEvent.Synced(6, "n1", List.of("wal-1.log", "wal-2.log", "wal-3.log")),
-                new LifeEvent.Synced(7, "n1", List.of("wal-3.log", "wal-4.log")),
-                found(ServerPromise.PERSISTENT_STATE, vote)))
+                new IncarnationEvent.Synced(3, "n1", List.of("wal-1.log")),
+                new IncarnationEvent.Synced(4, "n1", List.of("wal-1.log", "wal-2.log")),
+                new IncarnationEvent.Synced(5, "n2", List.of("wal-1.log", "wal-2.log")),
+                new IncarnationEvent.Synced(6, "n1", List.of("wal-1.log", "wal-2.log", "wal-3.log")),
+                new IncarnationEvent.Synced(7, "n1", List.of("wal-3.log", "wal-4.log")),
+                found(ServerInvariant.PERSISTENT_STATE, vote)))
         .containsExactly(
             "PROOF n1 votes for n3 in term 2",
             "PROOF n1 has deleted wal-1.log, the file that held that vote, and continues with later files",
@@ -239,7 +239,7 @@ class RaftStepsTest {
             new LogEntry(3, 1, "n1/1/3", "lock/2", ""),
             new LogEntry(4, 1, "n1/1/4", "lease 9", null),
             new LogEntry(5, 1, "n1/1/5", "lock/9", ""))
-        .forEach(entry -> nodes.happened(new LifeEvent.Applied(entry.index(), "n1", entry, false)));
+        .forEach(entry -> nodes.happened(new IncarnationEvent.Applied(entry.index(), "n1", entry, false)));
 
     assertThat(nodes.whoWaitedLonger("n1", "lock/2", 3, 5))
         .contains(
@@ -250,8 +250,8 @@ class RaftStepsTest {
 
   @Test
   void aRefusedProposalThatAnotherNodeHas() {
-    LifeEvent handed =
-        new LifeEvent.Forwarded(1, "n1", "n2", new LogEntry(0, 1, "n1/1/1", "k", "1"));
+    IncarnationEvent handed =
+        new IncarnationEvent.Forwarded(1, "n1", "n2", new LogEntry(0, 1, "n1/1/1", "k", "1"));
     assertThat(told(ObjectAnomaly.ABORTED_READ, About.NOTHING, handed, handed))
         .containsExactly(
             "PROOF n1 forwards a proposal (k = 1) to n2, which it believes to be the leader");
@@ -262,11 +262,11 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING
-                    .withWhich(ServerPromise.REGULAR_SNAPSHOTS.word())
+                    .withWhich(ServerInvariant.REGULAR_SNAPSHOTS.word())
                     .withNodes("n2")
                     .withEntries(20, 90),
-                new LifeEvent.TookSnapshot(1, "n2", 20, 12),
-                new LifeEvent.KeptSnapshot(2, "n2", 10)))
+                new IncarnationEvent.TookSnapshot(1, "n2", 20, 12),
+                new IncarnationEvent.KeptSnapshot(2, "n2", 10)))
         .last()
         .isEqualTo(
             "PROOF n2 finishes writing its own snapshot, which it started before it installed the one up to entry 20");
@@ -302,7 +302,7 @@ class RaftStepsTest {
   @Test
   void theMessageAtWhichAPromiseIsBroken() {
     NodeEvent heard =
-        new LifeEvent.HeardLast(
+        new IncarnationEvent.HeardLast(
             1,
             "n1",
             "n2",
@@ -310,8 +310,8 @@ class RaftStepsTest {
             List.of(
                 new RaftMessage.ReadIndexResponse(2, 1, 1),
                 new RaftMessage.VoteResponse(2, true, true)));
-    assertThat(told(About.NOTHING.withWhich(ServerPromise.CHECK_QUORUM.word()), heard)).isEmpty();
-    assertThat(told(About.NOTHING.withWhich(ServerPromise.VOTES_IF_IT_CAN.word()), heard))
+    assertThat(told(About.NOTHING.withWhich(ServerInvariant.CHECK_QUORUM.word()), heard)).isEmpty();
+    assertThat(told(About.NOTHING.withWhich(ServerInvariant.VOTES_IF_IT_CAN.word()), heard))
         .containsExactly(
             "PROOF n1 receives from n2 a request for a pre-vote in term 3, with a log that ends with entry 5 of term 2; it replies with yes as its pre-vote for term 2");
   }
@@ -321,7 +321,7 @@ class RaftStepsTest {
     Object request = new RaftMessage.VoteRequest(3, 5, 2, false);
     NodeStory nodes = new NodeStory();
     nodes.happened(new NodeEvent.Sent(1, "n2", "n1", request, 40));
-    nodes.happened(new LifeEvent.HeardLast(2_000_000_000, "n1", "n2", request, List.of()));
+    nodes.happened(new IncarnationEvent.HeardLast(2_000_000_000, "n1", "n2", request, List.of()));
     nodes.happened(new NodeEvent.Failed(2_000_000_000, "n1", new IllegalStateException("no")));
     Finding finding =
         new Finding(Finding.Severity.VIOLATION, "it is so", null, List.of(0), List.of());
@@ -344,13 +344,13 @@ class RaftStepsTest {
     NodeEvent[] events = {
       new RaftEvent.AskedToLeave(1, "n1"),
       new RaftEvent.AskedToLeave(2, "n1"),
-      new LifeEvent.ProposedEnd(3, "n1", 7)
+      new IncarnationEvent.ProposedEnd(3, "n1", 7)
     };
     assertThat(told(About.NOTHING, events)).isEmpty();
-    assertThat(told(About.NOTHING.withWhich(ServerPromise.TAKES_PROPOSALS.word()), events))
+    assertThat(told(About.NOTHING.withWhich(ServerInvariant.TAKES_PROPOSALS.word()), events))
         .containsExactly(
             "TURN n1 is asked to remove itself, and must transfer its leadership first");
-    assertThat(told(About.NOTHING.withWhich(ServerPromise.LEASES_END.word()), events))
+    assertThat(told(About.NOTHING.withWhich(ServerInvariant.LEASES_END.word()), events))
         .containsExactly("TURN n1 proposes to expire lease 7");
   }
 
@@ -386,9 +386,9 @@ class RaftStepsTest {
   @Test
   void theLastCompactionWhereRevisionsMatter() {
     NodeEvent[] events = {
-      new LifeEvent.Applied(1, "n1", compaction(4, "3"), false),
-      new LifeEvent.Applied(2, "n1", compaction(9, "6"), false),
-      new LifeEvent.Applied(3, "n2", compaction(4, "3"), false)
+      new IncarnationEvent.Applied(1, "n1", compaction(4, "3"), false),
+      new IncarnationEvent.Applied(2, "n1", compaction(9, "6"), false),
+      new IncarnationEvent.Applied(3, "n2", compaction(4, "3"), false)
     };
     assertThat(told(About.NOTHING, events)).isEmpty();
     assertThat(told(About.NOTHING.withRevisions(6), events))

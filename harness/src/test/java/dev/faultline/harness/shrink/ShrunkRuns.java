@@ -4,7 +4,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntedRun;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -72,7 +72,7 @@ final class ShrunkRuns {
     }
     GivenOptions all = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
     Candidate candidate;
-    try (Preparation drawn = Preparation.of(Scenario.resolve(all))) {
+    try (RunSetup drawn = RunSetup.of(Scenario.resolve(all))) {
       candidate =
           new Candidate(read(drawn.request().scenario().toYaml()), drawn.request().plan())
               .with(FaultSettings.PLAN, "");
@@ -106,7 +106,7 @@ final class ShrunkRuns {
   /** Makes the run again, with somebody who watches its nodes. */
   static SimulatedRun again(Candidate candidate, NodeWatch watch) throws Exception {
     Scenario scenario = candidate.with(FaultSettings.FAULTS, "none").scenario();
-    try (Preparation preparation = Preparation.of(scenario)) {
+    try (RunSetup preparation = RunSetup.of(scenario)) {
       return SimulatedRun.of(preparation.request().with(candidate.plan()).with(watch));
     }
   }

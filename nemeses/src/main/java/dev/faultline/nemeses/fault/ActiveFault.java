@@ -56,7 +56,7 @@ public record ActiveFault(
           StandardFault.DISCONNECT,
           StandardFault.CLOCK ->
           NodeCondition.RUNNING;
-      case OwnFault unused -> NodeCondition.RUNNING; // A custom fault manages its targets itself.
+      case CustomFault unused -> NodeCondition.RUNNING; // A custom fault manages its targets itself.
     };
   }
 

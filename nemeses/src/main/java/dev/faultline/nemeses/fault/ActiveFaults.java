@@ -98,7 +98,7 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
   }
 
   /** Returns the sorted nodes on which the custom fault {@code own} should be active. */
-  public Set<String> nodesOf(OwnFault own) {
+  public Set<String> nodesOf(CustomFault own) {
     Set<String> nodes = new TreeSet<>();
     byId.values().stream()
         .filter(fault -> fault.fault().kind().equals(own))

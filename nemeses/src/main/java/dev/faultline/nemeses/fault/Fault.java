@@ -101,7 +101,7 @@ public record Fault(
       case StandardFault.PAUSE -> new Symptom.Condition(NodeCondition.PAUSED);
       case StandardFault.DISCONNECT -> new Symptom.Absence();
       case StandardFault.MEMBER -> new Symptom.Condition(NodeCondition.ABSENT);
-      case OwnFault own -> new Symptom.Own(own);
+      case CustomFault own -> new Symptom.Own(own);
       case StandardFault.CLOCK -> new Symptom.WrongTime(clock);
       case StandardFault.DISK -> new Symptom.BadDisk(disk());
       case StandardFault.SLOW -> {
@@ -202,7 +202,7 @@ public record Fault(
     record BadDisk(DiskState disk) implements Symptom {}
 
     /** The custom fault's probe confirms it on every target. */
-    record Own(OwnFault fault) implements Symptom {}
+    record Own(CustomFault fault) implements Symptom {}
 
     /** No target responds to status queries, and probes on links from and to it get no response. */
     record Absence() implements Symptom {}

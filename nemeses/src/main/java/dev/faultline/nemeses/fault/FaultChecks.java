@@ -74,7 +74,7 @@ final class FaultChecks {
           StandardFault.CLOCK,
           StandardFault.MEMBER ->
           LinkState.HEALTHY;
-      case OwnFault unused -> LinkState.HEALTHY;
+      case CustomFault unused -> LinkState.HEALTHY;
     };
   }
 

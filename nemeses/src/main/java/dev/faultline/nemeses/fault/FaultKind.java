@@ -6,9 +6,9 @@ import java.util.Set;
 
 /**
  * A kind of fault, as named in {@code --faults}: a built-in {@link StandardFault}, or a custom
- * {@link OwnFault} that a system or a plugin provides.
+ * {@link CustomFault} that a system or a plugin provides.
  */
-public sealed interface FaultKind permits StandardFault, OwnFault {
+public sealed interface FaultKind permits StandardFault, CustomFault {
 
   /** Returns its name, as users write it. */
   String word();

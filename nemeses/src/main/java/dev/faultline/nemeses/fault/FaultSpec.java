@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Without a variant, the plan chooses one at random for each step.
  *
  * <p>This is the only place where fault names are parsed. A name that is not built in is treated as
- * an {@link OwnFault}. Whether that fault exists depends on the cluster; see {@link
+ * an {@link CustomFault}. Whether that fault exists depends on the cluster; see {@link
  * SupportedFaults#require(FaultSpec)}.
  */
 public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
@@ -54,8 +54,8 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
         Arrays.<FaultKind>stream(StandardFault.values())
             .filter(k -> k.word().equals(word))
             .findFirst()
-            .orElseGet(() -> new OwnFault(word));
-    if (kind instanceof OwnFault && !OwnFault.isName(word)) {
+            .orElseGet(() -> new CustomFault(word));
+    if (kind instanceof CustomFault && !CustomFault.isName(word)) {
       throw unknown(name, names());
     }
     return colon < 0

@@ -30,7 +30,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
     this(nodes, capabilities, List.of());
   }
 
-  private Optional<OfferedFault> offer(OwnFault fault) {
+  private Optional<OfferedFault> offer(CustomFault fault) {
     return own.stream().filter(offer -> offer.fault().equals(fault)).findFirst();
   }
 
@@ -39,7 +39,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
     List<Variant> all =
         switch (kind) {
           case StandardFault ours -> ours.variants();
-          case OwnFault fault ->
+          case CustomFault fault ->
               offer(fault)
                   .filter(offer -> offer.refusal().isEmpty())
                   .map(offer -> offer.reach().variants())
@@ -87,7 +87,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
    * @throws PlanException if it does not
    */
   public void require(FaultSpec spec, Set<Capability> needed) {
-    if (spec.kind() instanceof OwnFault fault) {
+    if (spec.kind() instanceof CustomFault fault) {
       requireOffer(fault, spec);
     }
     Set<Capability> missing = EnumSet.noneOf(Capability.class);
@@ -104,7 +104,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
             .formatted(String.join(", ", names())));
   }
 
-  private void requireOffer(OwnFault fault, FaultSpec spec) {
+  private void requireOffer(CustomFault fault, FaultSpec spec) {
     List<String> names = new ArrayList<>(FaultSpec.names());
     own.forEach(offer -> names.add(offer.fault().word()));
     OfferedFault offer = offer(fault).orElseThrow(() -> FaultSpec.unknown(fault.word(), names));

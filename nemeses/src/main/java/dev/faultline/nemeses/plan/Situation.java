@@ -1,7 +1,7 @@
 package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.fault.FaultDrawer;
+import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.PartitionShape;
@@ -229,7 +229,7 @@ record Situation(List<Part> parts) {
     return REST + parts.stream().mapToDouble(part -> part.begins() + part.stays()).max().orElse(0);
   }
 
-  List<Fault> draw(FaultDrawer drawer, List<String> nodes) {
+  List<Fault> draw(FaultGenerator drawer, List<String> nodes) {
     List<Fault> faults = new ArrayList<>();
     for (Part part : parts) {
       faults.add(part.onTheOthers() ? onTheOthers(part, faults, nodes) : drawer.draw(part.fault()));

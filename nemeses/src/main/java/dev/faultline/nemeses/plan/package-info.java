@@ -6,7 +6,7 @@
  * the system responds. A seed then reproduces nothing, two systems cannot be compared under the
  * same faults, and a failing run cannot be minimized by removing faults.
  *
- * <p><b>Design.</b> {@link dev.faultline.nemeses.plan.PlanDrawer} generates a {@link
+ * <p><b>Design.</b> {@link dev.faultline.nemeses.plan.PlanGenerator} generates a {@link
  * dev.faultline.nemeses.plan.FaultPlan}, and {@link dev.faultline.nemeses.plan.PlanJson} writes and
  * reads it. A step begins either at a fixed time or after an observed event. Events are needed
  * because rare bugs occur in the milliseconds after a leader change, whose time cannot be
@@ -23,7 +23,7 @@
  *     "fault": "pause:leader"}]}
  * }</pre>
  *
- * <p>Tested by {@code PlanDrawerTest}, {@code PlanJsonTest} and {@code RepeatedPlanTest}.
+ * <p>Tested by {@code PlanGeneratorTest}, {@code PlanJsonTest} and {@code RepeatedPlanTest}.
  */
 @NullMarked
 package dev.faultline.nemeses.plan;

@@ -105,8 +105,8 @@ class ActiveFaultsTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void neitherOrderNorHistoryMatters(long seed) {
     Random random = new Random(seed);
-    FaultDrawer drawer =
-        new FaultDrawer(random, NODES, new SupportedFaults(5, EnumSet.allOf(Capability.class)));
+    FaultGenerator drawer =
+        new FaultGenerator(random, NODES, new SupportedFaults(5, EnumSet.allOf(Capability.class)));
     List<StandardFault> kinds = List.of(StandardFault.values());
     List<ActiveFault> faults = new ArrayList<>();
     for (int i = 0; i < 8; i++) {

@@ -28,8 +28,8 @@ class PartitionShapeTest {
   }
 
   private static Set<Link> cuts(PartitionShape shape, List<String> nodes, long seed) {
-    FaultDrawer drawer =
-        new FaultDrawer(
+    FaultGenerator drawer =
+        new FaultGenerator(
             new SplittableRandom(seed),
             nodes,
             new SupportedFaults(nodes.size(), EnumSet.allOf(Capability.class)));
@@ -135,7 +135,7 @@ class PartitionShapeTest {
   @Test
   void aLaggingLeaderIsHeardInTimeAndHearsEverythingLate() {
     Fault fault =
-        new FaultDrawer(
+        new FaultGenerator(
                 new SplittableRandom(1),
                 FIVE,
                 new SupportedFaults(5, EnumSet.allOf(Capability.class)))

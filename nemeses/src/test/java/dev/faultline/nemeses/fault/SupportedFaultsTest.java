@@ -75,7 +75,7 @@ class SupportedFaultsTest {
             "disk:stall-leader needs a cluster that can block fsync and"
                 + " report which node is the leader; this one cannot");
     Fault fault =
-        new FaultDrawer(
+        new FaultGenerator(
                 new SplittableRandom(1), List.of("n1", "n2", "n3"), new SupportedFaults(3, ALL))
             .draw(FaultSpec.parse("disk:stall-leader"));
     assertThat(fault.resolve("f1", List.of("n1", "n2", "n3"), "n2").onBadDisks())
@@ -111,7 +111,7 @@ class SupportedFaultsTest {
     FaultSpec spec = FaultSpec.parse("kill:all-but-one");
     List<String> nodes = List.of("n1", "n2", "n3", "n4", "n5");
     Fault fault =
-        new FaultDrawer(new SplittableRandom(1), nodes, new SupportedFaults(5, ALL)).draw(spec);
+        new FaultGenerator(new SplittableRandom(1), nodes, new SupportedFaults(5, ALL)).draw(spec);
     assertThat(fault.resolve("f1", nodes, null).halted()).hasSize(4).isSubsetOf(nodes);
     assertThat(new SupportedFaults(2, ALL).includes(spec)).isFalse();
   }
@@ -121,8 +121,8 @@ class SupportedFaultsTest {
     Set<String> drawn = new HashSet<>();
     Set<Capability> packetsOnly = EnumSet.of(Capability.PACKET_DROP, Capability.CUT);
     for (long seed = 0; seed < 300; seed++) {
-      FaultDrawer drawer =
-          new FaultDrawer(
+      FaultGenerator drawer =
+          new FaultGenerator(
               new SplittableRandom(seed),
               List.of("n1", "n2", "n3"),
               new SupportedFaults(3, packetsOnly));
@@ -144,7 +144,7 @@ class SupportedFaultsTest {
 
   private static OfferedFault offered(String name, Reach reach, @Nullable String refusal) {
     return new OfferedFault(
-        new OwnFault(name), "breaks something", reach, false, Optional.ofNullable(refusal));
+        new CustomFault(name), "breaks something", reach, false, Optional.ofNullable(refusal));
   }
 
   private static final SupportedFaults WITH_OWN =
@@ -160,7 +160,7 @@ class SupportedFaultsTest {
   void aFaultOfAUsersOwnIsDrawnAmongTheNodesThatItCanHit() {
     List<String> nodes = List.of("n1", "n2", "n3", "n4", "n5");
     for (long seed = 0; seed < 20; seed++) {
-      FaultDrawer drawer = new FaultDrawer(new SplittableRandom(seed), nodes, WITH_OWN);
+      FaultGenerator drawer = new FaultGenerator(new SplittableRandom(seed), nodes, WITH_OWN);
       assertThat(drawer.draw(FaultSpec.parse("stop")).name()).isEqualTo("stop:one");
       assertThat(drawer.draw(FaultSpec.parse("backup")).name()).isEqualTo("backup:all");
     }

@@ -36,9 +36,9 @@ class PlanJsonTest {
   void everyDrawnPlanIsReadBackAsItself() {
     for (long seed = 0; seed < 50; seed++) {
       FaultPlan plan =
-          PlanDrawer.draw(
+          PlanGenerator.draw(
                   new SplittableRandom(seed),
-                  new PlanDrawer.Settings(
+                  new PlanGenerator.Settings(
                       NODES,
                       ANY,
                       Stream.of(

@@ -87,9 +87,9 @@ class RepeatedPlanTest {
       long seed, int nodes, String faults, Set<Capability> capabilities, int seconds) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
     return json.write(
-        PlanDrawer.draw(
+        PlanGenerator.draw(
                 new SplittableRandom(seed),
-                new PlanDrawer.Settings(
+                new PlanGenerator.Settings(
                     names,
                     new SupportedFaults(nodes, capabilities),
                     Stream.of(faults.split(",")).map(FaultSpec::parse).toList(),

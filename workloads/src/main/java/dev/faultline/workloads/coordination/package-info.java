@@ -11,7 +11,7 @@
  *
  * <h2>The design</h2>
  *
- * Each process ({@code CustodyClient}) is a state machine with three states: no lease, holding a
+ * Each process ({@code ExclusiveResourceClient}) is a state machine with three states: no lease, holding a
  * lease, and holding the lock. It acquires the lock, writes a few times to the protected key, and
  * releases the lock. Lease renewals are ordinary operations, and some are sent so late that they
  * race with the expiry. A process trusts its lease for three quarters of the TTL, counted from when

@@ -79,7 +79,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
         .exceptionally(error -> {
           CallFailure failure = CallFailure.of(error);
           return ErrorTable.etcd().classify(failure).code().equals("not-found")
-              ? new Outcome.Ok(Turn.refusal(), null)
+              ? new Outcome.Ok(RequestEvaluation.refusal(), null)
               : ErrorTable.etcd().outcome(this, failure);
         });
   }
@@ -264,7 +264,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
             found.getModRevision(),
             found.getVersion(),
             found.getLease());
-    return Turn.json(
+    return RequestEvaluation.json(
         name.startsWith(group + "/") ? name.substring(group.length() + 1) : name, held, true);
   }
 }

@@ -61,7 +61,7 @@ record StoreModel() implements NondeterministicModel<Store> {
     Json.Obj told = call.result() instanceof Json.Obj result ? result : new Json.Obj(Map.of());
     long revision =
         told.members().get(REVISION) instanceof Json.Int(long number) ? number : Store.UNKNOWN;
-    var turn = new Turn(store, revision, ended, choices);
+    var turn = new RequestEvaluation(store, revision, ended, choices);
     switch (request.word()) {
       case StoreRequest.COMPACT -> {
         return store;

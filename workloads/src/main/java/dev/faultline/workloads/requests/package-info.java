@@ -4,7 +4,7 @@
  *
  * <p>Keys are divided into small groups, each with a few clients. Each group is checked for
  * linearizability as a separate object, with the responses that {@link
- * dev.faultline.workloads.requests.Turn} specifies. The check includes the revisions in the
+ * dev.faultline.workloads.requests.RequestEvaluation} specifies. The check includes the revisions in the
  * responses. All groups share one revision counter, so within a group the model only requires that
  * it increases.
  *

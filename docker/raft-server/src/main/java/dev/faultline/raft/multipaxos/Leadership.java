@@ -52,7 +52,7 @@ final class Leadership {
    */
   private long repeatableSlot;
 
-  Leadership(PaxosNode node, Preparation prepared) {
+  Leadership(PaxosNode node, PreparePhase prepared) {
     this.node = node;
     chosen = node.chosen;
     number = prepared.number;

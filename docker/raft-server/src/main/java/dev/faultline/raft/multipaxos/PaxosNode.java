@@ -35,7 +35,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
   private @Nullable NodeId leaseholder;
 
   /** The phase 1 state while this node is a candidate, otherwise null. */
-  private @Nullable Preparation preparation;
+  private @Nullable PreparePhase preparation;
 
   /** The phase 2 state while this node is the leader, otherwise null. */
   private @Nullable Leadership leadership;
@@ -188,12 +188,12 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     heardOf(number);
     acceptor.promise(number);
     become(Role.CANDIDATE, null, role() == Role.LEADER ? self() : null);
-    preparation = new Preparation(this, number);
+    preparation = new PreparePhase(this, number);
     preparation.ask();
   }
 
   private void onPromise(NodeId from, MultiPaxosMessage.Promise promise) {
-    Preparation preparing = preparation;
+    PreparePhase preparing = preparation;
     if (preparing != null && preparing.isDoneWith(from, promise)) {
       become(Role.LEADER, self(), self());
       leadership = new Leadership(this, preparing);

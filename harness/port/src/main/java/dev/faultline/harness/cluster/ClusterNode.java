@@ -1,6 +1,6 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
@@ -59,7 +59,7 @@ public interface ClusterNode {
   NodeCondition condition() throws IOException;
 
   /** Returns a runner for the test commands that this node may contain, if it supports them. */
-  default Optional<CommandPlace> commands() {
+  default Optional<CommandRunner> commands() {
     return Optional.empty();
   }
 

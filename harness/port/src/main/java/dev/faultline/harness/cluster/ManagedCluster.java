@@ -1,6 +1,6 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
@@ -84,7 +84,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   }
 
   /** Returns the locations of test commands in the cluster's nodes and supporting services. */
-  default List<CommandPlace> commandPlaces() {
+  default List<CommandRunner> commandPlaces() {
     return List.of();
   }
 

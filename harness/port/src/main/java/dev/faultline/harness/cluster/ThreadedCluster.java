@@ -1,6 +1,6 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
@@ -164,7 +164,7 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   @Override
-  public List<CommandPlace> commandPlaces() {
+  public List<CommandRunner> commandPlaces() {
     return nodes.values().stream().flatMap(node -> node.commands().stream()).toList();
   }
 

@@ -35,7 +35,7 @@ public final class Composer {
      *
      * @param slot the lowest non-negative number that no other running command uses
      */
-    void began(int slot, CommandPlace place, TestCommand command);
+    void began(int slot, CommandRunner place, TestCommand command);
 
     /**
      * Reports that a command has ended.
@@ -51,7 +51,7 @@ public final class Composer {
 
   private record Running(int slot, RunningCommand process) {}
 
-  private final Map<TestCommand, List<CommandPlace>> places;
+  private final Map<TestCommand, List<CommandRunner>> places;
   private final Scheduler scheduler;
   private final RandomGenerator random;
   private final Log log;
@@ -70,7 +70,7 @@ public final class Composer {
    * @param places the locations that contain each command
    */
   Composer(
-      Map<TestCommand, List<CommandPlace>> places,
+      Map<TestCommand, List<CommandRunner>> places,
       Scheduler scheduler,
       RandomGenerator random,
       Log log) {
@@ -95,10 +95,10 @@ public final class Composer {
    * generates load.
    */
   public static CompletionStage<Composer> of(
-      List<CommandPlace> places, Scheduler scheduler, RandomGenerator random, Log log) {
-    CompletionStage<Map<String, Map<TestCommand, List<CommandPlace>>>> found =
+      List<CommandRunner> places, Scheduler scheduler, RandomGenerator random, Log log) {
+    CompletionStage<Map<String, Map<TestCommand, List<CommandRunner>>>> found =
         CompletableFuture.completedFuture(new TreeMap<>());
-    for (CommandPlace place : places) {
+    for (CommandRunner place : places) {
       found =
           found.thenCombine(
               place.list(),
@@ -226,8 +226,8 @@ public final class Composer {
       return false;
     }
     TestCommand command = startable.get(random.nextInt(startable.size()));
-    List<CommandPlace> its = Objects.requireNonNull(places.get(command));
-    CommandPlace place = its.get(random.nextInt(its.size()));
+    List<CommandRunner> its = Objects.requireNonNull(places.get(command));
+    CommandRunner place = its.get(random.nextInt(its.size()));
     int slot = slots.nextClearBit(0);
     slots.set(slot);
     rules.began(command);

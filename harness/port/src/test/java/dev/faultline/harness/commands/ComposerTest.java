@@ -19,7 +19,7 @@ class ComposerTest {
   private final List<String> told = new ArrayList<>();
 
   /** Commands that each take a second, unless their name says that they never end. */
-  private final class Place implements CommandPlace {
+  private final class Place implements CommandRunner {
 
     private final List<TestCommand> commands;
 
@@ -61,7 +61,7 @@ class ComposerTest {
   private final Composer.Log log =
       new Composer.Log() {
         @Override
-        public void began(int slot, CommandPlace place, TestCommand command) {
+        public void began(int slot, CommandRunner place, TestCommand command) {
           told.add("+" + command.file());
         }
 
@@ -77,7 +77,7 @@ class ComposerTest {
       };
 
   /** Leads a whole run, whose drivers have ten seconds, and returns what was told. */
-  private List<String> run(long seed, CommandPlace... places) {
+  private List<String> run(long seed, CommandRunner... places) {
     told.clear();
     CompletionStage<?> run =
         Composer.of(List.of(places), scheduler, new Seed(seed).random(), log)

@@ -90,11 +90,11 @@ public final class SimulatedCluster implements ManagedCluster {
   private WorldSettings world;
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
   private final Map<String, Throwable> deaths = new HashMap<>();
-  private final Moments moments = new Moments();
+  private final CoveragePoints moments = new CoveragePoints();
   private final SimulatedMembers members;
   private final Coups coups;
 
-  private @Nullable QuorumTrial trial;
+  private @Nullable QuorumLivenessCheck trial;
   private @Nullable SimulatedHost isolated;
 
   // State shared by the hosts.
@@ -103,14 +103,14 @@ public final class SimulatedCluster implements ManagedCluster {
   final SimulatedNetwork network;
   final Ambush ambush;
   final Blackouts blackouts;
-  final Promises promises = new Promises();
+  final Invariants promises = new Invariants();
   final Draws draws = new Draws();
 
   /**
    * The incarnation whose code the loop's thread is executing, or null. Read by the watchdog
    * thread.
    */
-  final AtomicReference<@Nullable NodeLife> acting = new AtomicReference<>();
+  final AtomicReference<@Nullable NodeIncarnation> acting = new AtomicReference<>();
 
   /**
    * Creates a cluster without starting its nodes. No background faults are injected until {@link
@@ -207,7 +207,7 @@ public final class SimulatedCluster implements ManagedCluster {
 
   /**
    * Stops background faults on machines, because all planned faults are about to be healed. In half
-   * of the cases, it then checks that a majority can {@linkplain QuorumTrial make progress on its
+   * of the cases, it then checks that a majority can {@linkplain QuorumLivenessCheck make progress on its
    * own}, with background faults suspended.
    */
   public void healing() {
@@ -237,7 +237,7 @@ public final class SimulatedCluster implements ManagedCluster {
     }
     become(world.calm());
     trial =
-        new QuorumTrial(
+        new QuorumLivenessCheck(
             this,
             system.clientsOf(clientEndpoints(), TRIAL_PATIENCE),
             drawn,
@@ -249,7 +249,7 @@ public final class SimulatedCluster implements ManagedCluster {
                     .getFirst()
                     .fail(
                         new BrokenPromiseException(
-                            ClusterPromise.MAJORITY_SERVES, breach, About.NOTHING));
+                            ClusterInvariant.MAJORITY_SERVES, breach, About.NOTHING));
               }
             });
     trial.begin();

@@ -42,7 +42,7 @@ final class SimulatedHost {
   /** Whether the node is down until its disk has been repaired. */
   private boolean awaitsRepair;
 
-  private @Nullable NodeLife life;
+  private @Nullable NodeIncarnation life;
   private int lives;
 
   /**
@@ -99,7 +99,7 @@ final class SimulatedHost {
     if (life != null) {
       return;
     }
-    NodeLife begun = new NodeLife(this, cluster);
+    NodeIncarnation begun = new NodeIncarnation(this, cluster);
     life = begun;
     lives++;
     condition = NodeCondition.RUNNING;
@@ -110,7 +110,7 @@ final class SimulatedHost {
       begun.tell(() -> new NodeEvent.Began(begun.worldNanos(), name, lives, repaired));
       if (disk.isDamaged()) {
         throw new BrokenPromiseException(
-            ClusterPromise.DAMAGE_NOTICED,
+            ClusterInvariant.DAMAGE_NOTICED,
             name + " started although a bit on its disk was corrupted",
             About.NOTHING.withNodes(name));
       }
@@ -212,7 +212,7 @@ final class SimulatedHost {
   }
 
   /** Returns whether {@code some} is the node's current incarnation. */
-  boolean lives(NodeLife some) {
+  boolean lives(NodeIncarnation some) {
     return life == some;
   }
 

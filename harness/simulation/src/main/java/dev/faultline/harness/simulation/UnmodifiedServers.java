@@ -6,7 +6,7 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.ProgramKind;
@@ -113,7 +113,7 @@ public interface UnmodifiedServers {
      *
      * @throws EnvironmentException if this host cannot simulate such programs
      */
-    CommandPlace commands(CommandFiles files) throws EnvironmentException, IOException;
+    CommandRunner commands(CommandFiles files) throws EnvironmentException, IOException;
   }
 
   /** Returns whether a cluster of {@code kind} simulates {@code system} as unmodified servers. */

@@ -10,7 +10,7 @@ import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntedRun;
-import dev.faultline.harness.run.Preparation;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -63,7 +63,7 @@ class MicroRaftSystemTest {
   @Test
   void isRefusedInAClusterOfProcesses() {
     assertThatThrownBy(() ->
-            Preparation.of(
+            RunSetup.of(
                 Scenario.resolve(
                     GivenOptions.ofOptions(
                         Map.of(

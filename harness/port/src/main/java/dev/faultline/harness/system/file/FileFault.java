@@ -4,7 +4,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
-import dev.faultline.nemeses.fault.OwnFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Reach;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -62,7 +62,7 @@ record FileFault(
     for (Map.Entry<String, YamlNode.Entry> said :
         system.within("faults", List.of()).entries().entrySet()) {
       String name = said.getKey();
-      if (!OwnFault.isName(name) || name.contains(".")) {
+      if (!CustomFault.isName(name) || name.contains(".")) {
         throw new UserError(
             said.getValue().where(),
             "'%s' is not a valid fault name; use lowercase letters, digits and hyphens, and avoid the built-in names in 'list faults'"

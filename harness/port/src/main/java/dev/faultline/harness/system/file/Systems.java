@@ -141,7 +141,7 @@ public final class Systems {
       }
     }
     List<String> choice = new ArrayList<>(names);
-    choice.addAll(Gallery.descriptions().keySet());
+    choice.addAll(BuiltInSystems.descriptions().keySet());
     throw new IllegalArgumentException(
         "unknown system '"
             + name

@@ -3,7 +3,7 @@
  * dev.faultline.harness.system.file.SystemFile} parses a file into a {@link
  * dev.faultline.harness.system.file.DescribedSystem}; {@code docs/reference/system-files.md} lists
  * the keys. {@link dev.faultline.harness.system.file.Systems} and {@link
- * dev.faultline.harness.system.file.Gallery} look up a system by name.
+ * dev.faultline.harness.system.file.BuiltInSystems} look up a system by name.
  */
 @NullMarked
 package dev.faultline.harness.system.file;

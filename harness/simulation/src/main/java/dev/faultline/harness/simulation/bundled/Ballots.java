@@ -64,7 +64,7 @@ final class Ballots {
    */
   void stands(String candidate, long term, LogEnd end, Configuration members) {
     ends.put(new Candidacy(term, candidate), end);
-    hold(ServerPromise.PRE_VOTE, preVotes, new Candidacy(term, candidate), members, "stands in");
+    hold(ServerInvariant.PRE_VOTE, preVotes, new Candidacy(term, candidate), members, "stands in");
   }
 
   /** Returns the last log position of {@code candidate} when it requested votes in {@code term}. */
@@ -83,7 +83,7 @@ final class Ballots {
    * majority.
    */
   void elected(String leader, long term, Configuration members) {
-    hold(ServerPromise.MAJORITY_ELECTS, votes, new Candidacy(term, leader), members, "leads");
+    hold(ServerInvariant.MAJORITY_ELECTS, votes, new Candidacy(term, leader), members, "leads");
   }
 
   private void hold(

@@ -65,7 +65,7 @@ final class ClusterLogs {
   LogCopy.Entries committed(String node, long index) {
     if (index > committed.lastIndex()) {
       throw new BrokenPromiseException(
-          ServerPromise.COMMITTED_SNAPSHOT,
+          ServerInvariant.COMMITTED_SNAPSHOT,
           "%s has a snapshot up to entry %d, while the last committed entry is %d"
               .formatted(node, index, committed.lastIndex()),
           About.NOTHING.withNodes(node).withEntries(index, committed.lastIndex()));
@@ -86,7 +86,7 @@ final class ClusterLogs {
     Long known = hashes.putIfAbsent(new Place(index, term), hash);
     if (known != null && known != hash) {
       throw new BrokenPromiseException(
-          ServerPromise.LOG_MATCHING,
+          ServerInvariant.LOG_MATCHING,
           "%s has entry %d of term %d, and the entries before it differ from another node's"
               .formatted(node, index, term),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
@@ -104,7 +104,7 @@ final class ClusterLogs {
         .forEach((in, index) -> {
           if (!log.agreesWith(committed, index)) {
             throw new BrokenPromiseException(
-                ServerPromise.LEADER_COMPLETENESS,
+                ServerInvariant.LEADER_COMPLETENESS,
                 "%s leads term %d without entry %d, committed in term %d"
                     .formatted(node, term, index, in),
                 About.NOTHING.withNodes(node).withTerms(term, in).withEntries(index));
@@ -115,7 +115,7 @@ final class ClusterLogs {
         .forEach((in, answer) -> {
           if (log.lastIndex() < answer.index() || log.hash(answer.index()) != answer.hash()) {
             throw new BrokenPromiseException(
-                ServerPromise.ANSWERED_WRITES_STAY,
+                ServerInvariant.ANSWERED_WRITES_STAY,
                 "%s leads term %d without entry %d, which was acknowledged to a client in term %d"
                     .formatted(node, term, answer.index(), in),
                 About.NOTHING.withNodes(node).withTerms(term, in).withEntries(answer.index()));
@@ -149,14 +149,14 @@ final class ClusterLogs {
     int copiesOnDisk = copiesOnDisk(copy(node), index, members);
     if (copiesOnDisk < members.quorum()) {
       throw new BrokenPromiseException(
-          ServerPromise.MAJORITY_COMMITS,
+          ServerInvariant.MAJORITY_COMMITS,
           "%s commits entry %d in term %d, which %d of %d nodes have"
               .formatted(node, index, term, copiesOnDisk, members.voters().size()),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
     }
     if (index < copy(node).termBegins(term)) {
       throw new BrokenPromiseException(
-          ServerPromise.COMMITS_OWN_TERM,
+          ServerInvariant.COMMITS_OWN_TERM,
           "%s commits entry %d in term %d, and that entry is from an earlier term"
               .formatted(node, index, term),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
@@ -202,7 +202,7 @@ final class ClusterLogs {
   void learns(String node, long index) {
     if (!copy(node).entries.agreesWith(committed, index)) {
       throw new BrokenPromiseException(
-          ServerPromise.MAJORITY_COMMITS,
+          ServerInvariant.MAJORITY_COMMITS,
           "%s considers its entry %d committed, although no leader committed that entry"
               .formatted(node, index),
           About.NOTHING.withNodes(node).withEntries(index));

@@ -87,7 +87,7 @@ final class ComparedStores {
           "after entry %d %s".formatted(index, difference.words()),
           About.NOTHING.withNodes(other.node(), store.node()).withValues(difference.values()));
     }
-    machine.hold(promise, new WatchedLife.Numbered("entry", index), hash);
+    machine.hold(promise, new WatchedIncarnation.Numbered("entry", index), hash);
   }
 
   /**

@@ -64,7 +64,7 @@ final class PaxosCluster {
   private final Map<Long, SortedMap<String, NodeEvent>> promisers = new LinkedHashMap<>();
 
   /** The last durable state of each node. */
-  final Map<String, PaxosPromises.Written> disks = new HashMap<>();
+  final Map<String, PaxosInvariants.Written> disks = new HashMap<>();
 
   /**
    * Records that a node has sent {@code promise}, and so must accept nothing below {@code number}.
@@ -94,7 +94,7 @@ final class PaxosCluster {
     Set<String> by = promisers.getOrDefault(number, new TreeMap<>()).keySet();
     if (by.size() < majority) {
       throw new BrokenPromiseException(
-          ServerPromise.PROMISES_FIRST,
+          ServerInvariant.PROMISES_FIRST,
           "%s proposes under %d, which only %s has promised"
               .formatted(node, number, String.join(" and ", by)),
           About.NOTHING.withNodes(node).withTerms(number),
@@ -114,7 +114,7 @@ final class PaxosCluster {
     long least = promised.getOrDefault(node, 0L);
     if (number < least) {
       throw new BrokenPromiseException(
-          ServerPromise.PROMISE_KEPT,
+          ServerInvariant.PROMISE_KEPT,
           "%s accepts under %d and has promised %d".formatted(node, number, least),
           About.NOTHING.withNodes(node).withTerms(number, least),
           promises(number, least));
@@ -129,7 +129,7 @@ final class PaxosCluster {
     Chosen already = chosen.get(entry.index());
     if (already != null && number > already.number() && !already.value().equals(Value.of(entry))) {
       throw new BrokenPromiseException(
-          ServerPromise.CHOSEN_VALUE_STAYS,
+          ServerInvariant.CHOSEN_VALUE_STAYS,
           "%s proposes %s for slot %d under %d, where %s was chosen under %d"
               .formatted(
                   node, Value.of(entry), entry.index(), number, already.value(), already.number()),
@@ -142,7 +142,7 @@ final class PaxosCluster {
     long before = entry.index() - 1;
     if (before > lastProposed.getOrDefault(number, 0L) && !isChosen(before)) {
       throw new BrokenPromiseException(
-          ServerPromise.NO_OPEN_SLOT,
+          ServerInvariant.NO_OPEN_SLOT,
           "%s proposes for slot %d under %d, and for slot %d nothing, where none is chosen"
               .formatted(node, entry.index(), number, before),
           About.NOTHING.withNodes(node).withTerms(number).withEntries(entry.index(), before),
@@ -169,7 +169,7 @@ final class PaxosCluster {
     Chosen before = chosen.putIfAbsent(slot, now);
     if (before != null && !before.value().equals(now.value())) {
       throw new BrokenPromiseException(
-          ServerPromise.ONE_VALUE,
+          ServerInvariant.ONE_VALUE,
           "%s is chosen for slot %d under %d, and %s was under %d"
               .formatted(now.value(), slot, now.number(), before.value(), before.number()),
           About.NOTHING.withTerms(now.number(), before.number()).withEntries(slot),
@@ -187,7 +187,7 @@ final class PaxosCluster {
     Chosen known = chosen.get(entry.index());
     if (known == null || !known.value().equals(Value.of(entry))) {
       throw new BrokenPromiseException(
-          ServerPromise.ONLY_CHOSEN_LEARNT,
+          ServerInvariant.ONLY_CHOSEN_LEARNT,
           "%s learns %s, first proposed under %d, for slot %d, for which %s is chosen"
               .formatted(
                   node,

@@ -74,12 +74,12 @@ final class SimulatedServer {
     NodePolicy policy = told.protocol().policy();
     SnapshotConfig snapshots = told.snapshots();
     KvStateMachine store = new KvStateMachine(policy, told.compaction(), snapshots.maxPartBytes());
-    WatchedLife life =
+    WatchedIncarnation life =
         switch (protocol) {
-          case RAFT -> new RaftPromises(machine, options.electionTimeout());
-          case PAXOS -> new PaxosPromises(machine);
+          case RAFT -> new RaftInvariants(machine, options.electionTimeout());
+          case PAXOS -> new PaxosInvariants(machine);
         };
-    JudgedStore judged = new JudgedStore(store, machine, life, snapshots.count());
+    CheckedStore judged = new CheckedStore(store, machine, life, snapshots.count());
     HostedNode<CommandResult> node =
         new HostedNode<>(
             self,
@@ -157,7 +157,7 @@ final class SimulatedServer {
    * @param etcd the service that handles client requests
    */
   record Node(
-      HostedNode<CommandResult> hosted, WatchedLife life, JudgedStore store, EtcdService etcd)
+      HostedNode<CommandResult> hosted, WatchedIncarnation life, CheckedStore store, EtcdService etcd)
       implements SimulatedNode {
 
     @Override

@@ -3,14 +3,14 @@
  * Paxos. All of the simulator's knowledge of that server is in this package.
  *
  * <p>Everything that a node recovers from disk, receives, does and sends passes through one {@link
- * dev.faultline.harness.simulation.bundled.WatchedLife} before it affects other nodes. From that
+ * dev.faultline.harness.simulation.bundled.WatchedIncarnation} before it affects other nodes. From that
  * stream, a protocol-specific subclass maintains a single model of each node's state, and uses it
  * to:
  *
  * <ul>
- *   <li>check <em>invariants</em>, and stop a node that violates one ({@code RaftPromisesTest},
- *       {@code PaxosPromisesTest});
- *   <li>count <em>coverage points</em>, which guide hunts ({@code RaftMomentsTest});
+ *   <li>check <em>invariants</em>, and stop a node that violates one ({@code RaftInvariantsTest},
+ *       {@code PaxosInvariantsTest});
+ *   <li>count <em>coverage points</em>, which guide hunts ({@code RaftCoveragePointsTest});
  *   <li>emit <em>events</em>, from which stories, the annotated traces, are built ({@code
  *       StoriesTest}).
  * </ul>

@@ -29,7 +29,7 @@ final class JudgedNode {
   private static final RaftEvent.LogEnd NOTHING = new RaftEvent.LogEnd(0, 0);
 
   final String name;
-  final RaftPromises promises;
+  final RaftInvariants promises;
   private final List<Entry> log = new ArrayList<>();
   private HardState state = HardState.INITIAL;
   private Role role = Role.FOLLOWER;
@@ -43,7 +43,7 @@ final class JudgedNode {
 
   JudgedNode(String name, SharedMachines machines) {
     this.name = name;
-    this.promises = new RaftPromises(machines.machine(name), ELECTION_TIMEOUT);
+    this.promises = new RaftInvariants(machines.machine(name), ELECTION_TIMEOUT);
     this.status =
         new ConsensusStatus(new NodeId(name), role, 0, null, 0, 0, 0, 0, Configuration.UNKNOWN);
     this.ballots = machines.machine(name).shared(Ballots.class, Ballots::new);
@@ -204,7 +204,7 @@ final class JudgedNode {
             appliedIndex,
             proposals,
             members);
-    promises.stepped(new WatchedLife.Step(inputs, List.of(effects), before, status, nowNanos));
+    promises.stepped(new WatchedIncarnation.Step(inputs, List.of(effects), before, status, nowNanos));
     return this;
   }
 }

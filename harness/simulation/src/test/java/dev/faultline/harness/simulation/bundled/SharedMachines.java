@@ -54,7 +54,7 @@ final class SharedMachines {
   }
 
   /** Asserts that {@code breach} breaks {@code promise}. */
-  static void assertBreaks(ServerPromise promise, ThrowingCallable breach) {
+  static void assertBreaks(ServerInvariant promise, ThrowingCallable breach) {
     assertThatExceptionOfType(BrokenPromiseException.class)
         .isThrownBy(breach)
         .extracting(broken -> broken.about().which())

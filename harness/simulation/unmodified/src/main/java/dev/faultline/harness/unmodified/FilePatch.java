@@ -1,6 +1,6 @@
 package dev.faultline.harness.unmodified;
 
-/** The part of the hook table in {@link Entries} that covers the JDK's file operations. */
+/** The part of the hook table in {@link MethodEntryHooks} that covers the JDK's file operations. */
 final class FilePatch {
 
   static final String ENTRIES =

@@ -46,7 +46,7 @@ import org.objectweb.asm.Type;
  * generated once per JDK, and replace the originals through {@code --patch-module}.
  *
  * <p>In java.base, the patch redirects uses of time and threads ({@link Rewriter}), inserts hooks
- * at method entry ({@link Entries}), and exposes private members ({@link Doors}). Every line of the
+ * at method entry ({@link MethodEntryHooks}), and exposes private members ({@link JdkAccessors}). Every line of the
  * latter two tables must match a member. A JDK that lacks one is rejected.
  */
 final class JavaPatch {
@@ -114,9 +114,9 @@ final class JavaPatch {
         : name;
   }
 
-  private final Entries entries = new Entries();
-  private final Doors doors = new Doors();
-  private final Map<String, Outline> outlines = new HashMap<>();
+  private final MethodEntryHooks entries = new MethodEntryHooks();
+  private final JdkAccessors doors = new JdkAccessors();
+  private final Map<String, ClassMetadata> outlines = new HashMap<>();
   private final Path into;
 
   private JavaPatch(Path into) {
@@ -159,11 +159,11 @@ final class JavaPatch {
     for (String name :
         all(
             JavaPatch.class,
-            Doors.class,
-            Entries.class,
+            JdkAccessors.class,
+            MethodEntryHooks.class,
             KeptMonitors.class,
             ManagementPatch.class,
-            Outline.class,
+            ClassMetadata.class,
             Rewriter.class,
             SharedClass.class,
             SharedMethod.class,
@@ -229,14 +229,14 @@ final class JavaPatch {
    * Returns the metadata of a JDK class whose static state is per process, or null for any other
    * class.
    */
-  private @Nullable Outline outline(String name) {
+  private @Nullable ClassMetadata outline(String name) {
     if (!isOfPrograms(name)) {
       return null;
     }
-    Outline known = outlines.get(name);
+    ClassMetadata known = outlines.get(name);
     if (known == null) {
       try (InputStream in = ClassLoader.getSystemResourceAsStream(name + ".class")) {
-        known = new Outline(Objects.requireNonNull(in).readAllBytes(), this::outline);
+        known = new ClassMetadata(Objects.requireNonNull(in).readAllBytes(), this::outline);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -295,8 +295,8 @@ final class JavaPatch {
       super(Opcodes.ASM9, next);
       this.name = name;
       String beginning = Type.getObjectType(name).getClassName() + ".";
-      this.isOpened = Doors.areIn(beginning);
-      this.hasEntries = Entries.areIn(beginning);
+      this.isOpened = JdkAccessors.areIn(beginning);
+      this.hasEntries = MethodEntryHooks.areIn(beginning);
       this.changed = new AtomicBoolean(isOpened || hasEntries);
     }
 

@@ -202,7 +202,7 @@ public final class JavaServers implements UnmodifiedServers {
    */
   public static void main(String[] arguments) throws Throwable {
     Hooks.prepare();
-    JavaChance.install();
+    JavaRandomness.install();
     Hooks.definer = new Rewriter();
     System.setIn(new Input());
     System.setOut(new PrintStream(new Output(System.out), true, StandardCharsets.UTF_8));
@@ -278,7 +278,7 @@ public final class JavaServers implements UnmodifiedServers {
           "this command cannot simulate " + system.name() + ", because it is an unmodified server",
           "Use 'run', 'hunt' or 'shrink', or --cluster process.");
     }
-    return JavaCluster.create(system, options, nodes, around);
+    return ProgramCluster.create(system, options, nodes, around);
   }
 
   @Override

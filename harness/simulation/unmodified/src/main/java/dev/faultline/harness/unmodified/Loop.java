@@ -85,7 +85,7 @@ final class Loop implements Runnable {
       throws EnvironmentException {
     Loop loop = new Loop(scheduler, isOver);
     loop.runner.start();
-    Standstill standstill = new Standstill();
+    HangDetector standstill = new HangDetector();
     while (true) {
       try {
         Uninterruptibles.getUninterruptibly(loop.end, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
@@ -159,18 +159,18 @@ final class Loop implements Runnable {
    *
    * @throws EnvironmentException if the loop hangs; the message says where
    */
-  private void check(Standstill standstill) throws EnvironmentException {
+  private void check(HangDetector standstill) throws EnvironmentException {
     Runner now = runner;
-    Standstill.State state =
+    HangDetector.State state =
         standstill.look(
-            new Standstill.Task(now, tasks),
+            new HangDetector.Task(now, tasks),
             TIMES.getThreadCpuTime(now.threadId()),
             LockSupport.getBlocker(now) instanceof Deputy deputy ? deputy.usedNanos() : 0);
-    if (state != Standstill.State.GETS_ON) {
+    if (state != HangDetector.State.GETS_ON) {
       throw new UnmodifiedServers.StandstillException(
           "the simulation hangs: "
               + JavaWorld.nameOfRunning()
-              + (state == Standstill.State.IS_BUSY
+              + (state == HangDetector.State.IS_BUSY
                   ? " is busy without yielding in "
                   : " is blocked in ")
               + place(now.getStackTrace()),

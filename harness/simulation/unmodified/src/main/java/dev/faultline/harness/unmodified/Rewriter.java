@@ -197,7 +197,7 @@ final class Rewriter implements Hooks.Definer {
    * @param isOfServer whether to record method coverage
    */
   private static byte[] shared(
-      ClassReader reader, Outline self, Outline.Lookup others, boolean looks, boolean isOfServer) {
+      ClassReader reader, ClassMetadata self, ClassMetadata.Lookup others, boolean looks, boolean isOfServer) {
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
     ClassVisitor last = isOfServer ? new MarkedMethods(self.name, writer) : writer;
     Map<String, KeptMonitors> monitors = KeptMonitors.of(reader);
@@ -212,7 +212,7 @@ final class Rewriter implements Hooks.Definer {
    *
    * @param others looks up the other classes that are rewritten in this way
    */
-  static byte[] shared(byte[] bytes, Outline.Lookup others) {
+  static byte[] shared(byte[] bytes, ClassMetadata.Lookup others) {
     ClassReader reader = new ClassReader(bytes);
     return shared(
         reader, Objects.requireNonNull(others.apply(reader.getClassName())), others, false, false);

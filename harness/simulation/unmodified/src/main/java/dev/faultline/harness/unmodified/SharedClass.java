@@ -43,8 +43,8 @@ final class SharedClass extends ClassVisitor {
   /** The first class file version that allows static methods in interfaces. */
   private static final int STATIC_IN_INTERFACES = Opcodes.V1_8;
 
-  final Outline self;
-  final Outline.Lookup others;
+  final ClassMetadata self;
+  final ClassMetadata.Lookup others;
   private final Map<String, KeptMonitors> monitors;
 
   /**
@@ -57,7 +57,7 @@ final class SharedClass extends ClassVisitor {
   boolean hasFrames;
 
   SharedClass(
-      ClassVisitor next, Outline self, Outline.Lookup others, Map<String, KeptMonitors> monitors) {
+      ClassVisitor next, ClassMetadata self, ClassMetadata.Lookup others, Map<String, KeptMonitors> monitors) {
     super(Opcodes.ASM9, next);
     this.self = self;
     this.others = others;
@@ -214,7 +214,7 @@ final class SharedClass extends ClassVisitor {
     method.visitEnd();
   }
 
-  static void pushHelper(MethodVisitor method, Outline of) {
+  static void pushHelper(MethodVisitor method, ClassMetadata of) {
     method.visitFieldInsn(Opcodes.GETSTATIC, of.name, HELPER, "L" + STATICS + ";");
   }
 
@@ -222,7 +222,7 @@ final class SharedClass extends ClassVisitor {
    * Emits code that initializes {@code used} for the current process. Interfaces are initialized
    * through their helper object, because old class files cannot call static interface methods.
    */
-  static void use(MethodVisitor method, Outline used) {
+  static void use(MethodVisitor method, ClassMetadata used) {
     if (used.isInterface()) {
       pushHelper(method, used);
       Rewriter.call(method, "use");

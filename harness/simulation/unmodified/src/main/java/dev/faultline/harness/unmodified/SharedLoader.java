@@ -149,9 +149,9 @@ final class SharedLoader extends URLClassLoader {
   }
 
   /** Reads and caches the metadata of classes without loading them. */
-  static final class Outlines implements Outline.Lookup {
+  static final class Outlines implements ClassMetadata.Lookup {
 
-    private final Map<String, Optional<Outline>> known = new ConcurrentHashMap<>();
+    private final Map<String, Optional<ClassMetadata>> known = new ConcurrentHashMap<>();
     private final WeakReference<ClassLoader> reference;
     private final @Nullable Outlines above;
 
@@ -161,16 +161,16 @@ final class SharedLoader extends URLClassLoader {
     }
 
     @Override
-    public @Nullable Outline apply(String name) {
+    public @Nullable ClassMetadata apply(String name) {
       int end = name.lastIndexOf('/');
       if (name.charAt(0) == '[' || (end > 0 && OF_THE_JDK.contains(name.substring(0, end)))) {
         return null;
       }
-      Outline inherited = above == null ? null : above.apply(name);
+      ClassMetadata inherited = above == null ? null : above.apply(name);
       if (inherited != null) {
         return inherited;
       }
-      Optional<Outline> found = known.get(name);
+      Optional<ClassMetadata> found = known.get(name);
       if (found == null) { // Not computeIfAbsent, because a lookup can recurse.
         found = read(name);
         known.put(name, found);
@@ -178,7 +178,7 @@ final class SharedLoader extends URLClassLoader {
       return found.orElse(null);
     }
 
-    private Optional<Outline> read(String name) {
+    private Optional<ClassMetadata> read(String name) {
       String file = name + ".class";
       // Still reachable: it is loading a class.
       ClassLoader loader = Objects.requireNonNull(reference.get());
@@ -191,17 +191,17 @@ final class SharedLoader extends URLClassLoader {
         return Optional.empty();
       }
       try (InputStream in = place.openStream()) {
-        return Optional.of(new Outline(in.readAllBytes(), this));
+        return Optional.of(new ClassMetadata(in.readAllBytes(), this));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
 
     /** Returns the metadata of a class that is about to be defined from {@code bytes}. */
-    Outline of(String name, byte[] bytes) {
-      Optional<Outline> found = known.get(name);
+    ClassMetadata of(String name, byte[] bytes) {
+      Optional<ClassMetadata> found = known.get(name);
       if (found == null || found.isEmpty()) {
-        found = Optional.of(new Outline(bytes, this));
+        found = Optional.of(new ClassMetadata(bytes, this));
         known.put(name, found);
       }
       return found.get();

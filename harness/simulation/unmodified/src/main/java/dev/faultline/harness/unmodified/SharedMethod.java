@@ -62,8 +62,8 @@ final class SharedMethod extends MethodVisitor {
   private static final String LINKS = Type.getInternalName(Links.class);
 
   private final SharedClass owner;
-  private final Outline self;
-  private final Outline.Lookup others;
+  private final ClassMetadata self;
+  private final ClassMetadata.Lookup others;
 
   /** The method's monitor variables, or null if it uses no monitors. */
   private final @Nullable KeptMonitors monitors;
@@ -202,7 +202,7 @@ final class SharedMethod extends MethodVisitor {
   public void visitTypeInsn(int opcode, String type) {
     super.visitTypeInsn(opcode, type);
     if (opcode == Opcodes.NEW && !type.equals(self.name)) {
-      Outline made = others.apply(type);
+      ClassMetadata made = others.apply(type);
       if (made != null && made.isInitialized()) {
         SharedClass.use(mv, made);
       }
@@ -323,11 +323,11 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
     boolean isStatic = opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC;
-    Outline named = others.apply(owner);
+    ClassMetadata named = others.apply(owner);
     if (named != null && named.isVolatile(name + descriptor)) {
       step();
     }
-    Outline declaring = named == null || !isStatic ? null : named.declaring(name + descriptor);
+    ClassMetadata declaring = named == null || !isStatic ? null : named.declaring(name + descriptor);
     if (named == null
         || declaring == null
         || !declaring.isInitialized()
@@ -364,7 +364,7 @@ final class SharedMethod extends MethodVisitor {
    */
   private String named(String type) {
     String name = type;
-    for (Outline one = others.apply(name);
+    for (ClassMetadata one = others.apply(name);
         one != null && !one.isVisibleTo(self);
         one = others.apply(name)) {
       name = one.parent == null ? "java/lang/Object" : one.parent;

@@ -4,7 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.commands.CommandPlace;
+import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.simulation.SimulatedClock;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  * Linux program on its own machine, into which no faults are injected. Only tasks on the run's
  * event loop may use this class.
  */
-final class SimulatedCommands implements CommandPlace {
+final class SimulatedCommands implements CommandRunner {
 
   /** A shell wrapper that changes to the command's directory and then execs the command. */
   private static final List<String> START = List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"");

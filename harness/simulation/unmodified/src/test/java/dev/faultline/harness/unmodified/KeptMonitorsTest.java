@@ -64,7 +64,7 @@ class KeptMonitorsTest {
       bytes = in.readAllBytes();
     }
     ClassReader reader = new ClassReader(bytes);
-    Outline outline = new Outline(bytes, _ -> null);
+    ClassMetadata outline = new ClassMetadata(bytes, _ -> null);
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
     reader.accept(
         new SharedClass(

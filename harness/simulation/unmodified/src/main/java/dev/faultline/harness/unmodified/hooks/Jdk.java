@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accessors for private members of the JDK. {@link dev.faultline.harness.unmodified.Doors}
+ * Accessors for private members of the JDK. {@link dev.faultline.harness.unmodified.JdkAccessors}
  * generates the method bodies from a table, so they cannot be called outside a patched JVM.
  */
 public final class Jdk {

@@ -1,0 +1,134 @@
+package dev.faultline.checkers.revisions;
+
+import dev.faultline.checkers.About;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.revisions.KnownChanges.Change;
+import dev.faultline.checkers.revisions.Recorded.Read;
+import java.util.Map;
+
+/** Checks multi-key reads against the state of the store at the revision that they returned. */
+record ReadChecker(KnownChanges known) {
+
+  /** Checks one read, and throws {@code BrokenPromise} if its result is impossible. */
+  void judge(Read read) {
+    if (read.revision() < read.floor()) {
+      throw new BrokenPromise(
+          RevisionAnomaly.STALE_REVISION,
+          "client %d read at revision %d, although revision %d had been returned before the read began"
+              .formatted(read.process(), read.revision(), read.floor()),
+          About.NOTHING.withRevisions(read.revision(), read.floor()),
+          read.invocation());
+    }
+    read.found().forEach((key, value) -> found(read, key, value));
+    read.found().forEach((key, value) -> torn(read, key, value));
+    known
+        .notFoundBy(read)
+        .forEach((key, missed) -> {
+          if (!known.mayBeDeleted(key, read.revision(), read.completion(), null)) {
+            throw passedOver(read, key, Json.NULL, missed);
+          }
+        });
+  }
+
+  private void found(Read read, String key, Json value) {
+    Write writer = known.writer(key, value);
+    if (writer == null) {
+      throw new BrokenPromise(
+          RevisionAnomaly.GARBAGE_READ,
+          "client %d read %s, but no client wrote that value"
+              .formatted(read.process(), text(key, value)),
+          seen(read, key, value),
+          read.invocation());
+    }
+    Write.Objection objection = writer.objection(0, read.revision(), read.completion());
+    if (objection != null) {
+      throw new BrokenPromise(
+          objection.kind(),
+          told(read, key, value) + objection.why(),
+          seen(read, key, value),
+          writer.invocation,
+          read.invocation());
+    }
+    Change last = known.last(key, read.revision());
+    if (last != null && writer.revision != Write.UNKNOWN && !last.value().equals(value)) {
+      throw passedOver(read, key, value, last);
+    }
+  }
+
+  /**
+   * Detects a read that implies that each of two atomic writes followed the other. This check needs
+   * no revisions, which indeterminate writes may lack.
+   */
+  private void torn(Read read, String key, Json value) {
+    Write writer = known.writer(key, value);
+    if (writer == null) {
+      return;
+    }
+    for (String beside : writer.changes.keySet()) {
+      Json seen = read.found().get(beside);
+      Write other = seen == null ? null : known.writer(beside, seen);
+      if (seen != null && other != null && other != writer && other.changes.containsKey(key)) {
+        String claim =
+            "client %d read %s, which client %d wrote atomically with %s, and %s, which client %d wrote atomically with %s"
+                .formatted(
+                    read.process(),
+                    text(key, value),
+                    writer.process,
+                    beside,
+                    text(beside, seen),
+                    other.process,
+                    key);
+        throw new BrokenPromise(
+            RevisionAnomaly.TORN_WRITE,
+            claim,
+            About.NOTHING.withValue(key, value).withValue(beside, seen),
+            writer.invocation,
+            other.invocation,
+            read.invocation());
+      }
+    }
+  }
+
+  /**
+   * Returns the violation for a change that a read missed: a torn write if the read saw another
+   * part of the same write, and otherwise a stale read.
+   */
+  private BrokenPromise passedOver(Read read, String key, Json seen, Change missed) {
+    String change =
+        missed.value().equals(Json.NULL)
+            ? "deleted it"
+            : "set it to " + JsonWriter.toString(missed.value());
+    Write owner = known.owner(missed.revision());
+    String together =
+        (owner == null ? Map.<String, Json>of() : owner.changes)
+            .entrySet().stream()
+                .filter(other -> !other.getKey().equals(key))
+                .filter(other -> other.getValue().equals(read.found().get(other.getKey())))
+                .findFirst()
+                .map(other -> text(other.getKey(), other.getValue()))
+                .map(", atomically with %s, which the read did return"::formatted)
+                .orElse("");
+    return new BrokenPromise(
+        together.isEmpty() ? RevisionAnomaly.STALE_READ : RevisionAnomaly.TORN_WRITE,
+        "%s, although client %d %s at revision %d%s"
+            .formatted(
+                told(read, key, seen), missed.process(), change, missed.revision(), together),
+        seen(read, key, seen).withRevisions(read.revision(), missed.revision()),
+        missed.invocation(),
+        read.invocation());
+  }
+
+  static About seen(Read read, String key, Json value) {
+    return About.NOTHING.withRevisions(read.revision()).withValue(key, value);
+  }
+
+  static String told(Read read, String key, Json value) {
+    return "client %d read %s at revision %d"
+        .formatted(read.process(), text(key, value), read.revision());
+  }
+
+  static String text(String key, Json value) {
+    return value.equals(Json.NULL) ? key + " as empty" : key + "=" + JsonWriter.toString(value);
+  }
+}

@@ -1,0 +1,188 @@
+package dev.faultline.harness.simulation;
+
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.system.SimulatedNode;
+import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A liveness check that a bare majority can make progress on its own. All other nodes are paused in
+ * the middle of their work until the majority has elected a leader and accepted a write. The check
+ * starts just after faults have ended, when nodes are most likely to wait for each other forever.
+ *
+ * <p>Its time limit counts from when the majority's nodes are running and connected. An election
+ * takes one to two election timeouts, and fails if two nodes campaign at once. With a bare majority
+ * of slow nodes, that affects at worst half of the elections, so ten failures in a row indicate a
+ * different problem.
+ *
+ * <p>If slow nodes are overloaded, the write may time out every time. The check still passes if a
+ * single leader commits other writes during the second half of the time limit.
+ */
+final class QuorumLivenessCheck {
+
+  private static final int ELECTION_TIMEOUTS = 10;
+  private static final Duration LEAST_BOUND = Duration.ofSeconds(20);
+  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+
+  /** No workload uses this key, so writes to it need not appear in any history. */
+  private static final String KEY = "faultline-majority";
+
+  private final Scheduler scheduler;
+  private final SimulatedNetwork network;
+  private final ClientFactory clients;
+  private final List<SimulatedHost> majority;
+  private final List<SimulatedHost> others;
+  private final Consumer<@Nullable String> end;
+  private final long boundNanos;
+  private long wholeSinceNanos;
+
+  /** The majority's progress at half of the time limit, or null before then. */
+  private @Nullable Progress halfway;
+
+  private int writes;
+  private boolean over;
+
+  /** The highest term among some nodes, and the highest commit index in that term. */
+  private record Progress(long term, long commitIndex) {
+
+    static Progress of(List<SimulatedHost> hosts) {
+      return hosts.stream()
+          .map(SimulatedHost::node)
+          .filter(Objects::nonNull)
+          .map(SimulatedNode::status)
+          .map(status -> new Progress(status.term(), status.commitIndex()))
+          .max(Comparator.comparingLong(Progress::term).thenComparingLong(Progress::commitIndex))
+          .orElse(new Progress(0, 0));
+    }
+
+    /**
+     * Returns whether the same leader has committed client requests since {@code earlier}. One
+     * entry is not enough, because a new leader may commit an entry of its own.
+     */
+    boolean isServiceSince(Progress earlier) {
+      return term == earlier.term && commitIndex > earlier.commitIndex + 1;
+    }
+  }
+
+  /**
+   * Creates the check without starting it.
+   *
+   * @param clients opens clients for the cluster's nodes
+   * @param hosts all hosts of the cluster, of which the first ones form the majority
+   * @param end called once with the result: null on success, or else a description of the nodes'
+   *     states
+   */
+  QuorumLivenessCheck(
+      SimulatedCluster cluster,
+      ClientFactory clients,
+      List<SimulatedHost> hosts,
+      Duration electionTimeout,
+      Consumer<@Nullable String> end) {
+    this.scheduler = cluster.scheduler;
+    this.network = cluster.network;
+    this.clients = clients;
+    this.majority = List.copyOf(hosts.subList(0, hosts.size() / 2 + 1));
+    this.others = List.copyOf(hosts.subList(majority.size(), hosts.size()));
+    this.end = end;
+    this.boundNanos =
+        Math.max(LEAST_BOUND.toNanos(), electionTimeout.multipliedBy(ELECTION_TIMEOUTS).toNanos());
+  }
+
+  void begin() {
+    wholeSinceNanos = scheduler.nowNanos();
+    others.forEach(host -> host.holdBack(true));
+    look();
+    write();
+  }
+
+  private void look() {
+    if (over) {
+      return;
+    }
+    if (majority.stream().anyMatch(host -> host.condition() == NodeCondition.EXITED)) {
+      finish(null); // The majority no longer exists, so there is nothing to check.
+      return;
+    }
+    if (!majority.stream().allMatch(SimulatedHost::isUp) || !reachEachOther()) {
+      wholeSinceNanos = scheduler.nowNanos();
+      halfway = null;
+    } else if (halfway == null && scheduler.nowNanos() - wholeSinceNanos > boundNanos / 2) {
+      halfway = Progress.of(majority);
+    } else if (halfway != null && scheduler.nowNanos() - wholeSinceNanos > boundNanos) {
+      finish(Progress.of(majority).isServiceSince(halfway) ? null : standings());
+      return;
+    }
+    scheduler.after(LOOK_EVERY.toNanos(), this::look);
+  }
+
+  private boolean reachEachOther() {
+    return majority.stream()
+        .allMatch(from ->
+            majority.stream()
+                .allMatch(to -> from == to || network.isHealthy(new Link(from.name, to.name))));
+  }
+
+  private void write() {
+    if (over) {
+      return;
+    }
+    SimulatedHost asked = majority.get(writes++ % majority.size());
+    var unused =
+        clients
+            .open(asked.name)
+            .thenCompose(client ->
+                client.invoke(operation()).whenComplete((unused2, unused3) -> client.close()))
+            .whenComplete((outcome, unused2) -> {
+              if (outcome instanceof Outcome.Ok) {
+                finish(null);
+              } else {
+                scheduler.after(LOOK_EVERY.toNanos(), this::write);
+              }
+            });
+  }
+
+  private Operation operation() {
+    return clients.supports().contains(Operation.Write.class)
+        ? new Operation.Write(KEY, writes)
+        : new Operation.Read(KEY);
+  }
+
+  /** Resumes the other nodes and reports the result. */
+  private void finish(@Nullable String breach) {
+    if (!over) {
+      over = true;
+      others.forEach(host -> host.holdBack(false));
+      end.accept(breach);
+    }
+  }
+
+  /** Stops the check without a result because the run is over. */
+  void abandon() {
+    over = true;
+  }
+
+  private String standings() {
+    return "after %d s %s; held back: %s"
+        .formatted(
+            Duration.ofNanos(boundNanos).toSeconds(),
+            majority.stream().map(QuorumLivenessCheck::standing).collect(Collectors.joining(", ")),
+            others.stream().map(QuorumLivenessCheck::standing).collect(Collectors.joining(", ")));
+  }
+
+  private static String standing(SimulatedHost host) {
+    return host.name
+        + " "
+        + Optional.ofNullable(host.node()).map(SimulatedNode::standing).orElse("does not run");
+  }
+}

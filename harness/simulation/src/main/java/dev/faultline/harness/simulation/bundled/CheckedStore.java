@@ -1,0 +1,303 @@
+package dev.faultline.harness.simulation.bundled;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.faultline.checkers.About;
+import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.SimulatedMachine;
+import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
+import dev.faultline.raft.consensus.Consensus.Role;
+import dev.faultline.raft.etcd.Command;
+import dev.faultline.raft.etcd.Command.CommandResult;
+import dev.faultline.raft.etcd.KvStateMachine;
+import dev.faultline.raft.kv.KeyRange;
+import dev.faultline.raft.kv.KvSnapshot;
+import dev.faultline.raft.node.StateMachine;
+import io.etcd.jetcd.api.KeyValue;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Wraps a node's key-value state machine and checks it against those of the other nodes: all must
+ * apply the same entries and reach the same contents.
+ */
+final class CheckedStore implements StateMachine<CommandResult> {
+
+  /**
+   * The interval between checks for overdue leases. A leader proposes a lease's expiry every second
+   * until it takes effect.
+   */
+  private static final long OVERDUE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** The minimum number of entries between two comparisons of the contents. A power of two. */
+  private static final int LEAST_ENTRIES = 128;
+
+  /** An applied entry. The command is empty if the entry has none or was skipped. */
+  private record Applied(long term, ByteString command) {
+
+    @Override
+    public String toString() {
+      return (command.isEmpty() ? "nothing" : LogEntry.words(command.toByteArray()))
+          + " in term "
+          + term;
+    }
+  }
+
+  private final KvStateMachine store;
+  private final SimulatedMachine machine;
+  private final WatchedIncarnation life;
+  private final ComparedStores others;
+  private long appliedIndex;
+  private long nextLookNanos = Long.MIN_VALUE;
+
+  /**
+   * The number of entries after which a snapshot is due, provided that they are as large as the
+   * last snapshot.
+   */
+  private final long snapshotCount;
+
+  /**
+   * Whether the last snapshot was restored, from another node or an earlier incarnation, rather
+   * than taken by this one.
+   */
+  private boolean cameWithSnapshot;
+
+  private long snapshotIndex;
+
+  /** For each lease, the index of the last applied entry that renewed it. */
+  private final Map<Long, Long> renewals = new HashMap<>(); // Never iterated.
+
+  /** The size of the restored snapshot minus the size of the commands applied since. */
+  private long missingBytes;
+
+  /**
+   * One check per open watch, which advances the watch and returns whether it had unsent responses.
+   */
+  private final Set<BooleanSupplier> watches = new LinkedHashSet<>();
+
+  private long watchedRevision;
+
+  CheckedStore(
+      KvStateMachine store, SimulatedMachine machine, WatchedIncarnation life, long snapshotCount) {
+    this.snapshotCount = snapshotCount;
+    this.store = store;
+    this.watchedRevision = store.snapshot().revision();
+    this.machine = machine;
+    this.life = life;
+    this.others = machine.shared(ComparedStores.class, ComparedStores::new);
+  }
+
+  @Override
+  public CommandResult apply(long index, long term, byte[] command) {
+    missingBytes -= command.length;
+    machine.hold(
+        ServerInvariant.STATE_MACHINE_SAFETY,
+        entry(index),
+        new Applied(term, UnsafeByteOperations.unsafeWrap(command)));
+    CommandResult result;
+    try {
+      result = store.apply(index, term, command);
+    } catch (RuntimeException e) {
+      life.tell(
+          (nanos, self) -> new IncarnationEvent.NotApplied(nanos, self, index, LogEntry.inFull(command)));
+      throw e;
+    }
+    if (command[0] == Command.FORMAT_VERSION
+        && (command[1] == Command.LEASE_KEEP_ALIVE || command[1] == Command.LEASE_EXPIRY)) {
+      followLease(index, Command.decode(command), result);
+    }
+    compare(index);
+    return result;
+  }
+
+  /**
+   * Checks that an expiry does not revoke a renewed lease. A leader proposes an expiry from its own
+   * view, and a renewal may precede it in the log.
+   */
+  private void followLease(long index, Command<?> command, CommandResult result) {
+    if (command instanceof Command.LeaseKeepAlive(var request)) {
+      renewals.put(request.getID(), index);
+    } else if (command instanceof Command.LeaseExpiry(long lease, long renewalIndex)) {
+      long renewedIndex = renewals.getOrDefault(lease, 0L);
+      if (result.refusal() == null && renewedIndex > renewalIndex) {
+        throw new BrokenPromiseException(
+            ServerInvariant.LEASES_LAST,
+            "%s expires lease %d for a period that started with entry %d, although entry %d renewed it"
+                .formatted(machine.node(), lease, renewalIndex, renewedIndex),
+            About.NOTHING.withNodes(machine.node()).withEntries(renewedIndex, index));
+      }
+    }
+  }
+
+  @Override
+  public void skip(long index, long term) {
+    machine.hold(
+        ServerInvariant.STATE_MACHINE_SAFETY, entry(index), new Applied(term, ByteString.EMPTY));
+    store.skip(index, term);
+    compare(index);
+  }
+
+  @Override
+  public Iterable<byte[]> contents() {
+    cameWithSnapshot = false;
+    Iterable<byte[]> contents = store.contents();
+    others.hold(machine, ServerInvariant.SAME_SNAPSHOT, appliedIndex, store, hash(contents));
+    return contents;
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>The restored state is re-serialized and checked once per snapshot. For later restores of the
+   * same snapshot, only the input is checked.
+   */
+  @Override
+  public void restore(long index, Iterable<byte[]> contents) {
+    store.restore(index, contents);
+    appliedIndex = index;
+    cameWithSnapshot = true;
+    snapshotIndex = index;
+    renewals.clear();
+    missingBytes = 0;
+    contents.forEach(block -> missingBytes += block.length);
+    boolean first = machine.shared(Restored.class, Restored::new).indexes.add(index);
+    long hash = hash(first ? store.contents() : contents);
+    others.hold(machine, ServerInvariant.SAME_SNAPSHOT, index, store, hash);
+  }
+
+  /** The last indexes of the snapshots that any store in the cluster has restored. */
+  private static final class Restored {
+    private final Set<Long> indexes = new HashSet<>(); // Never iterated.
+  }
+
+  private static WatchedIncarnation.Numbered entry(long index) {
+    return new WatchedIncarnation.Numbered("entry", index);
+  }
+
+  private static long hash(Iterable<byte[]> contents) {
+    long hash = 0;
+    for (byte[] block : contents) {
+      hash = 31 * hash + Arrays.hashCode(block);
+    }
+    return hash;
+  }
+
+  @Override
+  public CommandResult preview(byte[] command) {
+    life.answeredEarly(command);
+    return store.preview(command);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>This is called at the start of a step, when all effects of the previous step are complete.
+   * It therefore also checks for omitted background work (snapshots, watch notifications and lease
+   * expiry), which clients might never notice, or only after hours.
+   */
+  @Override
+  public List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
+    if (cameWithSnapshot && missingBytes < 0 && appliedIndex - snapshotIndex > 2 * snapshotCount) {
+      throw new BrokenPromiseException(
+          ServerInvariant.REGULAR_SNAPSHOTS,
+          "%s has a snapshot up to entry %d and has applied entry %d, without taking a new snapshot"
+              .formatted(machine.node(), snapshotIndex, appliedIndex),
+          About.NOTHING.withNodes(machine.node()).withEntries(snapshotIndex, appliedIndex));
+    }
+    tellsWatchers();
+    List<byte[]> due = store.due(nowNanos, status);
+    for (byte[] command : due) {
+      if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
+        life.tell((nanos, self) -> new IncarnationEvent.ProposedEnd(nanos, self, lease));
+        nextLookNanos = nowNanos + OVERDUE_NANOS;
+      }
+    }
+    if (nowNanos >= nextLookNanos) {
+      nextLookNanos = nowNanos + OVERDUE_NANOS;
+      Map.Entry<Long, Long> seconds = store.leastLeaseSeconds().orElse(null);
+      if (seconds != null && seconds.getValue() < 0 && status.get().role() == Role.LEADER) {
+        throw new BrokenPromiseException(
+            ServerInvariant.LEASES_END,
+            "%s leads and does not revoke lease %d, which expired %d s ago; it %s"
+                .formatted(
+                    machine.node(), seconds.getKey(), -seconds.getValue(), nextLook(nowNanos)),
+            About.NOTHING.withNodes(machine.node()));
+      }
+    }
+    return due;
+  }
+
+  /**
+   * Registers a watch to be checked for missed notifications, and returns a task that unregisters
+   * it.
+   */
+  Runnable watched(BooleanSupplier wasOverdue) {
+    watches.add(wasOverdue);
+    return () -> watches.remove(wasOverdue);
+  }
+
+  /**
+   * Checks that waiting watchers were notified of the last change. Clients would rarely notice a
+   * miss, because the next change repairs it, and under load that follows immediately.
+   */
+  private void tellsWatchers() {
+    long before = watchedRevision;
+    watchedRevision = store.snapshot().revision();
+    if (watchedRevision != before
+        && !watches.isEmpty()
+        && List.copyOf(watches).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+      throw new BrokenPromiseException(
+          ServerInvariant.WATCHERS_ARE_TOLD,
+          ("%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting"
+                  + " watcher")
+              .formatted(machine.node(), before, watchedRevision, appliedIndex),
+          About.NOTHING.withNodes(machine.node()));
+    }
+  }
+
+  private String nextLook(long nowNanos) {
+    long nextNanos = store.nextDeadlineNanos();
+    return nextNanos == Long.MAX_VALUE
+        ? "has not scheduled another check of its leases"
+        : "has scheduled its next check of leases in %d ms"
+            .formatted(TimeUnit.NANOSECONDS.toMillis(nextNanos - nowNanos));
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return store.nextDeadlineNanos();
+  }
+
+  /**
+   * Periodically compares the whole store with those of other nodes. The interval grows with the
+   * number of keys, so the amortized cost per entry is constant. Nodes with equal contents compare
+   * at the same indexes.
+   */
+  private void compare(long index) {
+    appliedIndex = index;
+    if (index % LEAST_ENTRIES == 0) {
+      KvSnapshot contents = store.snapshot();
+      int keys = Math.max(1, contents.count(KeyRange.ALL));
+      if (index % Math.max(LEAST_ENTRIES, Integer.highestOneBit(keys)) == 0) {
+        others.hold(machine, ServerInvariant.SAME_CONTENTS, index, store, hash(contents));
+      }
+    }
+  }
+
+  private static long hash(KvSnapshot contents) {
+    long hash = contents.revision();
+    for (KeyValue key : contents.in(KeyRange.ALL)) {
+      hash = 31 * hash + key.hashCode();
+    }
+    return hash;
+  }
+}

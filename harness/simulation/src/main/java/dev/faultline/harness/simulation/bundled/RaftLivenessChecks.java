@@ -1,0 +1,335 @@
+package dev.faultline.harness.simulation.bundled;
+
+import dev.faultline.checkers.About;
+import dev.faultline.harness.simulation.bundled.WatchedIncarnation.Step;
+import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.raft.consensus.Configuration;
+import dev.faultline.raft.consensus.Configuration.Member;
+import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
+import dev.faultline.raft.consensus.Consensus.Input;
+import dev.faultline.raft.consensus.NodeId;
+import dev.faultline.raft.core.RaftMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * Liveness checks for one incarnation of a Raft node while it is leader. A leader that does nothing
+ * violates none of the paper's safety invariants, and clients rarely notice while other nodes serve
+ * them.
+ *
+ * <p>A leader is checked once per election timeout on its own clock. Whatever it could do at one
+ * check, it must have done by the next, so writes in progress and queues do not count against it.
+ * If the node was paused or its clock jumped, the next check is postponed by a full timeout.
+ */
+final class RaftLivenessChecks {
+
+  /**
+   * A gap between steps longer than the election timeout divided by this means that the leader was
+   * paused or its clock jumped. A leader steps at each heartbeat, and there are at least five per
+   * election timeout.
+   */
+  private static final int GAP_SHARE = 4;
+
+  /**
+   * The number of election timeouts for which a leader may go without hearing from a majority. A
+   * correct leader steps down after one.
+   */
+  private static final int UNHEARD = 2;
+
+  /**
+   * The number of checks for which a responsive follower may make no progress. Normally it
+   * progresses with each response.
+   */
+  private static final int LOOKS_WITHOUT_NEWS = 20;
+
+  /**
+   * The number of checks for which a leader may ignore a pending proposal. A leadership transfer
+   * lasts at most one.
+   */
+  private static final int IDLE_LOOKS = 2;
+
+  /** The state of the exchange between the leader and one member in the current term. */
+  private static final class Follower {
+    /**
+     * The log index at which it was added. A node that was removed and re-added is a different
+     * member.
+     */
+    final long since;
+
+    /** The time of its last response, or the distant past if there was none. */
+    long heardNanos = Long.MIN_VALUE / 2;
+
+    long matchIndex;
+
+    /**
+     * Whether the leader has sent it a message since the last check. True before the first check.
+     */
+    boolean told = true;
+
+    /**
+     * The length of its common log prefix with the leader at the last check and, below, the
+     * leader's commit index at that time.
+     */
+    long entries = -1;
+
+    long committedIndex;
+    int looksWithoutNews;
+
+    Follower(long since) {
+      this.since = since;
+    }
+  }
+
+  private final String node;
+  private final long timeoutNanos;
+  private final ClusterLogs cluster;
+  private final ReadWitnesses reads;
+  private final Map<NodeId, Follower> followers = new HashMap<>(); // Never iterated.
+
+  private long term;
+
+  /** The deadline, as last computed, by which the leader must hear from a majority again. */
+  private long heardUntilNanos;
+
+  private long steppedNanos;
+  private long lookNanos;
+
+  /**
+   * The number of consecutive checks at which the leader was idle despite a pending proposal and,
+   * below, its last log index at the last check.
+   */
+  private int idleLooks;
+
+  private long lastIndex;
+
+  /**
+   * The index that the leader could commit at the last check and, below, the index of the
+   * configuration at that time.
+   */
+  private long committableIndex;
+
+  private long membersIndex;
+
+  RaftLivenessChecks(String node, Duration electionTimeout, ClusterLogs cluster, ReadWitnesses reads) {
+    this.reads = reads;
+    this.node = node;
+    this.timeoutNanos = electionTimeout.toNanos();
+    this.cluster = cluster;
+  }
+
+  /** Returns the term in which the node is, or last was, leader. */
+  long ledTerm() {
+    return term;
+  }
+
+  /** Records that the leader has sent an append request to {@code to}. */
+  void tells(NodeId to) {
+    Follower follower = followers.get(to);
+    if (follower != null) {
+      follower.told = true;
+    }
+  }
+
+  /**
+   * Records that the leader has sent a snapshot chunk to {@code to}, which counts as replication
+   * progress.
+   */
+  void tellsSnapshot(NodeId to) {
+    Follower follower = followers.get(to);
+    if (follower != null) {
+      follower.looksWithoutNews = 0;
+    }
+  }
+
+  /**
+   * Checks a step after which the node is leader.
+   *
+   * @param log the node's log after the step
+   * @param members the configuration at the start of the step
+   */
+  void leads(Step step, LogCopy log, Configuration members) {
+    long nowNanos = step.nowNanos();
+    if (step.after().term() != term) {
+      term = step.after().term();
+      followers.clear();
+      // Being elected counts as hearing from a majority.
+      heardUntilNanos = nowNanos + UNHEARD * timeoutNanos;
+      committableIndex = 0;
+      idleLooks = 0;
+      lookNanos = nowNanos + timeoutNanos;
+    } else if (nowNanos - steppedNanos > timeoutNanos / GAP_SHARE) {
+      followers.values().forEach(follower -> follower.told = true);
+      lookNanos = nowNanos + timeoutNanos;
+    }
+    steppedNanos = nowNanos;
+    for (Input input : step.inputs()) {
+      if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendResponse answer)
+          && answer.term() == term
+          && !answer.isToEarlierTerm()) {
+        Follower follower = follower(from, members);
+        follower.heardNanos = nowNanos;
+        follower.matchIndex = Math.max(follower.matchIndex, answer.matchIndex());
+      }
+    }
+    if (nowNanos > heardUntilNanos) {
+      makesWay(nowNanos, members);
+    }
+    if (nowNanos >= lookNanos) {
+      lookNanos = nowNanos + timeoutNanos;
+      commits(step.after(), log, members);
+      takesProposals(step.after());
+      answersReads(step.after(), log, members);
+      for (Member member : members.members()) {
+        if (!member.node().name().equals(node)) {
+          speaksTo(member.node(), follower(member.node(), members), step, log);
+        }
+      }
+    }
+  }
+
+  private Follower follower(NodeId name, Configuration members) {
+    Member member = members.member(name);
+    Follower known = followers.get(name);
+    if (known == null || (member != null && member.since() != known.since)) {
+      known = new Follower(member == null ? 0 : member.since());
+      followers.put(name, known);
+    }
+    return known;
+  }
+
+  /**
+   * Checks that a leader steps down when no majority responds, so that clients are not kept waiting
+   * (Raft thesis, section 6.2).
+   */
+  private void makesWay(long nowNanos, Configuration members) {
+    long heardNanos = ofMajority(members, nowNanos, follower -> follower.heardNanos);
+    heardUntilNanos = Math.max(heardUntilNanos, heardNanos + UNHEARD * timeoutNanos);
+    if (nowNanos > heardUntilNanos) {
+      long silenceNanos = nowNanos - heardUntilNanos + UNHEARD * timeoutNanos;
+      throw new BrokenPromiseException(
+          ServerInvariant.CHECK_QUORUM,
+          "%s still leads term %d, %d ms after it last heard from a majority"
+              .formatted(node, term, Duration.ofNanos(silenceNanos).toMillis()),
+          about());
+    }
+  }
+
+  /**
+   * Checks that the leader commits an entry of its term once a majority has acknowledged it (Raft
+   * paper, section 5.3).
+   */
+  private void commits(ConsensusStatus now, LogCopy log, Configuration members) {
+    if (now.commitIndex() < committableIndex && membersIndex == members.index()) {
+      throw new BrokenPromiseException(
+          ServerInvariant.COMMITS_WHAT_IT_CAN,
+          ("%s leads term %d and has committed entry %d, though a majority has had entry %d for long;"
+                  + " the next one to be committed is of %s")
+              .formatted(
+                  node,
+                  term,
+                  now.commitIndex(),
+                  committableIndex,
+                  now.commitIndex() + 1 < log.termBegins(term)
+                      ? "an earlier term"
+                      : "its own term"),
+          about().withEntries(committableIndex));
+    }
+    long index = ofMajority(members, log.durableIndex(), follower -> follower.matchIndex);
+    boolean isCommittable =
+        index >= log.termBegins(term)
+            && cluster.copiesOnDisk(log, index, members) >= members.quorum();
+    committableIndex = isCommittable ? index : 0;
+    membersIndex = members.index();
+  }
+
+  /**
+   * Checks that an otherwise idle leader appends its own clients' proposals, which depend on no
+   * other node.
+   */
+  private void takesProposals(ConsensusStatus now) {
+    boolean isIdle =
+        now.pendingProposals() > 0
+            && now.appliedIndex() == now.lastLogIndex()
+            && now.lastLogIndex() == lastIndex;
+    idleLooks = isIdle ? idleLooks + 1 : 0;
+    lastIndex = now.lastLogIndex();
+    if (idleLooks > IDLE_LOOKS) {
+      throw new BrokenPromiseException(
+          ServerInvariant.TAKES_PROPOSALS,
+          ("%s leads term %d and has applied its whole log, and still has not appended %d client"
+                  + " proposals")
+              .formatted(node, term, now.pendingProposals()),
+          about());
+    }
+  }
+
+  private void answersReads(ConsensusStatus now, LogCopy log, Configuration members) {
+    boolean hasCommittedInTerm = now.commitIndex() >= log.termBegins(term);
+    Optional<String> unanswered = reads.unanswered(members, hasCommittedInTerm, now.appliedIndex());
+    if (unanswered.isPresent()) {
+      throw new BrokenPromiseException(
+          ServerInvariant.READS_ARE_ANSWERED,
+          "%s leads term %d, a majority follows it, and %s".formatted(node, term, unanswered.get()),
+          about());
+    }
+  }
+
+  /**
+   * Returns the highest value that a majority of voters has reached, using {@code own} for the
+   * leader.
+   */
+  private long ofMajority(Configuration members, long own, ToLongFunction<Follower> value) {
+    long[] values =
+        members.voters().stream()
+            .mapToLong(voter ->
+                voter.name().equals(node) ? own : value.applyAsLong(follower(voter, members)))
+            .sorted()
+            .toArray();
+    return values[values.length - members.quorum()];
+  }
+
+  /**
+   * Checks that the leader keeps replicating to a member, even a non-voter, until it has all
+   * entries (Raft paper, section 5.3).
+   */
+  private void speaksTo(NodeId name, Follower follower, Step step, LogCopy log) {
+    if (!follower.told) {
+      throw new BrokenPromiseException(
+          ServerInvariant.MEMBERS_GET_ENTRIES,
+          "%s leads term %d, and has sent its member %s nothing for an election timeout"
+              .formatted(node, term, name),
+          about().withNodes(name.name()));
+    }
+    follower.told = false;
+    LogCopy copy = cluster.logOf(name);
+    if (copy == null) {
+      return; // It has been added but not yet started.
+    }
+    long entries = copy.entries.agreement(log.entries, Long.MAX_VALUE);
+    boolean lacksEntries = entries == follower.entries && entries < step.after().commitIndex();
+    boolean lacksCommit = copy.committedIndex() < Math.min(follower.committedIndex, entries);
+    boolean answers = step.nowNanos() - follower.heardNanos <= timeoutNanos;
+    follower.looksWithoutNews =
+        answers && (lacksEntries || lacksCommit) ? follower.looksWithoutNews + 1 : 0;
+    follower.entries = entries;
+    follower.committedIndex = step.after().commitIndex();
+    if (follower.looksWithoutNews >= LOOKS_WITHOUT_NEWS) {
+      String missing =
+          lacksEntries
+              ? "it has received no entry after entry "
+              : "it has not learned the commit index up to entry ";
+      throw new BrokenPromiseException(
+          ServerInvariant.MEMBERS_GET_ENTRIES,
+          "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"
+              .formatted(node, term, name, LOOKS_WITHOUT_NEWS, missing, entries),
+          about().withNodes(name.name()).withEntries(entries));
+    }
+  }
+
+  private About about() {
+    return About.NOTHING.withNodes(node).withTerms(term);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.faultline.harness.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CoveragePointsTest {
+
+  private static final long SECOND = 1_000_000_000L;
+
+  private final CoveragePoints moments = new CoveragePoints();
+
+  @Test
+  void countsEachMoment() {
+    moments.reached("a", 0);
+    moments.reached("b", 0);
+    moments.reached("a", SECOND);
+    assertThat(moments.counts()).isEqualTo(Map.of("a", 2L, "b", 1L));
+  }
+
+  @Test
+  void oneThatFollowsAnotherWithinASecondIsACombination() {
+    moments.reached("a", 0);
+    moments.reached("b", SECOND + 1);
+    assertThat(moments.combinations()).isEmpty();
+    moments.reached("c", 2 * SECOND);
+    moments.reached("b", 2 * SECOND + 5);
+    assertThat(moments.combinations())
+        .isEqualTo(Map.of("b, then c", 2 * SECOND, "c, then b", 2 * SECOND + 5));
+  }
+
+  @Test
+  void tellsWhenACombinationCameAboutFirst() {
+    moments.reached("a", 0);
+    moments.reached("b", 3);
+    moments.reached("a", 10 * SECOND);
+    moments.reached("b", 10 * SECOND);
+    assertThat(moments.combinations()).isEqualTo(Map.of("a, then b", 3L));
+  }
+
+  @Test
+  void aHundredKindsAreToldApart() {
+    for (int kind = 0; kind < 100; kind++) {
+      moments.reached("m" + kind, kind);
+    }
+    moments.reached("m99", SECOND / 2);
+    assertThat(moments.combinations())
+        .hasSize(100 * 99 / 2 + 1)
+        .containsEntry("m98, then m99", 99L)
+        .containsEntry("m99, then m99", SECOND / 2);
+  }
+}

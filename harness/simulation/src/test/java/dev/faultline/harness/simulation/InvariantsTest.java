@@ -1,0 +1,31 @@
+package dev.faultline.harness.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.Promise;
+import org.junit.jupiter.api.Test;
+
+class InvariantsTest {
+
+  private static final Promise ONE_LEADER = Promise.of("a term has one leader");
+
+  private final Invariants promises = new Invariants();
+
+  @Test
+  void theSameFactMayBeToldAgain() {
+    assertThat(promises.hold(ONE_LEADER, 3, "n1")).isEqualTo(1);
+    assertThat(promises.hold(ONE_LEADER, 3, "n1")).isZero();
+    assertThat(promises.hold(ONE_LEADER, 4, "n2")).isEqualTo(2);
+  }
+
+  @Test
+  void anotherFactAboutTheSameIsABrokenPromise() {
+    promises.hold(ONE_LEADER, 3, "n1");
+    promises.hold(Promise.of("a node votes once"), 3, "n2");
+    assertThatThrownBy(() -> promises.hold(ONE_LEADER, 3, "n2"))
+        .isInstanceOf(BrokenPromiseException.class)
+        .hasMessage("a term has one leader, but for 3 there are n1 and n2");
+  }
+}

@@ -1,0 +1,73 @@
+package dev.faultline.harness.unmodified;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a hung task on the event loop from the CPU time that it uses. Wall-clock time would be
+ * unreliable: on a loaded machine everything is slow, but every runnable thread still gets some CPU
+ * time.
+ */
+final class HangDetector {
+
+  /**
+   * The CPU time limit of one task. A time slice normally takes microseconds, unless it loads
+   * classes.
+   */
+  private static final Duration BUSY = Duration.ofSeconds(30);
+
+  /**
+   * The number of consecutive checks without CPU use after which a task counts as blocked. There is
+   * one check per second.
+   */
+  static final int MOST_LOOKS = 60;
+
+  /**
+   * CPU use below this counts as no progress: a thread that only wakes periodically to poll uses
+   * that little.
+   */
+  private static final long NOTHING_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** The result of checking a task. */
+  enum State {
+    GETS_ON,
+    /** The task has exceeded its CPU time limit, and keeps all other tasks from running. */
+    IS_BUSY,
+    /** The task is blocked and has stopped using CPU time. */
+    IS_BLOCKED
+  }
+
+  /** Identifies a task by the thread that runs it and its sequence number. */
+  record Task(Thread runner, long number) {}
+
+  private @Nullable Task task;
+
+  /** The CPU time of the task's thread when the task was first seen. */
+  private long begunNanos;
+
+  private long usedNanos;
+  private int looks;
+
+  /**
+   * Checks whether the currently running task is making progress.
+   *
+   * @param ownNanos the CPU time of the task's thread
+   * @param deputyNanos the CPU time of the {@link Deputy} that the thread is waiting for, or 0 if
+   *     there is none
+   */
+  State look(Task now, long ownNanos, long deputyNanos) {
+    long used = ownNanos + deputyNanos;
+    boolean isNew = !now.equals(task);
+    if (isNew) {
+      task = now;
+      begunNanos = ownNanos;
+    }
+    // The sum can decrease when the deputy changes.
+    if (isNew || Math.abs(used - usedNanos) >= NOTHING_NANOS) {
+      usedNanos = used;
+      looks = 0;
+      return ownNanos - begunNanos >= BUSY.toNanos() ? State.IS_BUSY : State.GETS_ON;
+    }
+    return ++looks >= MOST_LOOKS ? State.IS_BLOCKED : State.GETS_ON;
+  }
+}

@@ -1,0 +1,248 @@
+package dev.faultline.harness.unmodified;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+
+/**
+ * Inserts calls of hooks at the entry, or in some cases the exit, of selected methods of java.base.
+ */
+final class MethodEntryHooks {
+
+  /**
+   * The hooked methods. Each line gives the way in which the hook's result is used, the method, the
+   * hook, and the local variable slots to pass to the hook. Slot 0 is {@code this} in an instance
+   * method, and a long occupies two slots.
+   */
+  private static final List<Entry> TABLE =
+      Entry.read(
+          """
+          # Threads.
+          REPLACES java.lang.Thread.start() start 0
+          REPLACES java.lang.Thread.start(ThreadContainer) start 0
+          IF_BACKED java.lang.Thread.interrupt() interrupt 0
+          IF_BACKED java.lang.Thread.isInterrupted() isInterrupted 0
+          IF_BACKED java.lang.Thread.alive() alive 0
+          IF_BACKED java.lang.Thread.threadState() threadState 0
+          TELLS java.lang.Thread.setContextClassLoader(ClassLoader) setContextClassLoader 0 1
+          ON_LOOP java.lang.Thread$ThreadIdentifiers.next() threadId
+          CHANGES java.util.concurrent.locks.LockSupport.unpark(Thread) backingOrSelf 0
+          CHANGES java.lang.VirtualThread.<init>(Executor,String,int,Runnable) schedulerOfNew 1
+          TELLS java.lang.VirtualThread.start(ThreadContainer) starting 0
+          ANSWERS java.lang.VirtualThread.schedule(Runnable,long,TimeUnit) schedule 0 1 2 4
+          REPLACES java.lang.VirtualThread.unblockVirtualThreads() unblockVirtualThreads
+          REPLACES java.lang.VirtualThread.parkOnCarrierThread(boolean,long) parkOnCarrierThread 0 1 2
+          # What a JVM has once.
+          REPLACES java.lang.Thread.setDefaultUncaughtExceptionHandler(Thread$UncaughtExceptionHandler) setUncaughtHandler 0
+          ANSWERS java.lang.Thread.getDefaultUncaughtExceptionHandler() uncaughtHandler
+          REPLACES java.net.URL.setURLStreamHandlerFactory(URLStreamHandlerFactory) setUrlFactory 0
+          ANSWERS java.net.URL.getURLStreamHandler(String) urlHandler 0
+          # Classes that are loaded.
+          TELLS java.lang.ClassLoader.loadClass(String,boolean) beforeClass 0 1
+          THEN java.lang.ClassLoader.<init>(Void,String,ClassLoader) loaderMade 0
+          ANSWERS java.lang.ClassLoader.getClassLoadingLock(String) lockOfLoader 0
+          ANSWERS java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) defined 0 2 3 4
+          ANSWERS java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) definedBeside 1 0
+          CHANGES java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) defineBeside 1 0
+          CHANGES_PART java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) define 0 1 2 3 4
+          ANSWERS java.lang.Class.getEnumConstantsShared() enumConstants 0
+          ANSWERS java.lang.Class.enumConstantDirectory() enumDirectory 0
+          # Static fields: reflection has its handles from here too.
+          ANSWERS java.lang.invoke.MethodHandles$Lookup.getDirectFieldCommon(byte,Class,MemberName) staticHandle 1 3
+          ANSWERS java.lang.invoke.VarHandles.makeFieldHandle(MemberName,Class,boolean) staticVariable 0
+          TELLS jdk.internal.misc.Unsafe.staticFieldOffset(Field) staticOffset 1
+          # What the collector takes.
+          TELLS java.util.WeakHashMap.put(Object,Object) keep 1
+          REPLACES java.nio.Bits.reserveMemory(long,long) reserveMemory 0 2
+          # Chance.
+          ON_LOOP java.util.Random.seedUniquifier() seed
+          # The process and its machine.
+          ANSWERS java.net.InetAddress.getLocalHost() localHost
+          REPLACES java.lang.Runtime.exit(int) exit 1
+          REPLACES java.lang.Runtime.halt(int) halt 1
+          SIMULATED java.lang.Runtime.addShutdownHook(Thread) addExitHook 1
+          SIMULATED java.lang.Runtime.removeShutdownHook(Thread) removeExitHook 1
+          ANSWERS jdk.internal.misc.Signal.handle(Signal,Signal$Handler) signalHandler 0 1
+          REPLACES jdk.internal.misc.Signal.raise(Signal) raise 0
+          TELLS java.lang.ProcessImpl.start(String[],Map,String,ProcessBuilder$Redirect[],boolean) refuseProgram
+          REPLACES java.lang.ProcessHandleImpl.destroyProcess(boolean) isSimulated
+          # Only the machine's own kernel could send a file to a socket by itself.
+          REPLACES sun.nio.ch.UnixFileDispatcherImpl.canTransferToDirectly(SelectableChannel) isSimulated
+          """,
+          FilePatch.ENTRIES);
+
+  private record Entry(How how, String method, String hook, List<Integer> variables) {
+
+    static List<Entry> read(String... tables) {
+      return Arrays.stream(tables)
+          .flatMap(String::lines)
+          .filter(line -> !line.startsWith("#"))
+          .map(line -> line.split(" "))
+          .map(row ->
+              new Entry(
+                  How.valueOf(row[0]),
+                  row[1],
+                  row[2],
+                  Arrays.stream(row).skip(3).map(Integer::valueOf).toList()))
+          .toList();
+    }
+  }
+
+  private enum How {
+    /** The hook is only notified, and the method continues. */
+    TELLS,
+    /**
+     * The hook is called when the method returns, with the values that the variables have at that
+     * point.
+     */
+    THEN,
+    /** If the hook returns true, the method returns immediately, with false if it has a result. */
+    REPLACES,
+    /** If the hook's result is not null, the method returns it immediately. */
+    ANSWERS,
+    /** The hook's result replaces the first listed variable, and the method continues. */
+    CHANGES,
+    /**
+     * The hook's result, an array, replaces the method's array, offset and length arguments, and
+     * the method continues.
+     */
+    CHANGES_PART,
+    /**
+     * The hook replaces the method if the receiver is a platform thread that is backed by a virtual
+     * thread.
+     */
+    IF_BACKED,
+    /**
+     * The hook replaces the method on the event loop's threads and on the simulated threads that
+     * they run.
+     */
+    ON_LOOP,
+    /** The hook replaces the method on threads of simulated processes. */
+    SIMULATED
+  }
+
+  private final Set<String> found = new HashSet<>();
+
+  /** Returns whether the table has a method whose qualified name starts with {@code beginning}. */
+  static boolean areIn(String beginning) {
+    return TABLE.stream().anyMatch(entry -> entry.method().startsWith(beginning));
+  }
+
+  /**
+   * Returns a visitor that inserts the table's hook calls into {@code method}, or {@code next} if
+   * it has none.
+   */
+  MethodVisitor before(MethodVisitor next, String method, String descriptor) {
+    List<Entry> first = TABLE.stream().filter(entry -> entry.method().equals(method)).toList();
+    if (first.isEmpty()) {
+      return next;
+    }
+    found.add(method);
+    return new Prologue(next, first, Type.getReturnType(descriptor));
+  }
+
+  /** Returns the methods in the table that were not found in this JDK. */
+  Stream<String> missing() {
+    return TABLE.stream().map(Entry::method).filter(method -> !found.contains(method));
+  }
+
+  /** Emits the hook calls before a method's original code. */
+  private static final class Prologue extends MethodVisitor {
+
+    private final List<Entry> entries;
+    private final Type result;
+
+    Prologue(MethodVisitor next, List<Entry> entries, Type result) {
+      super(Opcodes.ASM9, next);
+      this.entries = entries;
+      this.result = result;
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      for (Entry entry : entries) {
+        Label on = new Label();
+        switch (entry.how()) {
+          case TELLS -> call(entry);
+          case THEN -> {} // See visitInsn.
+          case CHANGES -> {
+            call(entry);
+            super.visitVarInsn(Opcodes.ASTORE, entry.variables().getFirst());
+          }
+          case CHANGES_PART -> {
+            int array = entry.variables().get(2);
+            call(entry);
+            super.visitInsn(Opcodes.DUP);
+            super.visitVarInsn(Opcodes.ASTORE, array);
+            super.visitInsn(Opcodes.ARRAYLENGTH);
+            super.visitVarInsn(Opcodes.ISTORE, array + 2);
+            super.visitInsn(Opcodes.ICONST_0);
+            super.visitVarInsn(Opcodes.ISTORE, array + 1);
+          }
+          case REPLACES -> {
+            call(entry);
+            super.visitJumpInsn(Opcodes.IFEQ, on);
+            if (!result.equals(Type.VOID_TYPE)) {
+              super.visitInsn(Opcodes.ICONST_0);
+            }
+            super.visitInsn(result.getOpcode(Opcodes.IRETURN));
+            goOn(on);
+          }
+          case ANSWERS -> {
+            call(entry);
+            super.visitInsn(Opcodes.DUP);
+            super.visitJumpInsn(Opcodes.IFNULL, on);
+            super.visitInsn(Opcodes.ARETURN);
+            super.visitLabel(on);
+            super.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {result.getInternalName()});
+            super.visitInsn(Opcodes.POP);
+          }
+          case IF_BACKED -> {
+            super.visitVarInsn(Opcodes.ALOAD, 0);
+            answerIf("isBacked", entry, on);
+          }
+          case ON_LOOP -> answerIf("isOnLoop", entry, on);
+          case SIMULATED -> answerIf("isSimulated", entry, on);
+        }
+      }
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+      if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
+        entries.stream().filter(entry -> entry.how() == How.THEN).forEach(this::call);
+      }
+      super.visitInsn(opcode);
+    }
+
+    private void answerIf(String condition, Entry entry, Label on) {
+      Rewriter.call(mv, condition);
+      super.visitJumpInsn(Opcodes.IFEQ, on);
+      call(entry);
+      super.visitInsn(result.getOpcode(Opcodes.IRETURN));
+      goOn(on);
+    }
+
+    private void goOn(Label on) {
+      super.visitLabel(on);
+      super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+      // The method's original first stack map frame needs a distinct bytecode offset.
+      super.visitInsn(Opcodes.NOP);
+    }
+
+    private void call(Entry entry) {
+      Type[] types = Type.getArgumentTypes(Rewriter.called(entry.hook()));
+      for (int i = 0; i < types.length; i++) {
+        super.visitVarInsn(types[i].getOpcode(Opcodes.ILOAD), entry.variables().get(i));
+      }
+      Rewriter.call(mv, entry.hook());
+    }
+  }
+}

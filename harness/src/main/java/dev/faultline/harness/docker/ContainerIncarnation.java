@@ -1,0 +1,171 @@
+package dev.faultline.harness.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.model.Frame;
+import com.github.dockerjava.api.model.WaitResponse;
+import dev.faultline.harness.cluster.NodeExit;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+
+/**
+ * One incarnation of a node's container, created before the container starts. It appends the
+ * container's output to the node's log and reports an unexpected exit. Whether an exit is expected
+ * is tracked per incarnation, because the notification may arrive after the next one has started.
+ */
+final class ContainerIncarnation {
+
+  private static final long LOG_COMPLETE_WITHIN_SECONDS = 3;
+
+  private final DockerClient client;
+  private final String id;
+  private final String node;
+  private final EngineWatch watch;
+  private final BooleanSupplier diskIsToBlame;
+  private final IntPredicate mayEndWith;
+  private final NodeLogWriter output;
+  private volatile boolean mayEnd;
+  private volatile boolean endBelieved;
+
+  /**
+   * Creates an incarnation.
+   *
+   * @param mayEndWith called with the exit code of an exit that the harness did not request;
+   *     returns whether that exit is acceptable
+   */
+  ContainerIncarnation(
+      DockerClient client,
+      String id,
+      String node,
+      Path log,
+      EngineWatch watch,
+      BooleanSupplier diskIsToBlame,
+      IntPredicate mayEndWith)
+      throws IOException {
+    this.client = client;
+    this.id = id;
+    this.node = node;
+    this.watch = watch;
+    this.diskIsToBlame = diskIsToBlame;
+    this.mayEndWith = mayEndWith;
+    this.output = new NodeLogWriter(log);
+  }
+
+  /**
+   * Attaches to the container's output and starts logging it. The container need not be running
+   * yet.
+   */
+  void listen() {
+    client
+        .attachContainerCmd(id)
+        .withStdOut(true)
+        .withStdErr(true)
+        .withFollowStream(true)
+        .exec(output);
+    try {
+      output.awaitStarted(LOG_COMPLETE_WITHIN_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException unused) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Registers a callback for the exit of the running container. Does not block. */
+  void awaitEnd() {
+    client.waitContainerCmd(id).exec(new EndCallback());
+  }
+
+  private final class EndCallback extends ResultCallback.Adapter<WaitResponse> {
+
+    private boolean told;
+
+    @Override
+    public void onNext(WaitResponse end) {
+      told = true;
+      awaitLog();
+      if (isEndExcused()) {
+        return;
+      }
+      if (mayEndWith.test(end.getStatusCode())) {
+        mayEnd = true;
+      } else {
+        endBelieved = watch.exited(new NodeExit(node, end.getStatusCode()));
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      if (!told && !mayEnd) {
+        watch.lostSight(failure);
+      }
+      super.onError(failure);
+    }
+  }
+
+  /** Sets whether an exit of this incarnation is expected from now on. */
+  void mayEnd(boolean may) {
+    mayEnd = may;
+  }
+
+  /** Returns whether an exit is expected, or is explained by an injected disk error. */
+  boolean isEndExcused() {
+    return mayEnd || diskIsToBlame.getAsBoolean();
+  }
+
+  /**
+   * Returns whether it has been confirmed that the container exited on its own, and not because the
+   * engine shut down.
+   */
+  boolean isEndBelieved() {
+    return endBelieved;
+  }
+
+  void awaitLog() {
+    try {
+      output.awaitCompletion(LOG_COMPLETE_WITHIN_SECONDS, TimeUnit.SECONDS);
+      output.close();
+    } catch (InterruptedException unused) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      watch.lostSight(e);
+    }
+  }
+
+  void close() throws IOException {
+    output.close();
+  }
+
+  /** Appends a container's standard output and standard error to its node's log file. */
+  static final class NodeLogWriter extends ResultCallback.Adapter<Frame> {
+
+    private final OutputStream file;
+
+    NodeLogWriter(Path log) throws IOException {
+      Files.createDirectories(log.toAbsolutePath().getParent());
+      this.file = Files.newOutputStream(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    @Override
+    public synchronized void onNext(Frame frame) {
+      try {
+        file.write(frame.getPayload());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      super.close();
+      synchronized (this) {
+        file.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.nemeses.fault.OfferedFault;
+import dev.faultline.nemeses.fault.CustomFault;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The interface through which a fault plan starts and ends custom faults. Confined to the event
+ * loop.
+ */
+public interface CustomFaults {
+
+  /** The instance for clusters that have only built-in faults. */
+  CustomFaults NONE =
+      new CustomFaults() {
+
+        @Override
+        public List<OfferedFault> offers() {
+          return List.of();
+        }
+
+        @Override
+        public CompletionStage<Void> apply(CustomFault fault, Set<String> nodes) {
+          return unknown(fault);
+        }
+
+        @Override
+        public CompletionStage<Sight> look(CustomFault fault, String node) {
+          return unknown(fault);
+        }
+
+        private <T> CompletionStage<T> unknown(CustomFault fault) {
+          return CompletableFuture.failedFuture(new IllegalArgumentException(fault.word()));
+        }
+      };
+
+  /**
+   * The result of probing a fault on a node.
+   *
+   * @param shows whether the fault's effect was observed
+   * @param detail further details of the observation; empty if there are none
+   */
+  record Sight(boolean shows, String detail) {}
+
+  /** Returns all custom faults, including those that cannot be used in this cluster. */
+  List<OfferedFault> offers();
+
+  default Optional<OfferedFault> offer(CustomFault fault) {
+    return offers().stream().filter(offer -> offer.fault().equals(fault)).findFirst();
+  }
+
+  /**
+   * Makes {@code fault} active on exactly {@code nodes}: starts it where it is not active, and
+   * makes sure that it has ended on all others. A cluster-wide fault starts if any node is given,
+   * and ends if none is. If the fault may crash nodes, they are down after it has ended. Completes
+   * exceptionally if any action failed; all other actions are still performed.
+   */
+  CompletionStage<Void> apply(CustomFault fault, Set<String> nodes);
+
+  /** Probes whether {@code fault}, which has been applied, is in effect on {@code node}. */
+  CompletionStage<Sight> look(CustomFault fault, String node);
+}

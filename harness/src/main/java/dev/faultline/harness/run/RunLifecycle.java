@@ -1,0 +1,364 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.nemesis.CustomFaults;
+import dev.faultline.harness.nemesis.PlanRunner;
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Cluster;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.commands.CommandsWorkload;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives a run from the moment when the cluster is ready until it can be stopped. Clients and
+ * faults run concurrently; then the faults are healed and recovery is awaited while the clients
+ * continue; then the final operations run.
+ *
+ * <p>Everything happens on one scheduler, so that the same code can run in virtual time. Public
+ * methods may be called from any thread.
+ */
+final class RunLifecycle {
+
+  private static final Duration PROGRESS_EVERY = Duration.ofMillis(250);
+
+  /**
+   * The maximum wait for the first successful operation. Faults normally start only after it,
+   * because breaking a system that never worked proves nothing.
+   */
+  private static final Duration FIRST_SUCCESS_WITHIN = Duration.ofSeconds(10);
+
+  private static final Duration LOOK_FOR_SUCCESS_EVERY = Duration.ofMillis(50);
+
+  /** How long the clients continue after the cluster has recovered. */
+  private static final Duration LOAD_AFTER_RECOVERY = Duration.ofSeconds(1);
+
+  private static final Duration HEAL_WITHIN = Duration.ofSeconds(60);
+  private static final Duration FINAL_WITHIN = Duration.ofSeconds(60);
+
+  private static final int UNKNOWN_EXIT_CODE = -1;
+
+  /**
+   * How long to wait for the cluster to report an exit and its cause, before recording the exit
+   * that the nemesis observed.
+   */
+  private static final Duration TOLD_WITHIN = Duration.ofSeconds(2);
+
+  private final RunRequest request;
+  private final Scheduler scheduler;
+  private final Cluster cluster;
+  private final Recorder recorder;
+  private final RunEnvironment environment;
+  private final RunListener listener;
+  private final ClusterWatch watch;
+  private final RecoveryWait recovery;
+  private final ClientLoad load;
+  private final FaultReporter faults;
+  private final PlanRunner nemesis;
+
+  /** The test commands that replace the clients; null if the run uses clients. */
+  private final @Nullable CommandLoad commands;
+
+  private final Set<String> exited = new LinkedHashSet<>();
+  private final Map<EventType, Long> ends = new EnumMap<>(EventType.class);
+  private boolean recovered;
+  private boolean stopped;
+  private long mainStartNanos;
+  private boolean inMainPhase;
+  private boolean over;
+
+  RunLifecycle(
+      RunRequest request,
+      Scheduler scheduler,
+      Cluster cluster,
+      CustomFaults own,
+      ClientFactory clients,
+      ClientFactory patientClients,
+      Recorder recorder,
+      RunEnvironment environment,
+      RunListener listener,
+      List<CommandRunner> places) {
+    this.request = request;
+    this.scheduler = scheduler;
+    this.cluster = cluster;
+    this.recorder =
+        event -> {
+          if (!event.isNemesis()) {
+            ends.merge(event.type(), 1L, Long::sum);
+          }
+          recorder.record(event);
+        };
+    this.environment = environment;
+    this.listener = listener;
+    this.watch = new ClusterWatch(scheduler, cluster);
+    this.recovery =
+        new RecoveryWait(
+            cluster,
+            clients,
+            watch,
+            ClientLoad.operationDeadline(request.scenario()),
+            request.workload().probe());
+    this.load =
+        new ClientLoad(request, cluster.nodes(), scheduler, clients, patientClients, this.recorder);
+    this.faults =
+        new FaultReporter(
+            scheduler, this.recorder, environment::note, this::tell, this::foundExited);
+    this.nemesis = new PlanRunner(scheduler, cluster, own, request.plan(), faults);
+    this.commands =
+        CommandsWorkload.NAME.equals(request.workload().name())
+            ? new CommandLoad(
+                places,
+                scheduler,
+                request.scenario().seed().fork("commands").random(),
+                this.recorder,
+                this::tell)
+            : null;
+  }
+
+  /**
+   * Executes all phases of the run. The cluster must be ready. The returned stage completes on the
+   * scheduler, with descriptions of any violations of the client contract.
+   */
+  CompletionStage<List<String>> lead() {
+    return CompletableFuture.completedFuture(null)
+        .thenComposeAsync(unused -> mainPhase(), scheduler::post)
+        .thenCompose(unused -> heal())
+        .thenCompose(unused -> recover())
+        .thenCompose(unused -> endLoad())
+        .thenCompose(unused -> finalPhase())
+        .thenCompose(unused -> end())
+        .thenApply(unused -> load.clientDefects());
+  }
+
+  void stop(String why) {
+    scheduler.post(() -> stopNow(why));
+  }
+
+  private void stopNow(String why) {
+    if (!stopped && !over) {
+      stopped = true;
+      recorder.record(NemesisEvents.stopped(scheduler.nowNanos(), why));
+      var unused = load.end();
+      if (commands != null) {
+        commands.stop();
+      }
+      watch.abandon(why);
+    }
+  }
+
+  void nodeExited(NodeExit exit) {
+    scheduler.post(() -> noteExit(exit));
+  }
+
+  /**
+   * Records a power failure. Called on the scheduler. It must not post a task, because that would
+   * change the run that a seed produces.
+   */
+  void powerFailed(List<String> nodes) {
+    if (!over) {
+      recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
+    }
+  }
+
+  /**
+   * Handles an exit of {@code node} that the nemesis observed. The cluster's own notification may
+   * still be in flight, and its listener decides whether the system is to blame. The exit is
+   * therefore recorded only after a delay, and only if the run has not been stopped by then for a
+   * reason of its own.
+   */
+  private void foundExited(String node) {
+    scheduler.after(
+        TOLD_WITHIN.toNanos(),
+        () -> {
+          if (!stopped) {
+            noteExit(new NodeExit(node, UNKNOWN_EXIT_CODE));
+          }
+        });
+  }
+
+  private void noteExit(NodeExit exit) {
+    if (!over && exited.add(exit.node())) {
+      tell("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
+      recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
+    }
+  }
+
+  private CompletionStage<?> mainPhase() {
+    mainStartNanos = scheduler.nowNanos();
+    inMainPhase = true;
+    listener.phase("running the workload");
+    recorder.record(
+        NemesisEvents.main(
+            mainStartNanos,
+            request.plan().kinds().stream().map(kind -> kind.word()).toList(),
+            commands == null ? request.scenario().load().rate() : 0));
+    if (cluster.capabilities().contains(Capability.LEADER)) {
+      watch.watchLeader(
+          this::newLeader,
+          old ->
+              recorder.record(NemesisEvents.deposed(scheduler.nowNanos(), old.node(), old.term())));
+    }
+    var unused2 = recovery.meet();
+    showProgress();
+    if (stopped) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (commands != null) {
+      return commands.work(
+          request.scenario().load().duration(),
+          () -> {
+            var unused = nemesis.begin();
+          });
+    }
+    CompletableFuture<?> clients =
+        load.begin().toCompletableFuture(); // Completes if the run is stopped.
+    CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
+    strikeAfterSuccess(scheduler.nowNanos() + FIRST_SUCCESS_WITHIN.toNanos(), clients, over);
+    return CompletableFuture.anyOf(clients, over);
+  }
+
+  private void strikeAfterSuccess(
+      long deadlineNanos, Future<?> clients, CompletableFuture<@Nullable Void> over) {
+    if (clients.isDone()) {
+      return;
+    }
+    if (!ends.containsKey(EventType.OK) && scheduler.nowNanos() < deadlineNanos) {
+      scheduler.after(
+          LOOK_FOR_SUCCESS_EVERY.toNanos(), () -> strikeAfterSuccess(deadlineNanos, clients, over));
+      return;
+    }
+    var unused = nemesis.begin();
+    scheduler.after(request.scenario().load().duration().toNanos(), () -> over.complete(null));
+  }
+
+  private CompletionStage<?> heal() {
+    inMainPhase = false;
+    listener.phase("healing all faults");
+    recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "heal"));
+    environment.heals();
+    return TimedCall.within(scheduler, HEAL_WITHIN, "healing", nemesis::healAll)
+        .handle((failures, failure) -> {
+          List<String> left =
+              failure == null ? failures : List.of(String.valueOf(failure.getMessage()));
+          left.forEach(this::tell);
+          if (failure != null || !nemesis.failedActs().isEmpty()) {
+            // The system is not to blame if it cannot recover from a fault that is still active.
+            stopNow("not everything could be healed: " + left.getFirst());
+          }
+          return null;
+        });
+  }
+
+  private CompletionStage<?> recover() {
+    if (stopped || !exited.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    listener.phase("waiting for recovery");
+    long healedNanos = scheduler.nowNanos();
+    LatenessMeter lateness = new LatenessMeter(scheduler);
+    return recovery
+        .await(request.scenario().recovery())
+        .handle((unused, failure) -> {
+          long now = scheduler.nowNanos();
+          long lateNanos = lateness.end();
+          if (failure == null) {
+            recovered = true;
+            recorder.record(NemesisEvents.recovered(now, now - healedNanos));
+          } else if (!stopped) {
+            String missing = StageFailure.words(failure);
+            recorder.record(
+                NemesisEvents.unrecovered(
+                    now, missing, lateNanos, environment.tasksPerProcessor()));
+            tell("the cluster did not recover: " + missing);
+          }
+          return null;
+        });
+  }
+
+  /** Stops the clients, after letting them run briefly against the recovered cluster. */
+  private CompletionStage<?> endLoad() {
+    CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    long waitNanos = recovered && !stopped ? LOAD_AFTER_RECOVERY.toNanos() : 0;
+    scheduler.after(waitNanos, () -> ended.complete(null));
+    return ended
+        .thenCompose(unused -> load.end())
+        .thenCompose(unused ->
+            commands == null || stopped
+                ? CompletableFuture.completedFuture(null)
+                : commands.end(request.scenario().recovery()));
+  }
+
+  /**
+   * Runs the final reads or commands. They run even if the cluster did not recover, in order to
+   * reveal lost data.
+   */
+  private CompletionStage<?> finalPhase() {
+    if (stopped) {
+      return CompletableFuture.completedFuture(null);
+    }
+    String what = commands == null ? "final reads" : "last test commands";
+    listener.phase(commands == null ? "final reads through every node" : what);
+    recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "final"));
+    Scheduler.Timer giveUp =
+        scheduler.after(
+            FINAL_WITHIN.toNanos(),
+            () -> stopNow("the " + what + " took longer than " + FINAL_WITHIN.toSeconds() + " s"));
+    return (commands == null ? load.look(exited, recovered) : commands.conclude())
+        .thenRun(giveUp::cancel);
+  }
+
+  private CompletionStage<?> end() {
+    watch.stopWatching();
+    if (!stopped) {
+      recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
+    } // A stopped run did not wait for recovery, and its history must not suggest that it did.
+    over = true;
+    return load.close();
+  }
+
+  private void newLeader(NodeStatus leader) {
+    long now = scheduler.nowNanos();
+    recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
+    tell(leader.node() + " is leader in term " + leader.term());
+  }
+
+  private void tell(String what) {
+    listener.event(Duration.ofNanos(scheduler.nowNanos() - mainStartNanos), what);
+  }
+
+  private void showProgress() {
+    if (!inMainPhase) {
+      return;
+    }
+    listener.progress(
+        new RunListener.Standing(
+            Duration.ofNanos(scheduler.nowNanos() - mainStartNanos),
+            request.scenario().load().duration(),
+            new OutcomeCounts(
+                ends.getOrDefault(EventType.OK, 0L),
+                ends.getOrDefault(EventType.FAIL, 0L),
+                ends.getOrDefault(EventType.INFO, 0L)),
+            faults.active(),
+            watch
+                .leader()
+                .map(leader -> leader.node() + " is leader in term " + leader.term())
+                .orElse("no known leader")));
+    scheduler.after(PROGRESS_EVERY.toNanos(), this::showProgress);
+  }
+}

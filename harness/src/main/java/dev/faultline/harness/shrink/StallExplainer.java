@@ -1,0 +1,153 @@
+package dev.faultline.harness.shrink;
+
+import com.google.common.collect.Streams;
+import dev.faultline.harness.shrink.Story.StoryStep;
+import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.simulation.bundled.RaftEvent;
+import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.raft.core.RaftMessage;
+import dev.faultline.raft.node.Snapshots.SnapshotMessage;
+import dev.faultline.results.text.ScreenText;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Explains why a Raft cluster makes no progress, by showing the last messages between the nodes and
+ * each node's view of the membership.
+ *
+ * @param events all node events up to the finding
+ * @param endNanos the simulator time at which the stall was detected. Steps are capped at this
+ *     time, because stuck nodes keep repeating their messages
+ */
+record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
+
+  /**
+   * A follower counts as lagging if its leader's log last grew more than this long after its own.
+   */
+  private static final long STUCK_NANOS = 1_000_000_000;
+
+  /** Returns the steps, given the last message of each type between each pair of nodes. */
+  List<StoryStep> of(Collection<NodeEvent.Sent> lastWords) {
+    Optional<RaftEvent.Led> elected =
+        Streams.findLast(
+            events.stream().filter(RaftEvent.Led.class::isInstance).map(RaftEvent.Led.class::cast));
+    List<NodeEvent.Sent> said =
+        lastWords.stream()
+            .filter(sent -> elected.isEmpty() || !isSettled(sent, elected.get()))
+            .sorted(Comparator.comparingLong(NodeEvent::nanos))
+            .toList();
+    // The same message to several peers becomes one step, at the time of the last.
+    Map<List<String>, List<NodeEvent.Sent>> alike = new LinkedHashMap<>();
+    for (NodeEvent.Sent sent : said) {
+      RaftWords.of(sent.message())
+          .filter(unused -> matters(sent, said))
+          .map(words -> List.of(sent.node(), words))
+          .ifPresent(key -> alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent));
+    }
+    List<StoryStep> steps = new ArrayList<>();
+    alike.forEach((key, all) -> {
+      String peers = ScreenText.listed(all.stream().map(NodeEvent.Sent::peer).sorted().toList());
+      steps.add(
+          new StoryStep(
+              Math.min(endNanos, all.getLast().nanos()),
+              Weight.PROOF,
+              key.getFirst() + " last sends " + peers + " " + key.getLast()));
+    });
+    steps.addAll(members());
+    return steps;
+  }
+
+  /**
+   * Returns whether a message is obsolete: it was sent before the last election, or is a late vote
+   * for it.
+   */
+  private static boolean isSettled(NodeEvent.Sent sent, RaftEvent.Led elected) {
+    return sent.nanos() <= elected.nanos()
+        || (sent.message() instanceof RaftMessage.VoteResponse vote
+            && !vote.preVote()
+            && vote.term() <= elected.term());
+  }
+
+  /**
+   * Returns whether a message is relevant: any vote message, or replication to or from a lagging
+   * node.
+   */
+  private boolean matters(NodeEvent.Sent sent, List<NodeEvent.Sent> said) {
+    return switch (sent.message()) {
+      case RaftMessage.VoteRequest unused -> true;
+      case RaftMessage.VoteResponse unused -> true;
+      case RaftMessage.AppendRequest unused -> isBehind(sent.peer(), said);
+      case SnapshotMessage.Part unused -> isBehind(sent.peer(), said);
+      case RaftMessage.AppendResponse unused -> isBehind(sent.node(), said);
+      case SnapshotMessage.Wanted unused -> isBehind(sent.node(), said);
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns whether the finding names {@code node}, or the last messages show that it is missing
+   * entries.
+   */
+  private boolean isBehind(String node, List<NodeEvent.Sent> said) {
+    return subject.about().nodes().contains(node)
+        || said.stream()
+            .anyMatch(sent ->
+                switch (sent.message()) {
+                  case RaftMessage.AppendResponse answer ->
+                      sent.node().equals(node) && !answer.accepted() && !answer.isToEarlierTerm();
+                  case RaftMessage.AppendRequest unused ->
+                      sent.peer().equals(node)
+                          && grownNanos(node) < grownNanos(sent.node()) - STUCK_NANOS;
+                  default -> false;
+                });
+  }
+
+  /** Returns the time at which {@code node} last appended an entry to its log. */
+  private long grownNanos(String node) {
+    return events.reversed().stream()
+        .filter(event -> event instanceof RaftEvent.Appended && event.node().equals(node))
+        .mapToLong(NodeEvent::nanos)
+        .findFirst()
+        .orElse(0);
+  }
+
+  /**
+   * Returns steps that show each node's view of the membership, if the membership has ever changed.
+   */
+  private List<StoryStep> members() {
+    SortedMap<String, RaftEvent.HasMembers> last = new TreeMap<>();
+    for (NodeEvent event : events) {
+      if (event instanceof RaftEvent.HasMembers has) {
+        last.put(has.node(), has);
+      }
+    }
+    if (last.values().stream().allMatch(has -> has.index() == 0)) {
+      return List.of();
+    }
+    Map<String, List<String>> views = new LinkedHashMap<>();
+    last.forEach(
+        (node, has) -> views.computeIfAbsent(view(has), unused -> new ArrayList<>()).add(node));
+    return views.entrySet().stream()
+        .map(view ->
+            new StoryStep(
+                endNanos,
+                Weight.PROOF,
+                "in the log of " + ScreenText.listed(view.getValue()) + " " + view.getKey()))
+        .toList();
+  }
+
+  private static String view(RaftEvent.HasMembers has) {
+    return has.members().isEmpty()
+        ? "there are no members yet"
+        : "the members are "
+            + has.members()
+            + (has.index() == 0 ? "" : ", as of entry " + has.index());
+  }
+}

@@ -1,0 +1,193 @@
+package dev.faultline.harness.hunt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.common.base.Splitter;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.assertions.AssertionsChecker.Nearest;
+import dev.faultline.checkers.assertions.Nearness;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.simulation.Branch;
+import dev.faultline.results.campaign.Shard;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class CorpusTest {
+
+  private static final long MILLI = 1_000_000;
+
+  private final Corpus leads = new Corpus();
+
+  private static HuntedRun run(long number, Map<String, Long> combinations) {
+    return run(number, combinations, Map.of());
+  }
+
+  private static HuntedRun run(
+      long number, Map<String, Long> combinations, Map<String, Nearest> nearest) {
+    return new HuntedRun(
+        number,
+        new LinkedHashMap<>(Map.of(Scenario.SEED, Long.toString(number))),
+        new SimulatedRun(
+            new HistoryBuilder().build(),
+            List.of(),
+            Verdict.valid(),
+            0,
+            0,
+            new TreeMap<>(),
+            new TreeMap<>(combinations),
+            new TreeMap<>(nearest),
+            Map.of()));
+  }
+
+  /** Returns what the runs with these numbers follow; some are fresh all the same. */
+  private List<SequencedMap<ScenarioKey<?>, String>> followed(long from, long to) {
+    return LongStream.rangeClosed(from, to)
+        .mapToObj(number -> leads.follow(number, new Seed(number), Corpus.BEHIND))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  @Test
+  void laterRunsFollowOneThatGotWhereNoneHadBeen() {
+    leads.add(run(1, Map.of("a, then b", 5 * MILLI, "b, then a", 7 * MILLI + 1)));
+    leads.add(run(2, Map.of("a, then b", 3 * MILLI)));
+    assertThat(followed(65, 164))
+        .hasSizeBetween(30, 70)
+        .allSatisfy(options ->
+            assertThat(options)
+                .containsEntry(Scenario.SEED, "1")
+                .hasEntrySatisfying(
+                    WorldOptions.BRANCH, text -> assertThat(text).startsWith("8ms@0x")))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aRunThatCameNearerThanAllBeforeIsFollowed() {
+    for (int number = 1; number <= 4; number++) {
+      long length = List.of(3L, 7L, 5L, 7L).get(number - 1);
+      Nearness near = new Nearness(length, 10, true);
+      leads.add(run(number, Map.of(), Map.of("queue", new Nearest(near, number * MILLI))));
+    }
+    assertThat(leads.open())
+        .extracting(Corpus.Lead::number, Corpus.Lead::atMillis)
+        .containsExactly(tuple(1L, 2L), tuple(2L, 3L));
+  }
+
+  /** One step in ten clears a backlog, and the bug shows where a hundred in a row did not. */
+  @Test
+  void aNumberThatIsSeldomReachedIsReachedSooner() {
+    long fresh = 0;
+    long led = 0;
+    for (int seed = 1; seed <= 10; seed++) {
+      fresh += runsUntilFound(new Seed(seed), false);
+      led += runsUntilFound(new Seed(seed), true);
+    }
+    assertThat(led * 5).isLessThan(fresh);
+  }
+
+  private static long runsUntilFound(Seed hunt, boolean isTold) {
+    Corpus leads = new Corpus();
+    for (long number = 1; ; number++) {
+      Seed seed = hunt.fork("run " + number);
+      SequencedMap<ScenarioKey<?>, String> options =
+          leads
+              .follow(number, seed, 1)
+              .orElseGet(() -> new LinkedHashMap<>(Map.of(Scenario.SEED, seed.toString())));
+      Nearest nearest = walk(options);
+      if (nearest.nearness().left() >= 100) {
+        return number;
+      }
+      HuntedRun made = run(number, Map.of(), isTold ? Map.of("backlog", nearest) : Map.of());
+      made.drawn().putAll(options);
+      leads.add(made);
+    }
+  }
+
+  /** Returns how long the backlog got in a run of half a second, with a step each millisecond. */
+  private static Nearest walk(Map<ScenarioKey<?>, String> options) {
+    List<Branch> branches =
+        Splitter.on(',')
+            .omitEmptyStrings()
+            .splitToStream(options.getOrDefault(WorldOptions.BRANCH, ""))
+            .map(Branch::parse)
+            .toList();
+    VirtualScheduler scheduler = new VirtualScheduler();
+    RandomGenerator chance =
+        Branch.along(
+            scheduler, Seed.parse(String.valueOf(options.get(Scenario.SEED))).random(), branches);
+    int backlog = 0;
+    Nearest nearest = new Nearest(new Nearness(0, 100, true), 0);
+    for (int step = 0; step < 500; step++) {
+      backlog = chance.nextInt(10) == 0 ? 0 : backlog + 1;
+      if (backlog > nearest.nearness().left()) {
+        nearest = new Nearest(new Nearness(backlog, 100, true), scheduler.nowNanos());
+      }
+      scheduler.pass(MILLI);
+    }
+    return nearest;
+  }
+
+  @Test
+  void aLeadThatLedNowhereIsGivenUp() {
+    leads.add(run(1, Map.of("a, then b", 5L)));
+    assertThat(followed(322, 400)).isEmpty();
+    leads.add(run(320, Map.of()));
+    assertThat(leads.open()).hasSize(1);
+    leads.add(run(321, Map.of()));
+    assertThat(leads.open()).isEmpty();
+  }
+
+  @Test
+  void runsThatMayBeMadeSideBySideDoNotFollowEachOther() {
+    leads.add(run(1, Map.of("a, then b", 5L)));
+    assertThat(followed(2, 64)).isEmpty();
+  }
+
+  @Test
+  void aBlockBeginsWithoutTheLeadsOfOthers() {
+    leads.add(run(Corpus.BLOCK, Map.of("a, then b", 5L)));
+    assertThat(followed(Corpus.BLOCK + 65, Corpus.BLOCK + 100)).isEmpty();
+    leads.add(run(Corpus.BLOCK + 1, Map.of("a, then b", 5L)));
+    assertThat(leads.open()).extracting(Corpus.Lead::number).containsExactly(Corpus.BLOCK + 1L);
+  }
+
+  @Test
+  void everyRunIsMadeByOnePart() {
+    List<Long> all = new ArrayList<>();
+    for (int number = 1; number <= 3; number++) {
+      Shard part = new Shard(number, 3);
+      LongStream.iterate(Corpus.next(0, part), n -> n <= 9 * Corpus.BLOCK, n -> Corpus.next(n, part))
+          .forEach(all::add);
+      assertThat(all).hasSize(number * 3 * Corpus.BLOCK);
+    }
+    assertThat(all)
+        .containsExactlyInAnyOrderElementsOf(
+            LongStream.rangeClosed(1, 9 * Corpus.BLOCK).boxed().toList());
+  }
+
+  @Test
+  void aRunThatFollowedAnotherMayBeFollowedItself() {
+    HuntedRun deeper = run(1, Map.of("a, then b", 5 * MILLI));
+    deeper.drawn().put(WorldOptions.BRANCH, "2ms@0x1");
+    leads.add(deeper);
+    assertThat(followed(65, 70))
+        .isNotEmpty()
+        .allSatisfy(
+            options -> assertThat(options.get(WorldOptions.BRANCH)).startsWith("2ms@0x1,6ms@0x"));
+  }
+}

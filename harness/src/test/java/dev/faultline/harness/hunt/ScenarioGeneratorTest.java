@@ -1,0 +1,201 @@
+package dev.faultline.harness.hunt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.nemeses.fault.FaultSpec;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What is drawn can be run, whatever was said. */
+class ScenarioGeneratorTest {
+
+  private static final int DRAWS = 100;
+
+  static List<Map<String, String>> said() {
+    return List.of(
+        Map.of(),
+        Map.of("nodes", "1"),
+        Map.of("concurrency", "1"),
+        Map.of("election", "300ms"),
+        Map.of("heartbeat", "900ms"),
+        Map.of("heartbeat", "10ms", "election", "50ms"),
+        Map.of("workload", "append"),
+        Map.of("values", "small"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("said")
+  void whatIsDrawnFitsWhatWasSaid(Map<String, String> said) throws Exception {
+    Map<ScenarioKey<?>, String> options = new HashMap<>();
+    said.forEach((word, text) -> options.put(Scenario.key(word).orElseThrow(), text));
+    GivenOptions given = GivenOptions.ofOptions(options);
+    ScenarioGenerator drawer = ScenarioGenerator.of(given);
+    for (int i = 0; i < DRAWS; i++) {
+      Map<ScenarioKey<?>, String> drawn = drawer.draw(new Seed(i));
+      assertThat(drawn).doesNotContainKeys(options.keySet().toArray(ScenarioKey<?>[]::new));
+      Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)));
+      assertThat(scenario.unused(drawn.keySet())).isEmpty();
+      RunSetup.of(scenario).close(); // Else refused.
+    }
+  }
+
+  @Test
+  void everyOptionHasSeveralValues() throws Exception {
+    ScenarioGenerator drawer = ScenarioGenerator.of(GivenOptions.NONE);
+    Set<String> values = new HashSet<>();
+    for (int i = 0; i < DRAWS; i++) {
+      drawer.draw(new Seed(i)).forEach((key, value) -> values.add(key + " " + value));
+    }
+    assertThat(values)
+        .contains("keys 1", "keys 12", "readers 0", "readers 90", "heartbeat 20ms")
+        .contains("arguments --max-batch-bytes 1", "arguments --max-inflight 1", "nodes 5")
+        .contains(
+            "workload append", "workload watch", "workload lock", "duration 5m", "timeout 10s")
+        .contains("workload requests", "with silence", "with blackout", "with operators")
+        .contains("with coups")
+        .contains("without flicker,outage,decay");
+  }
+
+  @Test
+  void whatTheSystemsFileSaysOfRunsHolds(@TempDir Path directory) throws Exception {
+    Scenario alone = drawnFor(directory, "{nodes: 1, faults: none}").getFirst();
+    assertThat(alone.cluster().nodes()).isEqualTo(1);
+    assertThat(alone.faults().kinds()).isEmpty();
+
+    List<Scenario> killed = drawnFor(directory, "{nodes: 3, faults: ['kill:one', pause]}");
+    assertThat(killed)
+        .allSatisfy(scenario ->
+            assertThat(scenario.faults().kinds())
+                .extracting(FaultSpec::toString)
+                .isNotEmpty()
+                .isSubsetOf("kill:one", "pause"))
+        .as("what is replicated may have more nodes")
+        .anyMatch(scenario -> scenario.cluster().nodes() == 5);
+    assertThat(killed)
+        .extracting(scenario -> scenario.world().added())
+        .as("worlds of Java servers have what no seed brings, or not")
+        .contains(
+            List.of(),
+            List.of(WorldFault.ABSENCE),
+            List.of(WorldFault.ABSENCE, WorldFault.BLACKOUT));
+  }
+
+  private static List<Scenario> drawnFor(Path directory, String run) throws Exception {
+    Path file = directory.resolve("store.yaml");
+    Files.writeString(
+        file,
+        "name: store\nprogram: '{java}'\narguments: [Store]\npeers: java\nrun: " + run + "\n");
+    GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, file.toString()));
+    ScenarioGenerator drawer = ScenarioGenerator.of(given);
+    List<Scenario> scenarios = new ArrayList<>();
+    for (int i = 0; i < DRAWS; i++) {
+      scenarios.add(
+          Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawer.draw(new Seed(i))))));
+    }
+    return scenarios;
+  }
+
+  @Test
+  void membersAreReplacedWhereThatIsPossible() throws Exception {
+    assertThat(runsThatReplaceMembers(Map.of())).isBetween(DRAWS / 10, DRAWS / 4);
+    assertThat(runsThatReplaceMembers(Map.of(ClusterSettings.SYSTEM, "paxos"))).isZero();
+    assertThat(runsThatReplaceMembers(Map.of(ClusterSettings.NODES, "1"))).isZero();
+  }
+
+  @Test
+  void severalPeopleChangeMembersWhereThatIsPossible() throws Exception {
+    assertThat(runs(Map.of(), WorldOptions.WITH, "operators")).isBetween(DRAWS / 6, DRAWS / 3);
+    assertThat(runs(Map.of(ClusterSettings.SYSTEM, "paxos"), WorldOptions.WITH, "operators"))
+        .isZero();
+  }
+
+  private static int runsThatReplaceMembers(Map<ScenarioKey<?>, String> said) throws Exception {
+    return runs(said, FaultSettings.FAULTS, "member");
+  }
+
+  private static int runs(Map<ScenarioKey<?>, String> said, ScenarioKey<?> key, String word)
+      throws Exception {
+    ScenarioGenerator drawer = ScenarioGenerator.of(GivenOptions.ofOptions(said));
+    int runs = 0;
+    for (int i = 0; i < DRAWS; i++) {
+      if (drawer.draw(new Seed(i)).getOrDefault(key, "").contains(word)) {
+        runs++;
+      }
+    }
+    return runs;
+  }
+
+  /** A leader that stands still for longer than a lease lasts is what breaks them. */
+  @Test
+  void halfOfTheRunsOfAReleasedSystemWithLeasesAreAboutThem() throws Exception {
+    GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, "etcd"));
+    Scenario scenario = Scenario.resolve(given);
+    Optional<String> refusal =
+        RunSetup.ask(
+            scenario, system -> RunSetup.whyNotSimulated(system, scenario.cluster().options()));
+    assumeTrue(refusal.isEmpty(), () -> refusal.orElseThrow());
+    ScenarioGenerator drawer = ScenarioGenerator.of(given);
+    int runs = 0;
+    for (int i = 0; i < DRAWS; i++) {
+      Map<ScenarioKey<?>, String> drawn = drawer.draw(new Seed(i));
+      if (drawn.getOrDefault(FaultSettings.FAULTS, "").contains("disk:stall-leader")) {
+        runs++;
+        assertThat(drawn.get(option("workload"))).isIn("discovery", "election", "lock");
+      }
+    }
+    assertThat(runs).isBetween(DRAWS / 4, DRAWS * 3 / 4);
+  }
+
+  /** Locks are nobody's who sleeps for longer than they last. */
+  @Test
+  void clientsOnlyLoseTheirLocksByTheSystemsFault() throws Exception {
+    ScenarioGenerator drawer =
+        ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("workload"), "lock")));
+    assertThat(drawer.draw(new Seed(1))).containsEntry(option("sleepers"), "0");
+  }
+
+  @Test
+  void onlyWorkloadsAreDrawnThatUseWhatWasSaid() throws Exception {
+    ScenarioGenerator drawer =
+        ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("readers"), "10")));
+    for (int i = 0; i < DRAWS; i++) {
+      assertThat(drawer.draw(new Seed(i)).getOrDefault(option("workload"), "register"))
+          .isEqualTo("register");
+    }
+  }
+
+  private static ScenarioKey<?> option(String word) {
+    return Scenario.key(word).orElseThrow();
+  }
+
+  @Test
+  void whatWasSaidLeavesTheRestAsItWas() throws Exception {
+    Map<ScenarioKey<?>, String> free = ScenarioGenerator.of(GivenOptions.NONE).draw(new Seed(1));
+    Map<ScenarioKey<?>, String> bound =
+        ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(LoadSettings.RATE, "7"))).draw(new Seed(1));
+    free.remove(LoadSettings.RATE);
+    assertThat(bound).isEqualTo(free).containsKey(ClusterSettings.NODES);
+  }
+}

@@ -1,0 +1,327 @@
+package dev.faultline.harness.run;
+
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.LinearizabilityChecker;
+import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.nemesis.CustomFaults;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.workloads.client.Client;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The life of a run in virtual time, against a cluster and clients in memory. */
+class RunLifecycleTest {
+
+  private static final FaultPlan KILL_ONE =
+      new FaultPlan(
+          List.of(
+              new FaultStep(
+                  "f1",
+                  new Trigger.At(Duration.ofSeconds(2)),
+                  Duration.ofSeconds(2),
+                  new Fault(KILL, Target.ONE, List.of("n2")))));
+
+  private final VirtualEnvironment environment =
+      new VirtualEnvironment((_, _) -> {
+        throw new AssertionError("its cluster is up");
+      });
+  private final VirtualScheduler scheduler = environment.scheduler;
+  private final HealthyCluster cluster = new HealthyCluster();
+  private final HistoryBuilder history = new HistoryBuilder();
+  private final Memory clients = new Memory();
+
+  @Test
+  void leadsFromTheMainPhaseToTheEnd() throws Exception {
+    assertThat(lead(KILL_ONE)).as("what clients did wrong").isEmpty();
+    assertThat(phases()).containsExactly("main", "leader", "heal", "recovered", "final", "end");
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @Test
+  void clientsGoOnWhileTheClusterRecovers() throws Exception {
+    cluster.appliedByThird = 3;
+    CompletableFuture<?> result = life(KILL_ONE).lead().toCompletableFuture();
+    scheduler.runFor(Duration.ofSeconds(12));
+    assertThat(phases()).endsWith("heal");
+    cluster.appliedByThird = Long.MAX_VALUE;
+    scheduler.runUntilIdle();
+    assertThat(result).isCompleted();
+    assertThat(readsAfter("heal")).isGreaterThan(readsAfter("recovered"));
+    assertThat(readsAfter("recovered")).isGreaterThan(readsAfter("final"));
+  }
+
+  @Test
+  void aNodeThatStaysBehindIsNoRecovery() throws Exception {
+    cluster.appliedByThird = 3;
+    lead(KILL_ONE);
+    assertThat(phases()).containsExactly("main", "leader", "heal", "unrecovered", "final", "end");
+    assertThat(verdict()).isEqualTo(Verdict.invalid());
+    assertThat(new RecoveryChecker().check(new Recording(history.build(), null), Budget.standard()))
+        .extracting(CheckResult::summary)
+        .asString()
+        .contains("did not recover within 30")
+        .endsWith("n3 has applied 3 of 10 entries");
+    assertThat(readsAfter("final")).isPositive();
+  }
+
+  @Test
+  void whereNodesTellNothingAWriteThroughEachOfThemIsRecovery() throws Exception {
+    cluster.tellsStatus = false;
+    lead(KILL_ONE);
+    assertThat(phases()).containsExactly("main", "heal", "recovered", "final", "end");
+    assertThat(clients.opened).contains("n1", "n2", "n3");
+    assertThat(clients.registers.values).containsKey("faultline-recovery");
+    assertThat(keysInHistory()).doesNotContain("faultline-recovery");
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @Test
+  void whereNodesTellNothingANodeThatAnswersNoWriteIsNoRecovery() throws Exception {
+    cluster.tellsStatus = false;
+    clients.mute = "n2";
+    lead(KILL_ONE);
+    assertThat(said(Phase.UNRECOVERED, Phase.MISSING))
+        .isEqualTo(Json.of("no read succeeded through n2 (no answer in time)"));
+    assertThat(phases()).containsExactly("main", "heal", "unrecovered", "final", "end");
+    assertThat(verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  @Test
+  void aFollowerThatTakesNoWritesHasRecoveredOnceItAnswersReads() throws Exception {
+    cluster.tellsStatus = false;
+    clients.readOnly = "n2";
+    lead(KILL_ONE);
+    assertThat(phases()).containsExactly("main", "heal", "recovered", "final", "end");
+  }
+
+  @Test
+  void followersThatCannotNameTheirLeaderHaveRecoveredWithIt() throws Exception {
+    cluster.namesLeader = false;
+    lead(KILL_ONE);
+    assertThat(phases()).containsExactly("main", "leader", "heal", "recovered", "final", "end");
+    assertThat(clients.registers.values).containsKey("faultline-recovery");
+  }
+
+  @Test
+  void aLeaderThatIsReplacedNeedNotTakeWritesAnyMore() throws Exception {
+    cluster.namesLeader = false;
+    clients.readOnly = "n1";
+    CompletableFuture<?> result = life(KILL_ONE).lead().toCompletableFuture();
+    scheduler.runFor(Duration.ofSeconds(12));
+    assertThat(phases()).endsWith("heal");
+    cluster.leader = "n3";
+    scheduler.runUntilIdle();
+    assertThat(result).isCompleted();
+    assertThat(phases()).contains("recovered");
+  }
+
+  @Test
+  void whatTheHarnessCannotHealIsNotTheSystemsFault() throws Exception {
+    cluster.startable = false;
+    lead(KILL_ONE);
+    assertThat(phases()).endsWith("heal", "stopped");
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void aRunThatIsStoppedIsHealedAndUnknown() throws Exception {
+    RunLifecycle life = life(KILL_ONE);
+    CompletableFuture<?> result = life.lead().toCompletableFuture();
+    scheduler.runFor(Duration.ofSeconds(3));
+    life.stop("interrupted");
+    scheduler.runUntilIdle();
+    assertThat(result).isCompleted();
+    assertThat(said("stopped", "reason")).isEqualTo(Json.of("interrupted"));
+    assertThat(phases()).containsExactly("main", "leader", "stopped", "heal");
+    assertThat(cluster.condition("n2").toCompletableFuture().join()).hasToString("RUNNING");
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void stoppingEndsTheWaitForRecovery() throws Exception {
+    cluster.appliedByThird = 3;
+    RunLifecycle life = life(KILL_ONE);
+    CompletableFuture<?> result = life.lead().toCompletableFuture();
+    scheduler.runFor(Duration.ofSeconds(12));
+    assertThat(phases()).endsWith("heal");
+    life.stop("interrupted");
+    scheduler.runFor(Duration.ofSeconds(7));
+    assertThat(result).isCompleted();
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void aNodeThatEndsUnaskedIsTakenDownOnce() throws Exception {
+    RunLifecycle life = life(FaultPlan.EMPTY);
+    CompletableFuture<?> result = life.lead().toCompletableFuture();
+    scheduler.runFor(Duration.ofSeconds(3));
+    life.nodeExited(new NodeExit("n2", 137));
+    life.nodeExited(new NodeExit("n2", 137));
+    scheduler.runUntilIdle();
+    assertThat(result).isCompleted();
+    assertThat(phases()).containsOnlyOnce("exited");
+    assertThat(verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  private List<String> lead(FaultPlan plan) {
+    CompletableFuture<List<String>> result = life(plan).lead().toCompletableFuture();
+    scheduler.runUntilIdle();
+    return result.join();
+  }
+
+  private RunLifecycle life(FaultPlan plan) {
+    Scenario scenario =
+        Scenario.resolve(
+            GivenOptions.NONE
+                .with(ClusterSettings.NODES, "3")
+                .with(LoadSettings.CONCURRENCY, "6")
+                .with(LoadSettings.RATE, "50")
+                .with(LoadSettings.DURATION, "8s")
+                .with(Scenario.RECOVERY, "30s")
+                .with(FaultSettings.FAULTS, "none")
+                .with(Scenario.SEED, "1"));
+    RunRequest request;
+    try (RunSetup prepared = RunSetup.of(scenario)) {
+      request = prepared.request().with(plan);
+    }
+    return new RunLifecycle(
+        request,
+        scheduler,
+        cluster,
+        CustomFaults.NONE,
+        clients,
+        clients,
+        history::append,
+        environment,
+        RunListener.SILENT,
+        List.of());
+  }
+
+  private List<String> phases() {
+    History all = history.build();
+    return IntStream.range(0, all.size())
+        .filter(i -> all.process(i) == Event.NEMESIS && all.f(i).equals("phase"))
+        .mapToObj(i -> ((Json.Obj) all.value(i)).members().get("phase"))
+        .map(phase -> ((Json.Text) Objects.requireNonNull(phase)).value())
+        .toList();
+  }
+
+  /** Returns what the history says of the beginning of {@code phase}. */
+  private @Nullable Json said(String phase, String member) {
+    return FaultWindows.of(history.build())
+        .phase(phase)
+        .orElseThrow()
+        .value()
+        .members()
+        .get(member);
+  }
+
+  /** Returns how many reads were invoked after the run had reached {@code phase}. */
+  private long readsAfter(String phase) {
+    History all = history.build();
+    int from = FaultWindows.of(all).phase(phase).orElseThrow().event();
+    return IntStream.range(from, all.size())
+        .filter(i -> all.type(i) == EventType.INVOKE && all.f(i).equals("read"))
+        .count();
+  }
+
+  private Set<String> keysInHistory() {
+    History all = history.build();
+    return IntStream.range(0, all.size())
+        .mapToObj(all::key)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
+  }
+
+  private Verdict verdict() throws Exception {
+    History all = history.build();
+    List<CheckResult> results =
+        new CheckerSuite(
+                new LinearizabilityChecker(Models.named("cas-register").orElseThrow()),
+                Duration.ofSeconds(20))
+            .check(new Recording(all, null));
+    return CheckerSuite.verdict(results, all);
+  }
+
+  /** A register for each key, whose clients answer at once. */
+  private static final class Memory implements ClientFactory {
+
+    private final Registers registers = new Registers();
+    private final Set<String> opened = new HashSet<>();
+
+    /** The node through which nothing is answered; none if empty. */
+    private String mute = "";
+
+    /** The node that refuses to write; none if empty. */
+    private String readOnly = "";
+
+    @Override
+    public Set<Class<? extends Operation>> supports() {
+      return Registers.OPERATIONS;
+    }
+
+    @Override
+    public CompletionStage<Client> open(String node) {
+      opened.add(node);
+      return CompletableFuture.completedFuture(
+          new Client() {
+            @Override
+            public CompletionStage<Outcome> invoke(Operation operation) {
+              if (node.equals(readOnly) && !operation.isReadOnly()) {
+                return CompletableFuture.completedFuture(
+                    new Outcome.Fail(new OperationError("read-only", "it only follows", true)));
+              }
+              return node.equals(mute)
+                  ? new CompletableFuture<>()
+                  : CompletableFuture.completedFuture(registers.perform(operation));
+            }
+
+            @Override
+            public CompletionStage<Void> close() {
+              return CompletableFuture.completedFuture(null);
+            }
+          });
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,112 @@
+package dev.faultline.nemeses.fault;
+
+import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.LinkState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Generates random faults: it chooses the variant if none was specified, the nodes and the
+ * severity. The same random numbers give the same fault.
+ */
+public final class FaultGenerator {
+
+  /** Clock rates, from a badly drifting clock to speeds beyond any working machine. */
+  private static final List<Double> RATES = List.of(0.5, 0.7, 0.9, 1.1, 1.5, 2.0);
+
+  /**
+   * Strobe periods, chosen not to resonate with the interval at which the harness reads the clocks.
+   */
+  private static final List<Integer> PERIODS_MILLIS = List.of(13, 70, 130, 310, 710);
+
+  private final RandomGenerator random;
+  private final List<String> nodes;
+  private final SupportedFaults supported;
+
+  /**
+   * Creates a generator.
+   *
+   * @param supported the faults that the cluster supports; an unspecified variant is chosen only
+   *     from these
+   */
+  public FaultGenerator(RandomGenerator random, List<String> nodes, SupportedFaults supported) {
+    this.random = random;
+    this.nodes = List.copyOf(nodes);
+    this.supported = supported;
+  }
+
+  /**
+   * Generates one random fault that matches {@code spec}.
+   *
+   * @throws dev.faultline.nemeses.PlanException if the cluster does not support the requested fault
+   */
+  public Fault draw(FaultSpec spec) {
+    supported.require(spec);
+    Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
+    // Choose the severity before the nodes. Changing this order would change the plans of existing
+    // seeds.
+    LinkState state = state(spec.kind());
+    ClockState clock = spec.kind() == StandardFault.CLOCK ? clock() : ClockState.RIGHT;
+    int count = variant.choice().draw(nodes.size(), random);
+    List<String> pool = new ArrayList<>(nodes);
+    List<String> drawn = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      drawn.add(pool.remove(random.nextInt(pool.size())));
+    }
+    Fault fault = new Fault(spec.kind(), variant, drawn, state, clock);
+    fault.check(nodes);
+    return fault;
+  }
+
+  private <T> T pick(List<T> some) {
+    return some.get(random.nextInt(some.size()));
+  }
+
+  private LinkState state(FaultKind kind) {
+    return switch (kind) {
+      // From the latency of a busy network to one that delays every round of messages.
+      case StandardFault.SLOW -> {
+        int millis = 20 * (1 + random.nextInt(15));
+        yield LinkState.slow(Duration.ofMillis(millis), Duration.ofMillis(millis / 2));
+      }
+      // Linux retransmits after at least 200 ms, and doubles the timeout each time.
+      case StandardFault.LOSSY -> {
+        Duration stall = Duration.ofMillis(200L * (1 + random.nextInt(5)));
+        double probability = (5 + random.nextInt(26)) / 100.0;
+        Duration resetEvery = Duration.ofMillis(500L * (2 + random.nextInt(7)));
+        yield LinkState.lossy(probability, stall, resetEvery);
+      }
+      case StandardFault.RESET ->
+          LinkState.resetting(Duration.ofMillis(250L * (3 + random.nextInt(6))));
+      // From a bandwidth that heartbeats alone saturate to one that a modest load saturates.
+      case StandardFault.BANDWIDTH -> LinkState.narrow(4_000L * (1 + random.nextInt(16)));
+      case StandardFault.SLICE ->
+          LinkState.sliced(32 << random.nextInt(4), Duration.ofMillis(1L + random.nextInt(10)));
+      // From the latency of a busy disk to that of a failing one.
+      case StandardFault.DISK ->
+          LinkState.slow(Duration.ofMillis(20L << random.nextInt(7)), Duration.ZERO);
+      case StandardFault.PARTITION,
+          StandardFault.KILL,
+          StandardFault.PAUSE,
+          StandardFault.DISCONNECT,
+          StandardFault.CLOCK,
+          StandardFault.MEMBER ->
+          LinkState.HEALTHY;
+      case CustomFault unused -> LinkState.HEALTHY;
+    };
+  }
+
+  /**
+   * Returns random clock parameters. The offset is positive or negative, and log-uniform between
+   * 100 ms and almost five days.
+   */
+  private ClockState clock() {
+    Duration ahead = Duration.ofMillis(Math.round(100 * Math.pow(2, random.nextDouble(22))));
+    return new ClockState(
+        random.nextBoolean() ? ahead : ahead.negated(),
+        Duration.ofMillis(pick(PERIODS_MILLIS)),
+        pick(RATES));
+  }
+}
