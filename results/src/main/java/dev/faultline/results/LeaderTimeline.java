@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public record LeaderTimeline(List<Term> terms) {
 
   /** The maximum number of terms in a description. */
-  private static final int MOST_TOLD = 4;
+  private static final int MAX_TOLD = 4;
 
   /**
    * One node's term as leader.
@@ -89,7 +89,7 @@ public record LeaderTimeline(List<Term> terms) {
       first++;
     }
     int end = Math.min(begun.size() + 1, terms.size());
-    int left = Math.max(0, end - first - MOST_TOLD);
+    int left = Math.max(0, end - first - MAX_TOLD);
     boolean nobodySince = end == begun.size() && begun.getLast().killedNanos() <= toNanos;
     return terms.subList(first, end - left).stream()
             .map(term -> tell(term, fromNanos, toNanos))

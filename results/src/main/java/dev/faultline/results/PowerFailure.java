@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 public record PowerFailure(long timeNanos, List<String> nodes) {
 
-  private static final int MOST_TOLD = 3;
+  private static final int MAX_TOLD = 3;
 
   /** Returns a run's power failures in chronological order. */
   public static List<PowerFailure> allIn(FaultWindows nemesis) {
@@ -42,7 +42,7 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
     String told =
         all.reversed().stream()
             .sorted(Comparator.comparingInt(failure -> -failure.nodes.size()))
-            .limit(MOST_TOLD)
+            .limit(MAX_TOLD)
             .sorted(Comparator.comparingLong(PowerFailure::timeNanos))
             .map(failure ->
                 ScreenText.unbroken(
@@ -50,7 +50,7 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
                         + " at "
                         + NumberText.roundedSeconds(failure.timeNanos)))
             .collect(Collectors.joining("; "));
-    int others = all.size() - MOST_TOLD;
+    int others = all.size() - MAX_TOLD;
     return others > 0 ? told + "; and " + NumberText.count(others) + " more" : told;
   }
 }

@@ -39,7 +39,7 @@ public record RunDirectory(Path path) {
   /**
    * The maximum length of a name. File systems allow 255 bytes, which must include the timestamp.
    */
-  private static final int MOST_BYTES = 200;
+  private static final int MAX_BYTES = 200;
 
   /**
    * Creates the directory of a run that started at {@code started}. An existing directory is never
@@ -168,7 +168,7 @@ public record RunDirectory(Path path) {
     if (!FILE_NAMES.newEncoder().canEncode(plain)) {
       plain = plain.replaceAll("[^A-Za-z0-9._-]+", "-");
     }
-    while (plain.getBytes(StandardCharsets.UTF_8).length > MOST_BYTES) {
+    while (plain.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       plain = plain.substring(0, plain.offsetByCodePoints(plain.length(), -1));
     }
     plain = plain.replaceAll("^[.-]+|[.-]+$", "");
@@ -229,7 +229,7 @@ public record RunDirectory(Path path) {
     String target = "";
     if (Files.isSymbolicLink(file)) {
       target = Files.readSymbolicLink(file).toString();
-    } else if (Files.isRegularFile(file) && Files.size(file) <= 2 * MOST_BYTES) {
+    } else if (Files.isRegularFile(file) && Files.size(file) <= 2 * MAX_BYTES) {
       target = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     }
     return target.matches("\\d{4}-\\d\\d-\\d\\dT[\\d-]+Z-[^/\\n]+");

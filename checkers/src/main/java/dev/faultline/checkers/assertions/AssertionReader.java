@@ -23,13 +23,13 @@ public final class AssertionReader {
   public static final String FILE = "assertions.jsonl";
 
   /** The maximum number of bytes per read. Longer lines are skipped. */
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   /**
    * The maximum number of non-failing assertions that are reported. Without a limit, a program that
    * uses a new message for each request would flood the history. Failures are always reported.
    */
-  private static final int MOST_HELD = 10_000;
+  private static final int MAX_HELD = 10_000;
 
   /** The number of bytes read so far from each file. */
   private final Map<Path, Long> read = new HashMap<>();
@@ -44,9 +44,9 @@ public final class AssertionReader {
     String name = told.type() + " " + told.message();
     return switch (told.outcome()) {
       case BROKEN -> known.add("broken at " + told.node() + " " + name);
-      case REACHED -> known.size() < MOST_HELD && known.add("reached " + name);
+      case REACHED -> known.size() < MAX_HELD && known.add("reached " + name);
       case EXPECTED ->
-          known.size() < MOST_HELD
+          known.size() < MAX_HELD
               && !known.contains("reached " + name)
               && known.add("expected " + name);
       case NEARER -> told.nearness().filter(now -> isNearer(told.message(), now)).isPresent();
@@ -55,7 +55,7 @@ public final class AssertionReader {
 
   private boolean isNearer(String message, Nearness now) {
     Nearness before = nearest.get(message);
-    boolean isNearer = before == null ? nearest.size() < MOST_HELD : before.compareTo(now) < 0;
+    boolean isNearer = before == null ? nearest.size() < MAX_HELD : before.compareTo(now) < 0;
     if (isNearer) {
       nearest.put(message, now);
     }
@@ -86,12 +86,12 @@ public final class AssertionReader {
       if (from > file.length()) {
         from = 0; // The file was truncated or replaced.
       }
-      byte[] bytes = new byte[(int) Math.min(MOST_BYTES, file.length() - from)];
+      byte[] bytes = new byte[(int) Math.min(MAX_BYTES, file.length() - from)];
       while (bytes.length > 0) {
         file.seek(from);
         file.readFully(bytes);
         int end = lastLineEnd(bytes);
-        if (end == 0 && bytes.length < MOST_BYTES) {
+        if (end == 0 && bytes.length < MAX_BYTES) {
           break; // The last line is not complete yet.
         }
         int taken = end == 0 ? bytes.length : end;
@@ -101,7 +101,7 @@ public final class AssertionReader {
             .filter(this::add)
             .forEach(told::add);
         from += taken;
-        bytes = new byte[(int) Math.min(MOST_BYTES, file.length() - from)];
+        bytes = new byte[(int) Math.min(MAX_BYTES, file.length() - from)];
       }
       read.put(path, from);
     }

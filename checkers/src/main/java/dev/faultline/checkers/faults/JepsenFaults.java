@@ -39,7 +39,7 @@ final class JepsenFaults {
   /**
    * The number of events scanned for node names. Clients will have contacted every node by then.
    */
-  private static final int MOST_EVENTS = 10_000;
+  private static final int MAX_EVENTS = 10_000;
 
   private static final Map<String, String> BEGINS =
       Map.ofEntries(
@@ -82,7 +82,7 @@ final class JepsenFaults {
   JepsenFaults(History history) {
     this.history = history;
     startEndsKills = startsProcesses(history);
-    for (int i = 0; i < Math.min(history.size(), MOST_EVENTS); i++) {
+    for (int i = 0; i < Math.min(history.size(), MAX_EVENTS); i++) {
       String node = history.node(i);
       if (node != null) {
         nodes.add(node);

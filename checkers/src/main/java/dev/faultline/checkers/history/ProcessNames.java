@@ -19,7 +19,7 @@ final class ProcessNames {
   private final Map<String, Integer> numbers = new HashMap<>();
 
   /** Numbers from this limit on are handled like names, to bound the size of the bit set. */
-  private static final int MOST_PLAIN = 1 << 24;
+  private static final int MAX_PLAIN = 1 << 24;
 
   /** The processes that the file identifies by number. */
   private final BitSet plain = new BitSet();
@@ -52,10 +52,10 @@ final class ProcessNames {
    * named process has already taken it.
    */
   int number(int number) {
-    if (number < MOST_PLAIN && plain.get(number)) {
+    if (number < MAX_PLAIN && plain.get(number)) {
       return number;
     }
-    if (number >= MOST_PLAIN || !taken.add(number)) {
+    if (number >= MAX_PLAIN || !taken.add(number)) {
       return number(Integer.toString(number));
     }
     plain.set(number);

@@ -34,7 +34,7 @@ final class UnreadMembers {
       List.of(Json.NULL, Json.of(0), Json.of(""), Json.of(false));
 
   /** The maximum number of distinct values that are tracked. */
-  private static final int MOST_VALUES = 10_000;
+  private static final int MAX_VALUES = 10_000;
 
   /** The observed values of one member, in either invocations or completions. */
   private static final class Values {
@@ -42,7 +42,7 @@ final class UnreadMembers {
     private boolean repeats;
 
     void add(Json value) {
-      repeats |= different.size() < MOST_VALUES && !different.add(value);
+      repeats |= different.size() < MAX_VALUES && !different.add(value);
     }
 
     /**
@@ -70,7 +70,7 @@ final class UnreadMembers {
     private boolean crosses;
 
     void wrote(Json what, Json under) {
-      if (written.size() < MOST_VALUES) {
+      if (written.size() < MAX_VALUES) {
         written.computeIfAbsent(what, unused -> new HashSet<>()).add(under);
       }
     }

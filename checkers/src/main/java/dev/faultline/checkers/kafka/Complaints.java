@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Complaints {
 
   /** The maximum number of findings per kind. More would add no information. */
-  private static final int MOST_SHOWN = 3;
+  private static final int MAX_SHOWN = 3;
 
   /** An offset value which means that the finding has no log excerpt. */
   static final long NOWHERE = Long.MIN_VALUE;
@@ -40,7 +40,7 @@ final class Complaints {
    */
   void add(LogAnomaly kind, @Nullable Log log, long offset, Supplier<String> claim, int... events) {
     List<Finding> shown = findings.computeIfAbsent(kind, unused -> new ArrayList<>());
-    if (shown.size() < MOST_SHOWN) {
+    if (shown.size() < MAX_SHOWN) {
 
       Finding bare = witness.violation(kind, log == null ? "" : log.key, claim.get(), events);
       List<String> around =

@@ -34,7 +34,7 @@ final class ParallelKeyCheck {
    * The upper bound on the memory budget. Above it, a search table could exceed the maximum array
    * length.
    */
-  private static final long MOST_MEMORY_BYTES = 8L << 30;
+  private static final long MAX_MEMORY_BYTES = 8L << 30;
 
   /** The approximate memory per operation, in columnar form, while an algorithm processes it. */
   private static final long BYTES_AN_OPERATION = 48;
@@ -56,7 +56,7 @@ final class ParallelKeyCheck {
   ParallelKeyCheck(History history, LinearizabilityChecker checker, Limits limits, Report report) {
     this.checker = checker;
     this.history = history;
-    this.memoryBytes = Math.min(limits.memoryBytes(), MOST_MEMORY_BYTES);
+    this.memoryBytes = Math.min(limits.memoryBytes(), MAX_MEMORY_BYTES);
     this.deadlineNanos = limits.deadlineNanos();
     this.report = report;
     keys = KeyHistory.invocationsByKey(history, limits);

@@ -15,7 +15,7 @@ record PartSizes(long memoryBytes, long heapBytes, int memoryAnEvent) {
   static final int MEMORY_AN_EVENT = 80;
 
   /** The minimum bytes per event in columnar storage. */
-  private static final int LEAST_MEMORY_AN_EVENT = 32;
+  private static final int MIN_MEMORY_AN_EVENT = 32;
 
   /** Returns the limits for {@code budget}, using at most half of the heap. */
   static PartSizes within(Budget budget) {
@@ -32,6 +32,6 @@ record PartSizes(long memoryBytes, long heapBytes, int memoryAnEvent) {
 
   /** Returns whether a part with {@code events} events is too large even to load. */
   boolean isHopeless(long events) {
-    return events * LEAST_MEMORY_AN_EVENT > heapBytes;
+    return events * MIN_MEMORY_AN_EVENT > heapBytes;
   }
 }

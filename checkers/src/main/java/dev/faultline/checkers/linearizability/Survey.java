@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class Survey implements HistoryReader.EventVisitor {
 
   /** The maximum number of key names to store, for messages and spelling suggestions. */
-  private static final int MOST_KEYS = 50_000;
+  private static final int MAX_KEYS = 50_000;
 
   /** The maximum number of nemesis events to store. More would not help to explain a violation. */
-  private static final int MOST_FAULTS = 100_000;
+  private static final int MAX_FAULTS = 100_000;
 
   /** The number of hash buckets for keys. It is large enough that two large keys rarely collide. */
   static final int BUCKETS = 1 << 20;
@@ -58,7 +58,7 @@ final class Survey implements HistoryReader.EventVisitor {
     limits.look(events++);
     timed |= event.timeNanos() > 0;
     if (event.isNemesis()) {
-      if (faults.size() < MOST_FAULTS) {
+      if (faults.size() < MAX_FAULTS) {
         faults.put(place, event);
       }
       return;
@@ -68,7 +68,7 @@ final class Survey implements HistoryReader.EventVisitor {
     if (key != null && !key.equals(lastKey)) {
       lastKey = key;
       absent.remove(key);
-      if (known.size() < MOST_KEYS) {
+      if (known.size() < MAX_KEYS) {
         known.add(key);
       }
     }

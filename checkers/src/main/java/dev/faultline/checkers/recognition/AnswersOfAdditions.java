@@ -21,7 +21,7 @@ final class AnswersOfAdditions {
    * The maximum number of distinct amounts to track. Beyond that, a result that matches none of
    * them could be a coincidence.
    */
-  private static final int MOST_AMOUNTS = 10_000;
+  private static final int MAX_AMOUNTS = 10_000;
 
   private final Set<Json> amounts = new HashSet<>();
   private boolean anyWithAmount;
@@ -39,13 +39,13 @@ final class AnswersOfAdditions {
   void asked(Json amount, Json told) {
     anyWithAmount |= !(told instanceof Json.Null);
     least = amount instanceof Json.Int(long number) ? Math.min(least, number) : least;
-    if (amounts.size() < MOST_AMOUNTS) {
+    if (amounts.size() < MAX_AMOUNTS) {
       amounts.add(amount);
     }
   }
 
   void answered(Json answer) {
-    if (answer instanceof Json.Int(long number) && amounts.size() < MOST_AMOUNTS) {
+    if (answer instanceof Json.Int(long number) && amounts.size() < MAX_AMOUNTS) {
       toldOthers |= !anyWithAmount || !amounts.contains(answer);
       toldNothingYet |= number == 0 && !amounts.contains(answer);
       toldLess |= 0 < number && number < least;

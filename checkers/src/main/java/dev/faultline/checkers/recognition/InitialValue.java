@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class InitialValue {
 
   /** The maximum number of registers that are examined. */
-  private static final int MOST_REGISTERS = 50_000;
+  private static final int MAX_REGISTERS = 50_000;
 
   private final Set<Object> written = new HashSet<>();
 
@@ -34,7 +34,7 @@ final class InitialValue {
   private @Nullable Object last;
 
   void changes(Object register) {
-    if (told == null && !register.equals(last) && written.size() < MOST_REGISTERS) {
+    if (told == null && !register.equals(last) && written.size() < MAX_REGISTERS) {
       last = register;
       written.add(register);
     }
@@ -45,7 +45,7 @@ final class InitialValue {
       return;
     }
     boolean standsForNothing = standsForNothing(value);
-    if (written.size() < MOST_REGISTERS && !written.contains(register)) {
+    if (written.size() < MAX_REGISTERS && !written.contains(register)) {
       if (standsForNothing) {
         told = value;
       } else {

@@ -38,7 +38,7 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
    * little besides stale reads. The threshold is not higher because a slow system still deserves a
    * verdict.
    */
-  private static final double LEAST_SHARE = 0.01;
+  private static final double MIN_SHARE = 0.01;
 
   /**
    * Returns the rates of a run, or empty if its history does not record the planned rate and the
@@ -69,7 +69,7 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
             planned,
             Math.round(asked / seconds),
             succeeded,
-            succeeded < LEAST_SHARE * planned * seconds));
+            succeeded < MIN_SHARE * planned * seconds));
   }
 
   /**

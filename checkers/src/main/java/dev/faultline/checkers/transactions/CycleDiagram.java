@@ -41,7 +41,7 @@ final class CycleDiagram {
    * The maximum number of lines in a label. Only keys and values with hundreds of characters need
    * more.
    */
-  private static final int MOST_LINES = 8;
+  private static final int MAX_LINES = 8;
 
   private final Transactions transactions;
   private final Cycle cycle;
@@ -71,7 +71,7 @@ final class CycleDiagram {
     for (int place = 0; place < length; place++) {
       double left = labelLeft(place, flat.get(place), flat.get((place + 1) % length));
       int most = Math.max(FEWEST_CHARACTERS, (int) ((widest - left) / Svg.CHARACTER_WIDTH));
-      reasons.add(Svg.lines(label(place), most, MOST_LINES));
+      reasons.add(Svg.lines(label(place), most, MAX_LINES));
       rows.add(row(place, top));
       top += DiagramRow.HEIGHT + GAP + LINE * (reasons.getLast().size() - 1);
     }
@@ -194,13 +194,13 @@ final class CycleDiagram {
     private static final int GAP = 8;
     private static final int PADDING = 7;
     private static final int BASELINE = 17;
-    private static final int MOST_CHARACTERS = 44;
+    private static final int MAX_CHARACTERS = 44;
 
     /** The longer character limit for micro-operations that are endpoints of arrows. */
-    private static final int MOST_CONCERNED = 72;
+    private static final int MAX_CONCERNED = 72;
 
-    private static final int MOST_ELEMENTS = 8;
-    private static final int MOST_BOXES = 6;
+    private static final int MAX_ELEMENTS = 8;
+    private static final int MAX_BOXES = 6;
 
     /** One box in a row. {@code operation} is -1 if it represents several micro-operations. */
     private record Box(int operation, double left, double width, String text, String whole) {}
@@ -235,7 +235,7 @@ final class CycleDiagram {
       this.top = top;
       int op = transactions.first(transaction);
       int end = transactions.end(transaction);
-      boolean isLong = end - op > MOST_BOXES;
+      boolean isLong = end - op > MAX_BOXES;
       double from = this.left + GAP;
       while (op < end) {
         int next = op + 1;
@@ -246,8 +246,8 @@ final class CycleDiagram {
         String text =
             isOne
                 ? Svg.shortened(
-                    TransactionText.operation(transactions, op, MOST_ELEMENTS),
-                    concerned.contains(op) ? MOST_CONCERNED : MOST_CHARACTERS)
+                    TransactionText.operation(transactions, op, MAX_ELEMENTS),
+                    concerned.contains(op) ? MAX_CONCERNED : MAX_CHARACTERS)
                 : "+" + (next - op);
         double width = Svg.width(text) + 2 * PADDING;
         String whole = TransactionText.operations(transactions, op, next);

@@ -37,7 +37,7 @@ final class UnorderedWrites {
    * The limit on the total number of edges examined, because there can be thousands of unordered
    * writes.
    */
-  private static final long MOST_EDGES = 20_000_000;
+  private static final long MAX_EDGES = 20_000_000;
 
   private final Transactions transactions;
   private final VersionOrder order;
@@ -77,7 +77,7 @@ final class UnorderedWrites {
     long cost = search.cost(component);
     writers.forEach((key, some) -> {
       for (int i = 0; i < some.size(); i++) {
-        for (int j = i + 1; j < some.size() && edges + cost < MOST_EDGES; j++) {
+        for (int j = i + 1; j < some.size() && edges + cost < MAX_EDGES; j++) {
           edges += cost;
           tryBothOrders(component, key, some.get(i), some.get(j));
         }

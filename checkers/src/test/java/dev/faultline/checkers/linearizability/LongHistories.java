@@ -21,7 +21,7 @@ public final class LongHistories {
 
   private static final int DELETES = 10;
 
-  private static final int MOST_ADDED = 5;
+  private static final int MAX_ADDED = 5;
 
   private final Model<?> model;
   private final Random random;
@@ -122,7 +122,7 @@ public final class LongHistories {
         long acquisitions = pending.stream().filter(p -> p.call.f().equals("acquire")).count();
         yield call(acquisitions < processes / 2 ? "acquire" : "release");
       }
-      case "counter" -> changes ? call("add", 1 + random.nextInt(MOST_ADDED)) : call("read");
+      case "counter" -> changes ? call("add", 1 + random.nextInt(MAX_ADDED)) : call("read");
       default -> changes ? call("write", values++) : call("read");
     };
   }

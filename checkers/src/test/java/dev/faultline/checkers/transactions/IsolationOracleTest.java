@@ -42,7 +42,7 @@ class IsolationOracleTest {
   /** What else is held needs fewer histories. */
   private static final int FEW = Math.max(100, HISTORIES / 50);
 
-  private static final int MOST_TRANSACTIONS = 4;
+  private static final int MAX_TRANSACTIONS = 4;
 
   /**
    * The rarest anomaly, two writers of two registers in one another's midst, is in one of these.
@@ -138,7 +138,7 @@ class IsolationOracleTest {
       long seed = FIRST_SEED + i;
       Isolation isolation = isolations[i % isolations.length];
       SimulatedDatabase database = new SimulatedDatabase(new Random(seed), isolation, workload);
-      List<Txn> all = database.run(MOST_TRANSACTIONS);
+      List<Txn> all = database.run(MAX_TRANSACTIONS);
       Oracle oracle = new Oracle(database, workload, all);
       MODELS.forEach((model, promise) ->
           compare(
@@ -335,7 +335,7 @@ class IsolationOracleTest {
       Random random = new Random(FIRST_SEED + i);
       SimulatedDatabase database =
           new SimulatedDatabase(random, isolations[i % isolations.length], workload);
-      List<Txn> all = database.run(MOST_TRANSACTIONS);
+      List<Txn> all = database.run(MAX_TRANSACTIONS);
       Set<ConsistencyModel> chosen =
           IntStream.range(0, 3)
               .mapToObj(_ -> models.get(random.nextInt(models.size())))

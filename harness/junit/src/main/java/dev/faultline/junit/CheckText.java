@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class CheckText {
 
-  private static final int MOST_FINDINGS = 5;
+  private static final int MAX_FINDINGS = 5;
 
   private CheckText() {}
 
@@ -39,7 +39,7 @@ final class CheckText {
     }
     violations.stream()
         .skip(1)
-        .limit(MOST_FINDINGS - 1)
+        .limit(MAX_FINDINGS - 1)
         .forEach(finding -> lines.addAll(ScreenText.wrap("  also     ", finding.claim())));
     return ControlCharacters.escape(String.join("\n", lines));
   }

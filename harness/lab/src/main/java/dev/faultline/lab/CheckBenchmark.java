@@ -57,7 +57,7 @@ final class CheckBenchmark extends LabCommand {
    * Maximum operations in a set history, whose size is quadratic because reads return the whole
    * set.
    */
-  private static final int MOST_OF_A_SET = 1_000_000;
+  private static final int MAX_OF_A_SET = 1_000_000;
 
   @Parameters(
       paramLabel = "FILE",
@@ -109,7 +109,7 @@ final class CheckBenchmark extends LabCommand {
       }
     }
     for (double wrongAt : new double[] {NOWHERE, MIDDLE}) {
-      for (int operations = 100_000; operations <= MOST_OF_A_SET; operations *= 10) {
+      for (int operations = 100_000; operations <= MAX_OF_A_SET; operations *= 10) {
         measure("set", "set", new Settings(GrowingSet::new, operations, 16, 0.01, wrongAt, seed));
       }
     }

@@ -33,7 +33,7 @@ final class Transactions implements SimulatedObject {
 
   private static final int KEYS = 10;
   private static final int LONGEST = 4;
-  private static final int MOST_LAG = 4;
+  private static final int MAX_LAG = 4;
   private static final int FAILS_ONE_IN = 50;
   private static final int WRITES_PER_KEY = 256;
 
@@ -116,7 +116,7 @@ final class Transactions implements SimulatedObject {
         switch (isolation) {
           case VALID -> values.size();
           case SI -> step.begun;
-          case HUGE -> Math.max(0, values.size() - random.nextInt(MOST_LAG));
+          case HUGE -> Math.max(0, values.size() - random.nextInt(MAX_LAG));
         };
     List<Json> seen = new ArrayList<>(values.subList(0, count));
     before.stream()

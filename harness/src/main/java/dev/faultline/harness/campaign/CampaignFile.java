@@ -77,7 +77,7 @@ public record CampaignFile(
   }
 
   /** The maximum number of runs per combination. */
-  public static final int MOST_SEEDS = 100_000;
+  public static final int MAX_SEEDS = 100_000;
 
   /** The directory of the built-in campaigns, relative to Faultline's home directory. */
   private static final String SHIPPED = "harness/scenarios/campaigns";
@@ -283,7 +283,7 @@ public record CampaignFile(
       if (value instanceof YamlNode.Text(String unused2, String text)
           && text.matches("\\d{1,6}")
           && Integer.parseInt(text) >= 1
-          && Integer.parseInt(text) <= MOST_SEEDS) {
+          && Integer.parseInt(text) <= MAX_SEEDS) {
         return Collections.nCopies(Integer.parseInt(text), Optional.empty());
       }
       throw new UserError(

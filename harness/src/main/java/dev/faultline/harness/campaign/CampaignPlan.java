@@ -47,7 +47,7 @@ public final class CampaignPlan {
           ClusterSettings.IMAGE,
           ClusterSettings.ARGUMENTS);
 
-  private static final int MOST_CELLS = 100_000;
+  private static final int MAX_CELLS = 100_000;
   private static final int LONGEST_PLACE = 80;
 
   /**
@@ -123,11 +123,11 @@ public final class CampaignPlan {
                 + ")");
       }
     }
-    if (runs + cells.size() > MOST_CELLS) {
+    if (runs + cells.size() > MAX_CELLS) {
       throw new UserError(
           part.where(),
           "a campaign can have at most "
-              + MOST_CELLS
+              + MAX_CELLS
               + " runs; use fewer seeds or a smaller matrix");
     }
     for (List<Choice> combination : Lists.cartesianProduct(part.axes())) {

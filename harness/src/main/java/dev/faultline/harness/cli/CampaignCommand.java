@@ -188,7 +188,7 @@ final class CampaignCommand extends FaultlineCommand {
         seeds == null
             ? said
             : said.withSeeds(
-                read("--seeds", seeds, text -> numberBetween(1, CampaignFile.MOST_SEEDS, text)));
+                read("--seeds", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
     Map<ScenarioKey<?>, String> stronger = ScenarioOptions.commandLine(spec);
     String given = stronger.remove(Scenario.SEED);
     Seed seed =

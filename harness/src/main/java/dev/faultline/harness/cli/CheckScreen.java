@@ -44,16 +44,16 @@ record CheckScreen(PrintWriter out, int width) {
   /**
    * Maximum number of transactional violations shown. Such histories often contain several kinds.
    */
-  private static final int MOST_TRANSACTION_FINDINGS = 3;
+  private static final int MAX_TRANSACTION_FINDINGS = 3;
 
   /** Maximum number of violating keys shown, which is the number that the checker explains. */
-  private static final int MOST_KEYS = 5;
+  private static final int MAX_KEYS = 5;
 
   /**
    * Maximum number of operations printed in full in linearizations. Above it, only their positions
    * in the history are printed.
    */
-  private static final int MOST_IN_ORDER = 50;
+  private static final int MAX_IN_ORDER = 50;
 
   /**
    * Prints the result of checking {@code file}, including {@code hint} as advice to the user unless
@@ -99,16 +99,16 @@ record CheckScreen(PrintWriter out, int width) {
     }
     violations.stream()
         .skip(1)
-        .limit(MOST_KEYS - 1)
+        .limit(MAX_KEYS - 1)
         .forEach(finding -> wrap("  also     ", finding.claim()));
   }
 
   private void showTransactions(String summary, List<Finding> violations) {
-    for (Finding finding : violations.stream().limit(MOST_TRANSACTION_FINDINGS).toList()) {
+    for (Finding finding : violations.stream().limit(MAX_TRANSACTION_FINDINGS).toList()) {
       showClaim(summary, finding);
       finding.lines().forEach(line -> wrap("    ", line));
     }
-    int more = violations.size() - MOST_TRANSACTION_FINDINGS;
+    int more = violations.size() - MAX_TRANSACTION_FINDINGS;
     if (more > 0) {
       out.println("  … and " + more + " more; use --json to see all");
     }
@@ -127,7 +127,7 @@ record CheckScreen(PrintWriter out, int width) {
       orders.forEach((key, order) -> {
         List<Integer> places = places(order);
         String lead = "  order" + (key.isEmpty() ? "" : " of " + key) + ":";
-        if (operations <= MOST_IN_ORDER && history != null && holds(history, places)) {
+        if (operations <= MAX_IN_ORDER && history != null && holds(history, places)) {
           out.println(lead);
           new FindingEvidence(history)
               .inOrder(places)

@@ -66,8 +66,8 @@ final class CompareCommand extends FaultlineCommand {
   static final String JSON = "compare.json";
   private static final String MARKDOWN = "compare.md";
   static final String PAGE = "compare.html";
-  private static final int MOST_SYSTEMS = 4;
-  private static final int MOST_RUNS = 1_000;
+  private static final int MAX_SYSTEMS = 4;
+  private static final int MAX_RUNS = 1_000;
   private static final String AUTO = "auto";
   private static final int FEWEST = 3;
 
@@ -151,7 +151,7 @@ final class CompareCommand extends FaultlineCommand {
   }
 
   private void check() {
-    if (systems.size() < 2 || systems.size() > MOST_SYSTEMS) {
+    if (systems.size() < 2 || systems.size() > MAX_SYSTEMS) {
       throw mistake("--systems requires two to four systems, such as raft,etcd");
     }
     int rounds = rounds();
@@ -169,8 +169,8 @@ final class CompareCommand extends FaultlineCommand {
       return FEWEST;
     }
     int rounds = runs.matches("\\d{1,4}") ? Integer.parseInt(runs) : 0;
-    if (rounds < 1 || rounds > MOST_RUNS) {
-      throw mistake("--runs must be a number between 1 and " + MOST_RUNS + ", or auto");
+    if (rounds < 1 || rounds > MAX_RUNS) {
+      throw mistake("--runs must be a number between 1 and " + MAX_RUNS + ", or auto");
     }
     return rounds;
   }

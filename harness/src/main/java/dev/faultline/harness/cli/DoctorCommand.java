@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:Everything that is required is present.", "4:A requirement is missing."})
 final class DoctorCommand extends FaultlineCommand {
 
-  private static final int LEAST_JAVA = 21;
+  private static final int MIN_JAVA = 21;
 
   /**
    * The Java version required to simulate unmodified servers. Earlier releases of Java 25 can
@@ -46,7 +46,7 @@ final class DoctorCommand extends FaultlineCommand {
 
   private static final String OTHER_JAVA =
       "install a JDK from https://adoptium.net/temurin/releases/?version=25";
-  private static final long LEAST_FREE_BYTES = 1L << 30;
+  private static final long MIN_FREE_BYTES = 1L << 30;
 
   @Option(
       names = "--out",
@@ -97,9 +97,9 @@ final class DoctorCommand extends FaultlineCommand {
   }
 
   static Finding java(Runtime.Version version) {
-    if (version.feature() < LEAST_JAVA) {
+    if (version.feature() < MIN_JAVA) {
       return new Finding(
-          Level.MISSING, "Java " + version + " is older than " + LEAST_JAVA, OTHER_JAVA);
+          Level.MISSING, "Java " + version + " is older than " + MIN_JAVA, OTHER_JAVA);
     }
     if (version.feature() != BEST_JAVA.feature()) {
       return new Finding(
@@ -147,7 +147,7 @@ final class DoctorCommand extends FaultlineCommand {
     File place = out.toAbsolutePath().toFile();
     long free = place.getUsableSpace();
     String what = String.format(Locale.ROOT, "%,d MB of disk space free for results", free >> 20);
-    return free >= LEAST_FREE_BYTES
+    return free >= MIN_FREE_BYTES
         ? new Finding(Level.OK, what, "")
         : new Finding(
             Level.MISSING, what, "free at least 1 GB, or choose another directory with --out");

@@ -25,7 +25,7 @@ final class HistoryReadingOptions {
   private static final int STEP_BITS = 10;
 
   /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
-  private static final long LEAST_BARE_BYTES = 1L << 20;
+  private static final long MIN_BARE_BYTES = 1L << 20;
 
   @Option(
       names = "--format",
@@ -110,7 +110,7 @@ final class HistoryReadingOptions {
     }
     int steps = " kmg".indexOf(matcher.group(2).isEmpty() ? " " : matcher.group(2));
     long bytes = Long.parseLong(matcher.group(1)) << (STEP_BITS * steps);
-    if (steps == 0 && bytes < LEAST_BARE_BYTES) {
+    if (steps == 0 && bytes < MIN_BARE_BYTES) {
       throw new UserError(
           option, "'" + text + "' is " + bytes + " bytes; for megabytes, add the suffix m");
     }

@@ -273,7 +273,7 @@ final class HuntCommand extends FaultlineCommand {
 
   private static long lastInThisJvm(HuntFile begun) {
     long last = begun.record().totals().last();
-    for (int i = 0; i < OtherJvm.MOST_RUNS; i++) {
+    for (int i = 0; i < OtherJvm.MAX_RUNS; i++) {
       last = Corpus.next(last, begun.part());
     }
     return last;

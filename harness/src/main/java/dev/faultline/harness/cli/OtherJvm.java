@@ -35,7 +35,7 @@ final class OtherJvm {
   private static final int KILLED = 137;
 
   /** Maximum number of runs of unmodified servers per JVM, since each run leaks some memory. */
-  static final int MOST_RUNS = 100;
+  static final int MAX_RUNS = 100;
 
   /**
    * Minimum hunt size at which C2 is enabled for Linux programs, where it pays off from the fifth
@@ -47,7 +47,7 @@ final class OtherJvm {
    * Minimum hunt size at which C2 is enabled for Java servers. Compiling them takes minutes, which
    * pays off only over a JVM's full number of runs.
    */
-  private static final Effort LONG_FOR_JAVA = new Effort(MOST_RUNS, Duration.ofMinutes(10));
+  private static final Effort LONG_FOR_JAVA = new Effort(MAX_RUNS, Duration.ofMinutes(10));
 
   private record Effort(long runs, Duration time) {
 

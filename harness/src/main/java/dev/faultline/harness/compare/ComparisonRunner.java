@@ -35,7 +35,7 @@ import java.util.OptionalInt;
  */
 public final class ComparisonRunner {
 
-  private static final int MOST_ROUNDS = 24;
+  private static final int MAX_ROUNDS = 24;
 
   private final ComparisonPlan plan;
   private final int rounds;
@@ -73,7 +73,7 @@ public final class ComparisonRunner {
   /**
    * Creates a runner.
    *
-   * @param untilSettled whether to add rounds, up to {@value #MOST_ROUNDS}, while it is undecided
+   * @param untilSettled whether to add rounds, up to {@value #MAX_ROUNDS}, while it is undecided
    *     whether a limit was exceeded. The test is repeated only after the number of rounds has
    *     doubled, because testing after every round would inflate the false positive rate
    */
@@ -118,7 +118,7 @@ public final class ComparisonRunner {
         }
       }
       if (round == planned && untilSettled) {
-        planned = Math.min(MOST_ROUNDS, Math.max(planned, roundsToSettle(planned)));
+        planned = Math.min(MAX_ROUNDS, Math.max(planned, roundsToSettle(planned)));
       }
     }
     if (notReady != null && compared.stream().noneMatch(ComparedRun.Judged.class::isInstance)) {

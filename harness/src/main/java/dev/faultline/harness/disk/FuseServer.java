@@ -57,8 +57,8 @@ final class FuseServer implements Runnable {
   private static final int BATCH_FORGET = 42;
   private static final int FALLOCATE = 43;
 
-  private static final int MOST_WRITTEN = 128 * 1024;
-  private static final int BUFFER_BYTES = MOST_WRITTEN + 4096;
+  private static final int MAX_WRITTEN = 128 * 1024;
+  private static final int BUFFER_BYTES = MAX_WRITTEN + 4096;
   private static final int BLOCK_BYTES = 4096;
   private static final long NANOS = 1_000_000_000;
 
@@ -197,7 +197,7 @@ final class FuseServer implements Runnable {
       }
       case RELEASE -> files.release(file);
       case READ -> {
-        out.limit(ANSWER_HEADER + Math.min(in.getInt(BODY + 16), MOST_WRITTEN));
+        out.limit(ANSWER_HEADER + Math.min(in.getInt(BODY + 16), MAX_WRITTEN));
         file.read(out, in.getLong(BODY + 8));
       }
       case WRITE -> {
@@ -236,7 +236,7 @@ final class FuseServer implements Runnable {
     int readAhead = in.getInt(BODY + 8);
     int bigWrites = 1 << 5;
     out.putInt(7).putInt(31).putInt(readAhead).putInt(bigWrites);
-    out.putShort((short) 0).putShort((short) 0).putInt(MOST_WRITTEN).putInt(1);
+    out.putShort((short) 0).putShort((short) 0).putInt(MAX_WRITTEN).putInt(1);
     out.put(new byte[36]);
   }
 
@@ -296,7 +296,7 @@ final class FuseServer implements Runnable {
 
   private void putNames(ByteBuffer in, ByteBuffer out) {
     List<String> names = listings.getOrDefault(in.getLong(BODY), List.of());
-    int most = Math.min(in.getInt(BODY + 16), MOST_WRITTEN);
+    int most = Math.min(in.getInt(BODY + 16), MAX_WRITTEN);
     for (int i = (int) in.getLong(BODY + 8); i < names.size(); i++) {
       byte[] name = bytes(names.get(i));
       int padding = -name.length & 7;

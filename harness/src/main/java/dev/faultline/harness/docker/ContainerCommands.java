@@ -155,8 +155,8 @@ record ContainerCommands(
     @Override
     public synchronized void onNext(Frame frame) {
       said.append(new String(frame.getPayload(), StandardCharsets.UTF_8));
-      if (said.length() > 4 * CommandEnd.MOST_OUTPUT) {
-        said.delete(0, said.length() - CommandEnd.MOST_OUTPUT);
+      if (said.length() > 4 * CommandEnd.MAX_OUTPUT) {
+        said.delete(0, said.length() - CommandEnd.MAX_OUTPUT);
       }
     }
 

@@ -46,7 +46,7 @@ public record HuntFinding(
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<OtherRun> others) {
 
-  private static final int MOST_OTHERS = 50;
+  private static final int MAX_OTHERS = 50;
 
   /** Creates a finding with no stored run. */
   HuntFinding(
@@ -99,6 +99,6 @@ public record HuntFinding(
         runs + other.runs,
         shortest.kept,
         beside == null ? other.beside : beside,
-        all.subList(0, Math.min(all.size(), MOST_OTHERS)));
+        all.subList(0, Math.min(all.size(), MAX_OTHERS)));
   }
 }

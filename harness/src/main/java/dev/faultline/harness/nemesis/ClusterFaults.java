@@ -42,7 +42,7 @@ public final class ClusterFaults implements CustomFaults {
   /** The interval and maximum number of the probes that wait for a fault's effect to disappear. */
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
-  private static final int MOST_LOOKS = 15;
+  private static final int MAX_LOOKS = 15;
 
   /** The key that stands in for the node name of a cluster-wide fault. */
   private static final String EVERYWHERE = "";
@@ -243,7 +243,7 @@ public final class ClusterFaults implements CustomFaults {
    */
   private CompletionStage<Boolean> end(Known of, FaultedNode node) {
     return ended(of, node)
-        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MOST_LOOKS))
+        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_LOOKS))
         .thenCompose(isOver ->
             isOver || !node.runs() ? CompletableFuture.completedFuture(isOver) : mend(of, node));
   }
@@ -265,7 +265,7 @@ public final class ClusterFaults implements CustomFaults {
               of.provider().mend(node);
               return true;
             })
-        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MOST_LOOKS))
+        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_LOOKS))
         .thenApply(isOver -> {
           if (!isOver) {
             throw new FaultFailedException("it still shows at " + node.name());

@@ -50,7 +50,7 @@ final class EffectProbes {
    * The minimum probe timeout. On an overloaded machine, a probe over a healthy link may take this
    * long.
    */
-  private static final Duration LEAST_PATIENCE = Duration.ofMillis(300);
+  private static final Duration MIN_PATIENCE = Duration.ofMillis(300);
 
   /** A query about a link or node, with its deadline and the interpretation of its response. */
   record Probe<A>(Supplier<CompletionStage<A>> question, Duration deadline, Judge<A> judge) {}
@@ -89,7 +89,7 @@ final class EffectProbes {
     // Even a short fault must leave time for two probes to time out.
     this.patience =
         Comparators.max(
-            LEAST_PATIENCE, Comparators.min(duration.dividedBy(4), PlanRunner.ANSWERED_WITHIN));
+            MIN_PATIENCE, Comparators.min(duration.dividedBy(4), PlanRunner.ANSWERED_WITHIN));
   }
 
   /** Returns the distinct reasons why affected nodes or links could not be probed. */

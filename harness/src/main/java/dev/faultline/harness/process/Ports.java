@@ -19,7 +19,7 @@ public final class Ports {
 
   private static final int FIRST = 10_000;
   private static final int LAST = 32_000;
-  private static final int MOST_TRIES = 2_000;
+  private static final int MAX_TRIES = 2_000;
 
   private final RandomGenerator random;
   private final Set<Integer> handedOut = new HashSet<>();
@@ -29,7 +29,7 @@ public final class Ports {
   }
 
   public int next() throws IOException {
-    for (int i = 0; i < MOST_TRIES; i++) {
+    for (int i = 0; i < MAX_TRIES; i++) {
       int port = random.nextInt(FIRST, LAST);
       if (!handedOut.contains(port) && isFree(port)) {
         handedOut.add(port);
@@ -38,7 +38,7 @@ public final class Ports {
     }
     throw new IOException(
         "no free TCP port between %s and %s on 127.0.0.1 after %s attempts; stop programs that use ports in this range"
-            .formatted(FIRST, LAST, MOST_TRIES));
+            .formatted(FIRST, LAST, MAX_TRIES));
   }
 
   private static boolean isFree(int port) {

@@ -32,7 +32,7 @@ final class ClusterWatch {
    * The minimum number of polls before a timeout. If the harness itself was suspended, it must not
    * blame the system for the elapsed time.
    */
-  private static final int LEAST_LOOKS = 10;
+  private static final int MIN_LOOKS = 10;
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final Duration ANSWER_WITHIN = Duration.ofMillis(1_500);
@@ -108,7 +108,7 @@ final class ClusterWatch {
             pleased.complete(view);
           } else if (abandoned != null) {
             pleased.completeExceptionally(new CancellationException(abandoned));
-          } else if (scheduler.nowNanos() >= deadlineNanos && looks >= LEAST_LOOKS) {
+          } else if (scheduler.nowNanos() >= deadlineNanos && looks >= MIN_LOOKS) {
             pleased.completeExceptionally(new TimeoutException(wrong));
           } else {
             scheduler.after(

@@ -37,7 +37,7 @@ public record ClusterSettings(
     List<InetSocketAddress> endpoints,
     SystemOptions options) {
 
-  private static final int MOST_NODES = 9;
+  private static final int MAX_NODES = 9;
 
   public static final ScenarioKey<String> SYSTEM =
       new ScenarioKey<>(
@@ -146,7 +146,7 @@ public record ClusterSettings(
               "Number of nodes, from 1 to 9.",
               (given, all) ->
                   SERVICES.read(all).isEmpty()
-                      ? Option.numberBetween(1, MOST_NODES, named(all).orElseGet(given::text))
+                      ? Option.numberBetween(1, MAX_NODES, named(all).orElseGet(given::text))
                       : SERVICES.read(all).size(),
               String::valueOf)
           .unusedWhere(scenario ->

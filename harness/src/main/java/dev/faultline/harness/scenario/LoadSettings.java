@@ -20,7 +20,7 @@ public record LoadSettings(
     Duration timeout,
     Optional<Path> commands) {
 
-  private static final int MOST_PROCESSES = 1_000;
+  private static final int MAX_PROCESSES = 1_000;
 
   public static final ScenarioKey<Integer> CONCURRENCY =
       new ScenarioKey<>(
@@ -75,9 +75,9 @@ public record LoadSettings(
           "'" + text + "' is not a number of clients; write 10, or 2n for two per node");
     }
     int processes = Integer.parseInt(digits) * (perNode ? nodes : 1);
-    if (processes < 1 || processes > MOST_PROCESSES) {
+    if (processes < 1 || processes > MAX_PROCESSES) {
       throw new IllegalArgumentException(
-          "the number of clients must be between 1 and " + MOST_PROCESSES + ", not " + processes);
+          "the number of clients must be between 1 and " + MAX_PROCESSES + ", not " + processes);
     }
     return processes;
   }

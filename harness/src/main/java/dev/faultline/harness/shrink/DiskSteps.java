@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
  */
 final class DiskSteps {
 
-  private static final int MOST_WHOLE_FILES = 3;
-  private static final int MOST_NEW_FILES = 2;
+  private static final int MAX_WHOLE_FILES = 3;
+  private static final int MAX_NEW_FILES = 2;
 
   private final Subject subject;
   private final Teller teller;
@@ -40,7 +40,7 @@ final class DiskSteps {
   /** The file that each node was writing to when it cast the vote involved in the finding. */
   private final Map<String, String> votes = new HashMap<>();
 
-  private final Queue<NewFiles> newFiles = EvictingQueue.create(MOST_NEW_FILES);
+  private final Queue<NewFiles> newFiles = EvictingQueue.create(MAX_NEW_FILES);
 
   private record NewFiles(IncarnationEvent.Synced synced, List<String> names) {}
 
@@ -124,7 +124,7 @@ final class DiskSteps {
     List<LeftFile> left = lost.files();
     List<String> shown =
         IntStream.range(0, left.size())
-            .filter(i -> i >= left.size() - MOST_WHOLE_FILES || left.get(i).isTorn())
+            .filter(i -> i >= left.size() - MAX_WHOLE_FILES || left.get(i).isTorn())
             .mapToObj(i -> left.get(i).toString())
             .toList();
     teller.tell(

@@ -22,7 +22,7 @@ public final class FindingShrinker {
    * The maximum number of seeds to try for a simulated candidate whose own seed does not reproduce
    * the finding.
    */
-  private static final int MOST_SEEDS = 64;
+  private static final int MAX_SEEDS = 64;
 
   private static final int FIRST_TRIES = 20;
 
@@ -67,7 +67,7 @@ public final class FindingShrinker {
     if (first.isEmpty()) {
       return Optional.empty();
     }
-    var patience = simulated ? new Patience(1, MOST_SEEDS) : new Patience(tries, tries);
+    var patience = simulated ? new Patience(1, MAX_SEEDS) : new Patience(tries, tries);
     ShownFinding smallest = new Shrinking(first.get(), trials, patience, limit, progress).search();
     NodeStory nodes = new NodeStory();
     RunReport report = simulated ? keep(smallest.candidate(), nodes) : trials.kept();

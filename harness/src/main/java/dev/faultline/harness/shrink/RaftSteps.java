@@ -29,7 +29,7 @@ final class RaftSteps extends NodeSteps {
     ServerInvariant.READS_ARE_CURRENT
   };
 
-  private static final int MOST_READS = 3;
+  private static final int MAX_READS = 3;
 
   /** The last write shown for each key, until the key is deleted. */
   private final Map<String, String> written = new HashMap<>();
@@ -41,7 +41,7 @@ final class RaftSteps extends NodeSteps {
   private final Map<String, RaftEvent.AskedRead> questions = new HashMap<>();
 
   /** The most recent responses to read index requests. */
-  private final Queue<RaftEvent.AllowedRead> allowances = EvictingQueue.create(MOST_READS);
+  private final Queue<RaftEvent.AllowedRead> allowances = EvictingQueue.create(MAX_READS);
 
   /** The last relevant entry that any leader has committed. */
   private @Nullable LogEntry committed;

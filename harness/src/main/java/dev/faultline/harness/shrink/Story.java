@@ -33,12 +33,12 @@ import java.util.stream.Stream;
  */
 final class Story {
 
-  private static final int MOST_STEPS = 16;
+  private static final int MAX_STEPS = 16;
 
   /**
    * The maximum number of times that a recurring step is shown. The latest occurrences are kept.
    */
-  private static final int MOST_ALIKE = 3;
+  private static final int MAX_ALIKE = 3;
 
   private static final String FAULT = "fault: ";
 
@@ -140,7 +140,7 @@ final class Story {
         known.reversed().stream()
             .filter(step ->
                 step.weight() == Weight.PROOF
-                    || alike.merge(withoutNode(step), 1, Integer::sum) <= MOST_ALIKE)
+                    || alike.merge(withoutNode(step), 1, Integer::sum) <= MAX_ALIKE)
             .toList();
     List<StoryStep> needed =
         Stream.of(Weight.PROOF, Weight.TURN, Weight.BACKGROUND)
@@ -148,7 +148,7 @@ final class Story {
                 fresh.stream()
                     .filter(step ->
                         weight == (step.nanos() >= lastMomentNanos ? Weight.PROOF : step.weight())))
-            .limit(MOST_STEPS)
+            .limit(MAX_STEPS)
             .toList();
     return withBegins(known.stream().filter(needed::contains).toList());
   }

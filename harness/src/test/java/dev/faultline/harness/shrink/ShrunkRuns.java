@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /** Finds known bugs in simulations and makes the runs small that show them, without any file. */
 final class ShrunkRuns {
 
-  private static final int MOST_RUNS = 60;
+  private static final int MAX_RUNS = 60;
   private static final int FIRST_TRIES = 20;
 
   private ShrunkRuns() {}
@@ -49,7 +49,7 @@ final class ShrunkRuns {
     Map<ScenarioKey<?>, String> given = new LinkedHashMap<>();
     options.forEach((key, value) -> given.put(Scenario.key(key).orElseThrow(), value));
     AtomicReference<HuntedRun> found = new AtomicReference<>();
-    Hunt.Limits limits = new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, MOST_RUNS, false);
+    Hunt.Limits limits = new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, MAX_RUNS, false);
     GivenOptions common = GivenOptions.ofOptions(given);
     AtomicReference<Hunt> hunt = new AtomicReference<>();
     hunt.set(

@@ -37,9 +37,9 @@ import java.util.random.RandomGenerator;
 public final class PlanGenerator {
 
   /** The minimum interval between two faults at which their effects can still be distinguished. */
-  private static final Duration LEAST_GAP = Duration.ofMillis(500);
+  private static final Duration MIN_GAP = Duration.ofMillis(500);
 
-  private static final Duration LEAST_STAY = Duration.ofMillis(200);
+  private static final Duration MIN_STAY = Duration.ofMillis(200);
 
   /**
    * The inputs for generating a plan.
@@ -168,14 +168,14 @@ public final class PlanGenerator {
    */
   private void goOn(long beginNanos, int firstRound, List<FaultSpec> missing) {
     List<FaultSpec> kinds = settings.kinds();
-    long usable = endNanos - LEAST_STAY.toNanos() - beginNanos;
+    long usable = endNanos - MIN_STAY.toNanos() - beginNanos;
     long gap = paceNanos();
     if (firstRound > 0) {
       // Jitter delays a fault by at most a quarter of the gap, so this margin lets all kinds fit.
       gap = Math.min(gap, usable * 4 / (4L * kinds.size() + 1));
     }
-    if (gap < LEAST_GAP.toNanos()) {
-      gap = Math.min(settings.every().toNanos(), LEAST_GAP.toNanos());
+    if (gap < MIN_GAP.toNanos()) {
+      gap = Math.min(settings.every().toNanos(), MIN_GAP.toNanos());
     }
     List<FaultSpec> deck = new ArrayList<>();
     for (int i = 0; i * gap <= usable; i++) {
@@ -216,7 +216,7 @@ public final class PlanGenerator {
    */
   private boolean isTooLate(long startNanos) {
     return endNanos - startNanos
-        < Math.max(LEAST_STAY.toNanos(), settings.duration().toNanos() / 2);
+        < Math.max(MIN_STAY.toNanos(), settings.duration().toNanos() / 2);
   }
 
   /** Returns a random fault duration between 75% and 125% of the requested one. */
@@ -239,7 +239,7 @@ public final class PlanGenerator {
   }
 
   private void add(long startNanos, long stayNanos, Fault fault) {
-    long stay = Math.max(LEAST_STAY.toNanos(), Math.min(stayNanos, endNanos - startNanos));
+    long stay = Math.max(MIN_STAY.toNanos(), Math.min(stayNanos, endNanos - startNanos));
     steps.add(new FaultStep("", new Trigger.At(millis(startNanos)), millis(stay), fault));
   }
 

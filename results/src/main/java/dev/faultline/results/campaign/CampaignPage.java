@@ -25,7 +25,7 @@ import java.util.stream.StreamSupport;
 final class CampaignPage {
 
   /** The maximum number of runs in the table. {@code campaign.json} has all of them. */
-  private static final int MOST_RUNS = 2_000;
+  private static final int MAX_RUNS = 2_000;
 
   /**
    * The marker of a run's outcome. It has a symbol and a label, so that no information depends on
@@ -274,7 +274,7 @@ final class CampaignPage {
     page.table(
         List.of("run", "seed", "verdict", "summary"),
         cells.stream()
-            .limit(MOST_RUNS)
+            .limit(MAX_RUNS)
             .map(cell -> {
               RunOutcome outcome = cell.outcome();
               return List.of(
@@ -284,7 +284,7 @@ final class CampaignPage {
                   outcome == null ? "" : outcome.sentence());
             })
             .toList());
-    if (cells.size() > MOST_RUNS) {
+    if (cells.size() > MAX_RUNS) {
       page.remark("The remaining runs are listed in campaign.json.");
     }
     page.close().close();

@@ -17,7 +17,7 @@ final class TrendPicture {
   private static final double WIDTH = 1_000;
   private static final double BARS = 90;
   private static final double GAP = 34;
-  private static final double MOST_STEP = 90;
+  private static final double MAX_STEP = 90;
 
   private final List<Night> nights;
   private final MarkupWriter page;
@@ -26,7 +26,7 @@ final class TrendPicture {
   TrendPicture(List<Night> nights, MarkupWriter page) {
     this.nights = nights.subList(Math.max(0, nights.size() - MOST), nights.size());
     this.page = page;
-    this.step = Math.min(MOST_STEP, (WIDTH - LEFT) / this.nights.size());
+    this.step = Math.min(MAX_STEP, (WIDTH - LEFT) / this.nights.size());
   }
 
   void draw() {

@@ -33,7 +33,7 @@ final class ComparisonTable {
 
   private static final String NOTHING = "–";
   private static final String NOT_REPORTED = "not reported";
-  private static final int MOST_ERRORS = 3;
+  private static final int MAX_ERRORS = 3;
   private static final int LONGEST_TEXT = 240;
   private static final List<String> WORST_FIRST =
       List.of("INVALID", "UNKNOWN", NOT_STARTED, "VALID");
@@ -125,11 +125,11 @@ final class ComparisonTable {
   /** Formats the most frequent errors: {@code not-leader 12, timeout 3}. */
   private static String errors(List<ErrorCount> errors, boolean definite) {
     List<ErrorCount> shown = errors.stream().filter(e -> e.definite() == definite).toList();
-    int left = shown.size() - MOST_ERRORS;
+    int left = shown.size() - MAX_ERRORS;
     return shown.isEmpty()
         ? "none"
         : shown.stream()
-                .limit(MOST_ERRORS)
+                .limit(MAX_ERRORS)
                 .map(error -> error.code() + " " + NumberText.count(error.count()))
                 .collect(joining(", "))
             + (left > 0 ? ", … " + left + " more" : "");

@@ -39,7 +39,7 @@ record Conclusion(
   private static final double HIDDEN = 2;
 
   /** The largest number of rounds worth recommending. */
-  private static final int MOST_ROUNDS = 50;
+  private static final int MAX_ROUNDS = 50;
 
   List<String> sentences(
       ExitCode verdict, List<SlowdownLimits.Row> limits, List<Setting> settings) {
@@ -291,7 +291,7 @@ record Conclusion(
     int rounds = SlowdownLimits.roundsToSettle(undecided, slowdowns).orElse(0);
     return rounds == 0
         ? "Use more --runs or an idle machine."
-        : rounds > MOST_ROUNDS
+        : rounds > MAX_ROUNDS
             ? "The rounds vary too much; use an idle machine."
             : "About " + rounds + " rounds are needed (--runs " + rounds + ").";
   }

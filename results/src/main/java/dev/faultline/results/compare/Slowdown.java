@@ -72,7 +72,7 @@ public record Slowdown(
 
   private static final double SIGNIFICANCE = 0.05;
   private static final int BISECTIONS = 200;
-  private static final double MOST_T = 1e9;
+  private static final double MAX_T = 1e9;
 
   /** The minimum number of successes for a round's measurement to be used. */
   private static final int FEWEST_SUCCESSES = 20;
@@ -287,7 +287,7 @@ public record Slowdown(
    */
   static double studentT(int degrees, double probability) {
     double low = 0;
-    double high = MOST_T;
+    double high = MAX_T;
     for (int i = 0; i < BISECTIONS; i++) {
       double middle = (low + high) / 2;
       if (within(middle, degrees) < probability) {

@@ -36,7 +36,7 @@ public final class ComparePage {
    * The highest index of a latency curve. It corresponds to one in a million, which is more than
    * any run can resolve.
    */
-  private static final int MOST_TENTHS = 60;
+  private static final int MAX_TENTHS = 60;
 
   /** The number of time bins into which a run is divided, so that runs can be overlaid. */
   private static final int BINS = 120;
@@ -162,7 +162,7 @@ public final class ComparePage {
     try {
       Histogram histogram = Histogram.fromString(row.histogram());
       List<Long> latencies = new ArrayList<>();
-      for (int tenth = 0; tenth <= MOST_TENTHS; tenth++) {
+      for (int tenth = 0; tenth <= MAX_TENTHS; tenth++) {
         double rest = Math.pow(10, -tenth / 10.0);
         latencies.add(histogram.getValueAtPercentile(100 * (1 - rest)) / 1_000);
         if (rest * histogram.getTotalCount() < 1) {

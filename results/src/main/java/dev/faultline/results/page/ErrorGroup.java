@@ -32,7 +32,7 @@ record ErrorGroup(
   /** Matches the call details that gRPC appends: {@code [closed=[], open=[[remote_addr=…]]]}. */
   private static final Pattern OF_THE_CALL = Pattern.compile("\\s*\\[\\w+=.*");
 
-  private static final int MOST_MESSAGES = 4;
+  private static final int MAX_MESSAGES = 4;
   private static final int LONGEST_MESSAGE = 200;
 
   /** Returns the errors in {@code history}, the most frequent first. */
@@ -67,7 +67,7 @@ record ErrorGroup(
             .filter(message -> !message.isEmpty())
             .map(ErrorGroup::plain)
             .distinct()
-            .limit(MOST_MESSAGES)
+            .limit(MAX_MESSAGES)
             .toList(),
         history.timeNanos(events.getFirst()) / 1_000,
         history.timeNanos(events.getLast()) / 1_000);

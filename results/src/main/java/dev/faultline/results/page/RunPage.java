@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunPage {
 
   /** The maximum number of violations shown. Further ones tend to be repetitions. */
-  private static final int MOST_VIOLATIONS = 8;
+  private static final int MAX_VIOLATIONS = 8;
 
   private static final int MAX_LOG_LINES = 5_000;
 
@@ -136,7 +136,7 @@ public final class RunPage {
       if (result.verdict() instanceof Verdict.Invalid) {
         found += result.violations().size();
         for (Finding finding : result.violations()) {
-          if (told.size() < MOST_VIOLATIONS) {
+          if (told.size() < MAX_VIOLATIONS) {
             told.add(violations.tell(result, finding));
           }
         }
@@ -212,9 +212,9 @@ public final class RunPage {
   private record Violations(History history, OperationColumns columns) {
 
     /** The maximum number of operations in a violation's diagram. */
-    private static final int MOST_PROOF = 16;
+    private static final int MAX_PROOF = 16;
 
-    private static final int MOST_LINES = 60;
+    private static final int MAX_LINES = 60;
 
     /** Returns the description of {@code finding}, which belongs to {@code result}. */
     RunStory.Violation tell(CheckResult result, Finding finding) {
@@ -222,13 +222,13 @@ public final class RunPage {
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
       Optional<Integer> last = impossible(finding, all);
       List<Integer> proof =
-          Stream.concat(last.stream(), all.stream()).distinct().limit(MOST_PROOF).sorted().toList();
+          Stream.concat(last.stream(), all.stream()).distinct().limit(MAX_PROOF).sorted().toList();
       Optional<Integer> newest = last.flatMap(read -> missedBy(read, proof));
       return new RunStory.Violation(
           result.displayName(),
           finding.claim(),
           finding.key(),
-          finding.lines().stream().limit(MOST_LINES).toList(),
+          finding.lines().stream().limit(MAX_LINES).toList(),
           proof.stream().map(columns::row).toList(),
           all.size() - proof.size(),
           last.map(columns::row).orElse(null),

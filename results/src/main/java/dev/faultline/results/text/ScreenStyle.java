@@ -20,7 +20,7 @@ public record ScreenStyle(int width, int height, boolean colour) {
   private static final int TERMINAL_HEIGHT = 19;
 
   /** The minimum width at which tables are readable. A narrower terminal wraps the lines itself. */
-  private static final int LEAST_WIDTH = 40;
+  private static final int MIN_WIDTH = 40;
 
   private static final Pattern WORD =
       Pattern.compile(
@@ -28,7 +28,7 @@ public record ScreenStyle(int width, int height, boolean colour) {
   private static final String RESET = "\u001b[0m";
 
   public ScreenStyle {
-    width = Math.max(LEAST_WIDTH, width);
+    width = Math.max(MIN_WIDTH, width);
   }
 
   /** Creates the style of a terminal. */

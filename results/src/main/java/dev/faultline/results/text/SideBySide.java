@@ -13,7 +13,7 @@ public final class SideBySide<T> {
 
   private static final int LABEL_WIDTH = 22;
   private static final int GAP = 2;
-  private static final int LEAST_CELL = 8;
+  private static final int MIN_CELL = 8;
 
   /**
    * A titled group of rows.
@@ -89,7 +89,7 @@ public final class SideBySide<T> {
    * its column wraps onto the next line.
    */
   public List<String> lines(int width) {
-    int cellWidth = Math.max(LEAST_CELL, (width - LABEL_WIDTH) / heads.size() - GAP);
+    int cellWidth = Math.max(MIN_CELL, (width - LABEL_WIDTH) / heads.size() - GAP);
     List<String> lines = new ArrayList<>(lines(new Row("", heads), cellWidth));
     for (Section section : sections) {
       if (section.brief() && !section.rows().isEmpty()) {

@@ -112,7 +112,7 @@ record ExclusiveResourceClient(
 
   private static final double SHORTEST_IDLENESS = 0.5;
 
-  private static final int MOST_WRITES = 6;
+  private static final int MAX_WRITES = 6;
 
   /** The shortest and longest stall of a holder, in multiples of the TTL. */
   private static final double SHORTEST_SLEEP = 1.5;
@@ -204,7 +204,7 @@ record ExclusiveResourceClient(
   private State got(Lease lease, Outcome.Ok ok, RandomGenerator random) {
     String name = told(ok, LockOperation.STORE_KEY) instanceof Json.Text(String it) ? it : key;
     long token = ok.value() instanceof Json.Int(long number) ? number : 0;
-    int writes = random.nextInt(2, MOST_WRITES + 1);
+    int writes = random.nextInt(2, MAX_WRITES + 1);
     boolean sleeps = random.nextInt(100) < sleepersInHundred;
     int sleepAfter = sleeps ? random.nextInt(1, writes) : 0;
     return new State(lease, new Possession(lease.id(), name, token, 0), writes, sleepAfter, 0);

@@ -89,7 +89,7 @@ public final class ExclusiveResourceWorkload {
   private static final int SECONDS_BEYOND_LEASE = 13;
 
   /** The limit on the final phase, to which a run allows at most one minute. */
-  private static final int MOST_SECONDS = 55;
+  private static final int MAX_SECONDS = 55;
 
   private ExclusiveResourceWorkload() {}
 
@@ -174,7 +174,7 @@ public final class ExclusiveResourceWorkload {
                 keys.stream().map(key -> new LockOperation.TakeOver(key, ttlSeconds)).toList(),
                 ttlSeconds + SECONDS_BEYOND_LEASE, // Each attempt takes about a second.
                 Duration.ofSeconds(
-                    Math.min(2 * ttlSeconds + 2 * SECONDS_BEYOND_LEASE, MOST_SECONDS))));
+                    Math.min(2 * ttlSeconds + 2 * SECONDS_BEYOND_LEASE, MAX_SECONDS))));
   }
 
   /**

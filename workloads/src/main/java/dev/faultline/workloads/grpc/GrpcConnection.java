@@ -40,7 +40,7 @@ final class GrpcConnection implements ClientLoop.Listener {
   private static final Duration PING_PATIENCE = Duration.ofSeconds(1);
 
   private static final int HEAD_BYTES = 9;
-  private static final int MOST_BYTES = 1 << 14;
+  private static final int MAX_BYTES = 1 << 14;
   private static final int MESSAGE_HEAD_BYTES = 5;
 
   private final ClientLoop loop;
@@ -123,7 +123,7 @@ final class GrpcConnection implements ClientLoop.Listener {
     /** Writes as much of the buffered requests as the flow-control windows allow. */
     private void send() {
       while (requests.isReadable() && Math.min(window, room) > 0) {
-        int most = (int) Math.min(MOST_BYTES, Math.min(window, room));
+        int most = (int) Math.min(MAX_BYTES, Math.min(window, room));
         ByteBuf part = requests.readSlice(Math.min(most, requests.readableBytes()));
         window -= part.readableBytes();
         room -= part.readableBytes();

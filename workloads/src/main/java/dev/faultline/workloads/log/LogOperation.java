@@ -157,7 +157,7 @@ public sealed interface LogOperation extends StoredOperation {
                 List<Json> next = new ArrayList<>();
                 messages(texts.getOrDefault(log, ""))
                     .skip(first)
-                    .limit(MOST_GIVEN)
+                    .limit(MAX_GIVEN)
                     .forEach(message ->
                         next.add(Json.array(Json.of(first + next.size()), Json.of(message))));
                 if (!next.isEmpty()) {
@@ -173,7 +173,7 @@ public sealed interface LogOperation extends StoredOperation {
   }
 
   /** The maximum number of messages that a poll returns per log. */
-  int MOST_GIVEN = 100;
+  int MAX_GIVEN = 100;
 
   private static Stream<Long> messages(String text) {
     return text.isEmpty() ? Stream.of() : Arrays.stream(text.split(",", -1)).map(Long::valueOf);

@@ -160,7 +160,7 @@ public final class LogWorkload {
       List<String> logs, boolean transactions, long next, SortedMap<Integer, Consumer> consumers)
       implements Supply {
 
-    private static final int MOST_STEPS = 4;
+    private static final int MAX_STEPS = 4;
 
     /** One in this many reassignments starts from the beginning instead of resuming. */
     private static final int ANEW = 4;
@@ -181,7 +181,7 @@ public final class LogWorkload {
             : new Draw(send(random, next), with(thread, consumer, next + 1));
       }
       List<LogOperation.Step> steps = new ArrayList<>();
-      int sends = random.nextInt(MOST_STEPS);
+      int sends = random.nextInt(MAX_STEPS);
       for (int i = 0; i < sends; i++) {
         steps.add(send(random, next + i));
       }

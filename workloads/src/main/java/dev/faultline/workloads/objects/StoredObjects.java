@@ -21,10 +21,10 @@ public final class StoredObjects {
 
   private static final String COMMA = ",";
   private static final Pattern COMMAS = Pattern.compile(COMMA);
-  private static final int MOST_ADDED = 5;
+  private static final int MAX_ADDED = 5;
   private static final int ACCOUNTS = 5;
   private static final long BALANCE_AT_FIRST = 20;
-  private static final int MOST_TRANSFERRED = 10;
+  private static final int MAX_TRANSFERRED = 10;
 
   static final StoredObject QUEUE = queue("queue", List.of("enqueue", "dequeue"), Dequeue::new);
 
@@ -51,7 +51,7 @@ public final class StoredObjects {
               "counter",
               List.of("add", "read"),
               (name, number, random) ->
-                  random.nextBoolean() ? sum(name) : add(name, 1L + random.nextInt(MOST_ADDED)),
+                  random.nextBoolean() ? sum(name) : add(name, 1L + random.nextInt(MAX_ADDED)),
               name -> List.of(sum(name))),
           QUEUE,
           new StoredObject(
@@ -65,7 +65,7 @@ public final class StoredObjects {
                 }
                 int from = random.nextInt(ACCOUNTS);
                 int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
-                return transfer(name, from, to, 1L + random.nextInt(MOST_TRANSFERRED));
+                return transfer(name, from, to, 1L + random.nextInt(MAX_TRANSFERRED));
               },
               name -> List.of(balances(name))),
           new StoredObject(

@@ -30,7 +30,7 @@ record RandomRequests(
     implements Supply {
 
   private static final int REQUESTS = 60;
-  private static final int MOST_LOST = 1;
+  private static final int MAX_LOST = 1;
 
   /**
    * The number of remaining requests at which a group gets its only short lease. Clients are not
@@ -54,7 +54,7 @@ record RandomRequests(
 
   @Override
   public Step next(Context context) {
-    return left == 0 || lost > MOST_LOST ? Step.DONE : Supply.super.next(context);
+    return left == 0 || lost > MAX_LOST ? Step.DONE : Supply.super.next(context);
   }
 
   @Override

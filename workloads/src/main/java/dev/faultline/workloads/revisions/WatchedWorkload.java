@@ -100,7 +100,7 @@ record WatchedWorkload(
       implements Supply {
 
     private static final int TRIES = 10;
-    private static final int MOST_EVENTS = 100_000;
+    private static final int MAX_EVENTS = 100_000;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration LISTEN = Duration.ofMillis(300);
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -117,7 +117,7 @@ record WatchedWorkload(
       Operation operation =
           from == NONE
               ? of.look
-              : new Follow(of.prefix, from, true, MOST_EVENTS, LISTEN, of.bookmarks);
+              : new Follow(of.prefix, from, true, MAX_EVENTS, LISTEN, of.bookmarks);
       return new Draw(operation, new LastLook(of, from, triesLeft - 1, true));
     }
 
@@ -154,8 +154,8 @@ record WatchedWorkload(
     private static final int FURTHER_BACK_ONE_IN = 8;
     private static final int ENOUGH = 1_000;
     private static final int FEW = 5;
-    private static final int LEAST_MILLIS = 50;
-    private static final int MOST_MILLIS = 400;
+    private static final int MIN_MILLIS = 50;
+    private static final int MAX_MILLIS = 400;
 
     @Override
     public Draw draw(Context context, int thread) {
@@ -177,7 +177,7 @@ record WatchedWorkload(
           from,
           random.nextBoolean(),
           random.nextInt(FEW) == 0 ? FEW : ENOUGH,
-          Duration.ofMillis(random.nextInt(LEAST_MILLIS, MOST_MILLIS)),
+          Duration.ofMillis(random.nextInt(MIN_MILLIS, MAX_MILLIS)),
           bookmarks);
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class JetcdClientTest extends ClientContract {
 
   /** One that opens, up to four that call, and Vert.x's: event loop, watchdog, one to spare. */
-  private static final int MOST_THREADS = 8;
+  private static final int MAX_THREADS = 8;
 
   @Override
   ClientFactory make(InetSocketAddress address, Duration deadline) {
@@ -56,7 +56,7 @@ class JetcdClientTest extends ClientContract {
       openUseClose(factory);
     }
 
-    assertThat(clientThreads()).isLessThanOrEqualTo(MOST_THREADS);
+    assertThat(clientThreads()).isLessThanOrEqualTo(MAX_THREADS);
     assertThat(server.received()).hasSize(200);
     assertThat(server.connectionsAccepted()).isEqualTo(200);
     await().until(() -> server.connectionsOpen() == 0);

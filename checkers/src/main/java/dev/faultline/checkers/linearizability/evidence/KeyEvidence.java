@@ -48,7 +48,7 @@ public final class KeyEvidence {
   private static final long BYTES_AN_OBJECT = 200;
 
   /** The maximum number of operations in a finding. Larger evidence is too long to be useful. */
-  private static final int MOST_OPERATIONS = 1_000;
+  private static final int MAX_OPERATIONS = 1_000;
 
   private final KeyHistory key;
 
@@ -72,7 +72,7 @@ public final class KeyEvidence {
     try {
       if (!own.isTimeUp() && key.invocations().length * BYTES_AN_OBJECT <= own.memoryBytes()) {
         Finding finding = shrunk(operations.within(own), completion, shrunk);
-        if (finding.events().size() <= 2 * MOST_OPERATIONS) {
+        if (finding.events().size() <= 2 * MAX_OPERATIONS) {
           return finding;
         }
       }

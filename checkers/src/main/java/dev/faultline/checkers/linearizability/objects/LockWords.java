@@ -32,7 +32,7 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
   /**
    * With this many other operations or more, the message gives their count instead of listing them.
    */
-  private static final int MOST_TOLD = 4;
+  private static final int MAX_TOLD = 4;
 
   static final LockWords FENCED = ofLock("when it was free", true);
 
@@ -102,7 +102,7 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
   }
 
   private String told(List<Operation> others, Wording wording) {
-    return others.size() >= MOST_TOLD
+    return others.size() >= MAX_TOLD
         ? "no order of these %d operations allows that".formatted(others.size() + 1)
         : others.stream()
             .map(other -> told(other, it, wording))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record NumberRegister(Counter counter) implements Model<Json> {
 
   private static final Register REGISTER = new Register("number-register", true, Json.of(0));
-  private static final int MOST_DIGITS = 18;
+  private static final int MAX_DIGITS = 18;
 
   @Override
   public String name() {
@@ -48,7 +48,7 @@ public record NumberRegister(Counter counter) implements Model<Json> {
       case Json.Null unused -> Json.of(0);
       case Json.Text(String text) when text.isEmpty() -> Json.of(0);
       case Json.Text(String text)
-          when text.length() <= MOST_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
+          when text.length() <= MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
           Json.of(Long.parseLong(text));
       case Json.Array(List<Json> values) ->
           new Json.Array(values.stream().map(NumberRegister::number).toList());

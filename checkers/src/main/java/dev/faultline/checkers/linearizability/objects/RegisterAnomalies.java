@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegisterAnomalies {
 
   /** The maximum size of a counterexample to classify. Larger ones match no named anomaly. */
-  private static final int MOST_KEPT = 100;
+  private static final int MAX_KEPT = 100;
 
   private final Model<?> model;
   private final List<Operation> all;
@@ -54,7 +54,7 @@ public final class RegisterAnomalies {
    * Returns an explanation for the most specific anomaly that matches {@code violation}, if any.
    */
   public static Optional<Explanation> find(Model<?> model, Violation violation) {
-    return violation.kept().size() > MOST_KEPT
+    return violation.kept().size() > MAX_KEPT
         ? Optional.empty()
         : new RegisterAnomalies(model, violation).find();
   }

@@ -138,7 +138,7 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
   /** The pool of unused indeterminate additions, grouped by amount, from which gaps are filled. */
   private static final class Gaps {
 
-    private static final int MOST_STEPS = 2_000;
+    private static final int MAX_STEPS = 2_000;
 
     private final long[] amounts;
     private final Map<Long, Deque<Integer>> unused = new LinkedHashMap<>();
@@ -174,7 +174,7 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
       if (gap == 0) {
         return true;
       }
-      if (alike.isEmpty() || ++steps > MOST_STEPS) {
+      if (alike.isEmpty() || ++steps > MAX_STEPS) {
         return false;
       }
       Deque<Integer> some = alike.getFirst();

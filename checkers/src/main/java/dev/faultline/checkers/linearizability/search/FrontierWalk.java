@@ -45,7 +45,7 @@ final class FrontierWalk {
    * The limit on intermediate configurations when joining, as a multiple of the width. It is needed
    * because only configurations with the same state can be joined.
    */
-  private static final int MOST_JOINED = 256;
+  private static final int MAX_JOINED = 256;
 
   /** The interval between checkpoints of the frontier, in events. */
   private static final int SPACING = 64;
@@ -211,7 +211,7 @@ final class FrontierWalk {
     for (int i = 0; i < before.size(); i++) {
       if (before.isAlive(i)) {
         meter.tick();
-        if (policy == Policy.JOIN && before.alive() > MOST_JOINED * width) {
+        if (policy == Policy.JOIN && before.alive() > MAX_JOINED * width) {
           return Ending.OVERFLOWED;
         }
         before.get(i, configuration);

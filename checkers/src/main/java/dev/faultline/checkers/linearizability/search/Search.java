@@ -31,7 +31,7 @@ public final class Search {
 
   private static final int FURTHER_BITS = 2;
 
-  private static final int MOST_BITS = 20;
+  private static final int MAX_BITS = 20;
 
   private final Timeline timeline;
   private final BudgetMeter meter;
@@ -146,7 +146,7 @@ public final class Search {
   }
 
   private static int grown(int first, int bits, int times) {
-    return first << Math.min(bits * times, MOST_BITS);
+    return first << Math.min(bits * times, MAX_BITS);
   }
 
   private SearchResult blocked(int position) {

@@ -31,8 +31,8 @@ class NarrowWalksTest {
 
   private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 500);
   private static final int PARTS = 4;
-  private static final int MOST_OPERATIONS = 8;
-  private static final int MOST_WIDTH = 3;
+  private static final int MAX_OPERATIONS = 8;
+  private static final int MAX_WIDTH = 3;
   private static final int UNBOUNDED = 1 << 20;
 
   private record Counts(int valid, int refuted) {
@@ -73,7 +73,7 @@ class NarrowWalksTest {
           vocabulary.history(
               model,
               random,
-              2 + random.nextInt(MOST_OPERATIONS - 1),
+              2 + random.nextInt(MAX_OPERATIONS - 1),
               2 + random.nextInt(5),
               random.nextInt(3) * 0.35,
               random.nextInt(3) * 0.15);
@@ -86,7 +86,7 @@ class NarrowWalksTest {
 
   /** Tells whether the narrowest refutation refutes. */
   private static boolean tryOne(Model<?> model, List<Operation> operations, boolean hasOrder) {
-    for (int width = 1; width <= MOST_WIDTH; width++) {
+    for (int width = 1; width <= MAX_WIDTH; width++) {
       assertThat(walk(model, operations, FrontierWalk.Policy.JOIN, width))
           .as("joining, width %s, of %s", width, operations)
           .isNotEqualTo(hasOrder ? FrontierWalk.Ending.DEAD : null);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class DeadlineTest {
 
   /** Between two looks at the clock so many small steps are taken, and a few more. */
-  private static final int MOST_STEPS = 1 << 12;
+  private static final int MAX_STEPS = 1 << 12;
 
   /** Who is told by one deadline may ask another, that of the whole, once more. */
   private static final int LAST_LOOKS = 2;
@@ -48,7 +48,7 @@ class DeadlineTest {
     now[0] = -1;
     assertThat(deadline.isOver()).isTrue();
     assertThat(deadline.struck()).isTrue();
-    assertThatThrownBy(() -> steps(deadline, MOST_STEPS))
+    assertThatThrownBy(() -> steps(deadline, MAX_STEPS))
         .isInstanceOf(Deadline.OutOfTimeException.class);
   }
 
@@ -68,14 +68,14 @@ class DeadlineTest {
   @Test
   void looksAtTheClockNowAndThen() {
     Looks clock = new Looks(Looks.NEVER);
-    steps(new Deadline(0, clock), 100 * MOST_STEPS);
+    steps(new Deadline(0, clock), 100 * MAX_STEPS);
     assertThat(clock.looks).isBetween(100, 1_000);
-    steps(Deadline.never(), 100 * MOST_STEPS);
+    steps(Deadline.never(), 100 * MAX_STEPS);
   }
 
   @Test
   void tarjanStops() {
-    int nodes = 50 * MOST_STEPS;
+    int nodes = 50 * MAX_STEPS;
     int[] visited = {0};
     StrongComponents.Digraph path =
         new StrongComponents.Digraph(
@@ -88,7 +88,7 @@ class DeadlineTest {
     Deadline deadline = new Deadline(0, new Looks(3));
     assertThatThrownBy(() -> StrongComponents.of(path, deadline))
         .isInstanceOf(Deadline.OutOfTimeException.class);
-    assertThat(visited[0]).isLessThan(3 * MOST_STEPS);
+    assertThat(visited[0]).isLessThan(3 * MAX_STEPS);
     assertThat(deadline.struck()).isTrue();
   }
 
@@ -105,7 +105,7 @@ class DeadlineTest {
       Looks endless = new Looks(Looks.NEVER);
       assertThat(search(graph, members, new Deadline(0, endless))).isNotEmpty();
       int edges = 3 * nodes;
-      assertThat(endless.looks).isGreaterThan(10 * edges / MOST_STEPS);
+      assertThat(endless.looks).isGreaterThan(10 * edges / MAX_STEPS);
       for (int last = 1; last < endless.looks; last += 1 + last / 4) {
         Looks clock = new Looks(last);
         Deadline deadline = new Deadline(0, clock);
@@ -122,7 +122,7 @@ class DeadlineTest {
     DependencyGraph.Builder builder = new DependencyGraph.Builder(2, new Deadline(0, new Looks(4)));
     assertThatThrownBy(
             () -> {
-              for (int i = 0; i < 100 * MOST_STEPS; i++) {
+              for (int i = 0; i < 100 * MAX_STEPS; i++) {
                 builder.add(0, 1, Dependency.WW);
               }
             })

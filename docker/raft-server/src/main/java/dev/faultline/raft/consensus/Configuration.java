@@ -88,7 +88,7 @@ public final class Configuration {
 
   // ---- serialization, for entries and snapshots
 
-  private static final int LEAST_MEMBER_BYTES = 2 + Long.BYTES + 1 + Integer.BYTES;
+  private static final int MIN_MEMBER_BYTES = 2 + Long.BYTES + 1 + Integer.BYTES;
 
   public static int sizeBytes(Collection<Member> members) {
     int sizeBytes = Integer.BYTES;
@@ -112,7 +112,7 @@ public final class Configuration {
   }
 
   public static List<Member> read(ByteBuffer in) {
-    int count = EntryCodec.readCount(in, LEAST_MEMBER_BYTES);
+    int count = EntryCodec.readCount(in, MIN_MEMBER_BYTES);
     List<Member> members = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       members.add(

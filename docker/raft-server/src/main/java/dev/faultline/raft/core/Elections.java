@@ -21,13 +21,13 @@ final class Elections {
    * Handles an election timeout. A voter starts with a PreVote round, so that a node that was
    * partitioned away does not depose a working leader with a higher term.
    */
-  void patienceEnds() {
+  void onElectionTimeout() {
     if (!replica.counts(replica.self())) {
       replica.waitForLeader();
       return;
     }
     if (!replica.keeps(Rule.ASK_BEFORE_STANDING) || !replica.keeps(Rule.HEED_THE_LEADER)) {
-      stand();
+      campaign();
       return;
     }
     replica.becomePreCandidate();
@@ -40,7 +40,7 @@ final class Elections {
    * Starts an election. Vote requests are sent only after the new term and the node's own vote are
    * durable (paper, figure 2).
    */
-  private void stand() {
+  private void campaign() {
     replica.becomeCandidate();
     supporters.clear();
     askForVotes(replica.term(), false);
@@ -79,7 +79,7 @@ final class Elections {
       return;
     }
     if (replica.role() == Role.PRE_CANDIDATE) {
-      stand();
+      campaign();
     } else {
       replica.becomeLeader();
     }

@@ -19,7 +19,7 @@ final class Progress {
    * The minimum window. This many requests are harmless, and let a slightly lagging follower catch
    * up.
    */
-  private static final int LEAST_WINDOW = 32;
+  private static final int MIN_WINDOW = 32;
 
   final NodeId follower;
 
@@ -170,7 +170,7 @@ final class Progress {
       return;
     }
     if (!probing) {
-      window = Math.max(LEAST_WINDOW, inflight.size() / 2);
+      window = Math.max(MIN_WINDOW, inflight.size() / 2);
     }
     probe(Math.max(matchIndex + 1, Math.min(resumeIndex, nextIndex - 1)), false);
   }

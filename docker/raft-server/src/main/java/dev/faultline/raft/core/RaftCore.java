@@ -89,8 +89,8 @@ final class RaftCore implements Consensus, LeaderRoute {
     Leader leading = replica.leading();
     if (leading != null) {
       leading.tick(nowNanos);
-    } else if (replica.patienceEndsNanos() <= nowNanos) {
-      elections.patienceEnds();
+    } else if (replica.electionDeadlineNanos() <= nowNanos) {
+      elections.onElectionTimeout();
     }
   }
 
@@ -122,7 +122,7 @@ final class RaftCore implements Consensus, LeaderRoute {
         if (from.equals(replica.leader())) {
           replica.becomeFollower(replica.term(), null);
           if (successor.equals(replica.self())) {
-            elections.patienceEnds();
+            elections.onElectionTimeout();
           }
         }
       }
@@ -259,7 +259,7 @@ final class RaftCore implements Consensus, LeaderRoute {
       return replica.nowNanos();
     }
     Leader leading = replica.leading();
-    long roleNanos = leading == null ? replica.patienceEndsNanos() : leading.nextDeadlineNanos();
+    long roleNanos = leading == null ? replica.electionDeadlineNanos() : leading.nextDeadlineNanos();
     return Math.min(roleNanos, Math.min(proposals.nextDeadlineNanos(), reads.nextDeadlineNanos()));
   }
 }

@@ -32,7 +32,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   /** The watch ID of a response that applies to the whole stream. */
   private static final long ALL_WATCHES = -1;
 
-  private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
+  private static final ByteString MIN_KEY = ByteString.copyFrom(new byte[1]);
 
   /** The size at which responses are fragmented, if the client allows it. */
   private static final int FRAGMENT_BYTES = RequestChecks.MAX_REQUEST_BYTES + 512 * 1024;
@@ -76,7 +76,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   }
 
   private void create(WatchCreateRequest request) {
-    ByteString key = request.getKey().isEmpty() ? LEAST_KEY : request.getKey();
+    ByteString key = request.getKey().isEmpty() ? MIN_KEY : request.getKey();
     KeyRange range = KeyRange.of(key, request.getRangeEnd());
     long revision = store.snapshot().revision();
     long id = RecentFields.number(request, RecentFields.WATCH_ID);

@@ -50,7 +50,7 @@ public final class LogStorage implements AutoCloseable {
    */
   private static final int MANY_FILES = 100;
 
-  private static final int MOST_DOUBLINGS = 24; // From one byte to SEGMENT_BYTES.
+  private static final int MAX_DOUBLINGS = 24; // From one byte to SEGMENT_BYTES.
 
   /**
    * If a segment's initial records exceed this size, the segment may grow to at least twice their
@@ -296,7 +296,7 @@ public final class LogStorage implements AutoCloseable {
   }
 
   private long enoughForAFile() {
-    int doublings = Math.min(segments.count() / MANY_FILES, MOST_DOUBLINGS);
+    int doublings = Math.min(segments.count() / MANY_FILES, MAX_DOUBLINGS);
     long bytes = Math.min((long) segmentBytes << doublings, SEGMENT_BYTES);
     // Each segment starts with the durable state. If that is large, small segments would consist
     // mostly of copies of it.

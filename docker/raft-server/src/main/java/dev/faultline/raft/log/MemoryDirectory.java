@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An in-memory log directory that simulates a slow disk. Synced data becomes durable only at the
  * next {@link #reachPlatter}, and a crash before that tears the write at a random point. The
- * directory holds at most {@value #MOST_FILES} files, of which {@value #MOST_OPEN} can be open at
+ * directory holds at most {@value #MAX_FILES} files, of which {@value #MAX_OPEN} can be open at
  * once. A log needs only a few, so a leak fails as it would on a real machine, but sooner.
  */
 public final class MemoryDirectory implements LogDirectory {
 
-  private static final int MOST_FILES = 10_000;
-  private static final int MOST_OPEN = 100;
+  private static final int MAX_FILES = 10_000;
+  private static final int MAX_OPEN = 100;
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   private final Path path;
@@ -181,7 +181,7 @@ public final class MemoryDirectory implements LogDirectory {
 
   @Override
   public LogFile create(String name) throws IOException {
-    if (names.size() >= MOST_FILES) {
+    if (names.size() >= MAX_FILES) {
       throw new IOException("No space left on device: it holds " + names.size() + " files");
     }
     Content content = new Content();
@@ -191,7 +191,7 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   private LogFile opened(String name, Content content) throws IOException {
-    if (open.size() >= MOST_OPEN) {
+    if (open.size() >= MAX_OPEN) {
       throw new IOException("Too many open files: " + open.size());
     }
     OpenFile file = new OpenFile(name, content);

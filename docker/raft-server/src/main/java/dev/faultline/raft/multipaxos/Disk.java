@@ -22,7 +22,7 @@ final class Disk {
    * Learned entries are written with the next change of acceptor state, or once this many are
    * unwritten.
    */
-  private static final int MOST_UNWRITTEN = 256;
+  private static final int MAX_UNWRITTEN = 256;
 
   private record Held(long change, NodeId to, MultiPaxosMessage message) {}
 
@@ -71,7 +71,7 @@ final class Disk {
 
   Effect.@Nullable Persist flush(Supplier<PaxosState> state, ChosenLog log) {
     boolean changed = changes > done.change();
-    boolean waits = !changed && snapshot == null && log.lastIndex() - done.slot() < MOST_UNWRITTEN;
+    boolean waits = !changed && snapshot == null && log.lastIndex() - done.slot() < MAX_UNWRITTEN;
     if (isBusy() || waits) {
       return null;
     }

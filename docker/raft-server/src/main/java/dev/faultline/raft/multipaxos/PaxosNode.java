@@ -253,7 +253,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     if (leadership != null) {
       return leadership.heartbeatNanos();
     }
-    return preparation != null ? preparation.repeatNanos() : patienceEndsNanos();
+    return preparation != null ? preparation.repeatNanos() : electionDeadlineNanos();
   }
 
   @Override

@@ -34,7 +34,7 @@ final class SnapshotSender {
   private static final int TELLING_BYTES = 64 << 10;
 
   /** The maximum retransmission timeout, however slow the link has been. */
-  private static final long MOST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * How long after the last acknowledgement the log retains the entries that follow the snapshot,
@@ -87,7 +87,7 @@ final class SnapshotSender {
     }
 
     long patienceNanos() {
-      return Math.min(ANSWER_NANOS + part.bytes().length * nanosForEachByte, MOST_ANSWER_NANOS);
+      return Math.min(ANSWER_NANOS + part.bytes().length * nanosForEachByte, MAX_ANSWER_NANOS);
     }
 
     /**

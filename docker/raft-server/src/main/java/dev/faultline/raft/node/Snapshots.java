@@ -46,7 +46,7 @@ public final class Snapshots {
    * which case its size applies. A node that receives data faster than clients write it can then
    * catch up, because it has the snapshot before the log has grown by that much.
    */
-  private static final long MOST_KEPT_BYTES = 16 << 20;
+  private static final long MAX_KEPT_BYTES = 16 << 20;
 
   /** The distance in bytes between marks, which map log indexes to byte positions. */
   private static final long MARK_BYTES = 1 << 20;
@@ -121,7 +121,7 @@ public final class Snapshots {
 
   /** Returns the highest index that is too old to be retained for any follower. */
   private long tooOld() {
-    long most = Math.max(Math.min(MOST_KEPT_BYTES, config.maxHeldBytes()), lastSizeBytes);
+    long most = Math.max(Math.min(MAX_KEPT_BYTES, config.maxHeldBytes()), lastSizeBytes);
     while (appliedBytes - marks.getFirst().appliedBytes() > most) {
       marks.removeFirst();
     }

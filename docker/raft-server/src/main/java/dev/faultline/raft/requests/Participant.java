@@ -39,7 +39,7 @@ public abstract class Participant {
   private Role role = Role.FOLLOWER;
   private @Nullable NodeId leader;
   private Effect.@Nullable RoleChanged announced;
-  private long patienceEndsNanos;
+  private long electionDeadlineNanos;
   private long leaderHeardNanos;
 
   @SuppressWarnings("this-escape") // The tables do not call back before the first step.
@@ -201,11 +201,11 @@ public abstract class Participant {
   /** Resets the election timer to a random duration between one and two election timeouts. */
   public final void waitForLeader() {
     long timeoutNanos = config.electionTimeout().toNanos();
-    patienceEndsNanos = nowNanos + timeoutNanos + Long.remainderUnsigned(entropy, timeoutNanos);
+    electionDeadlineNanos = nowNanos + timeoutNanos + Long.remainderUnsigned(entropy, timeoutNanos);
   }
 
-  public final long patienceEndsNanos() {
-    return patienceEndsNanos;
+  public final long electionDeadlineNanos() {
+    return electionDeadlineNanos;
   }
 
   public final void leaderHeard() {

@@ -41,7 +41,7 @@ final class PeerAcceptor {
   private static final int BACKLOG = 64;
   private static final int SOCKET_BUFFER_BYTES = 256 << 10;
 
-  private static final int LEAST_READ_BYTES = 4 << 10;
+  private static final int MIN_READ_BYTES = 4 << 10;
 
   /** The idle timeout. A live peer pings ten times per second. */
   private static final int IDLE_SECONDS = 15;
@@ -72,7 +72,7 @@ final class PeerAcceptor {
             .childOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(
-                    LEAST_READ_BYTES, LEAST_READ_BYTES, SOCKET_BUFFER_BYTES))
+                    MIN_READ_BYTES, MIN_READ_BYTES, SOCKET_BUFFER_BYTES))
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override

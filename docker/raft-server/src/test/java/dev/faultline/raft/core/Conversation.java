@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Conversation {
 
-  private static final int MOST_HEARTBEATS = 100;
+  private static final int MAX_HEARTBEATS = 100;
 
   private record Said(Speaker from, NodeId to, RaftMessage message) {}
 
@@ -124,7 +124,7 @@ final class Conversation {
   private void awaitTimeout(Speaker waiting) {
     Role before = waiting.running().status().role();
     for (int i = 0; waiting.role() == before && !waiting.isDue(); i++) {
-      if (i == MOST_HEARTBEATS) {
+      if (i == MAX_HEARTBEATS) {
         throw new IllegalArgumentException(waiting.id + " hears a leader");
       }
       quiet = true;

@@ -99,7 +99,7 @@ class ElectionPaperTest {
 
   @Test
   void aCandidateAsksForVotesOnlyWhenItsTermAndVoteAreDurable() {
-    Solo solo = Solo.fresh(3).stand();
+    Solo solo = Solo.fresh(3).campaign();
     assertThat(solo.status().role()).isEqualTo(Role.CANDIDATE);
     solo = Solo.fresh(3);
     solo.pass(ELECTION_NANOS).receive(N2, new VoteResponse(1, true, true));
@@ -112,7 +112,7 @@ class ElectionPaperTest {
 
   @Test
   void aMajorityOfVotesElects() {
-    Solo solo = Solo.fresh(5).stand().persisted();
+    Solo solo = Solo.fresh(5).campaign().persisted();
     solo.receive(N2, new VoteResponse(1, true, false));
     assertThat(solo.status().role()).isEqualTo(Role.CANDIDATE);
     solo.receive(N3, new VoteResponse(1, true, false));
@@ -123,7 +123,7 @@ class ElectionPaperTest {
 
   @Test
   void aVoteThatComesTwiceCountsOnce() {
-    Solo solo = Solo.fresh(5).stand().persisted();
+    Solo solo = Solo.fresh(5).campaign().persisted();
     solo.receive(N2, new VoteResponse(1, true, false));
     solo.receive(N2, new VoteResponse(1, true, false));
     assertThat(solo.status().role()).isEqualTo(Role.CANDIDATE);
@@ -131,7 +131,7 @@ class ElectionPaperTest {
 
   @Test
   void aCandidatesOwnVoteCountsOnlyWhenItIsDurable() {
-    Solo solo = Solo.fresh(3).stand();
+    Solo solo = Solo.fresh(3).campaign();
     // A vote from a peer cannot come before the request; if it did, one vote is no majority.
     solo.receive(N2, new VoteResponse(1, true, false));
     assertThat(solo.status().role()).isEqualTo(Role.CANDIDATE);
@@ -140,8 +140,8 @@ class ElectionPaperTest {
 
   @Test
   void votesOfAnEarlierTermDoNotCount() {
-    Solo solo = Solo.fresh(3).stand().persisted();
-    solo.stand().persisted();
+    Solo solo = Solo.fresh(3).campaign().persisted();
+    solo.campaign().persisted();
     assertThat(solo.status().term()).isEqualTo(2);
     solo.receive(N2, new VoteResponse(1, true, false));
     assertThat(solo.status().role()).isEqualTo(Role.CANDIDATE);
@@ -149,7 +149,7 @@ class ElectionPaperTest {
 
   @Test
   void preVotesAndRefusalsAndStrangersDoNotElect() {
-    Solo solo = Solo.fresh(3).stand().persisted();
+    Solo solo = Solo.fresh(3).campaign().persisted();
     solo.receive(N2, new VoteResponse(1, true, true));
     solo.receive(N2, new VoteResponse(1, false, false));
     solo.receive(new NodeId("n9"), new VoteResponse(1, true, false));
@@ -158,7 +158,7 @@ class ElectionPaperTest {
 
   @Test
   void aCandidateFollowsTheLeaderOfItsTerm() {
-    Solo solo = Solo.fresh(3).stand().persisted();
+    Solo solo = Solo.fresh(3).campaign().persisted();
     solo.receive(N2, new AppendRequest(1, 0, 0, List.of(), 0, 1));
     assertThat(solo.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(solo.status().leader()).isEqualTo(N2);

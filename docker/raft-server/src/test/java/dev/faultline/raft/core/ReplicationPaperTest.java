@@ -41,7 +41,7 @@ class ReplicationPaperTest {
 
   @Test
   void aNewLeaderOpensItsTermWithAnEntryOfItsOwn() {
-    Solo solo = Solo.booted(3, new HardState(2, null), 1, 2).stand().persisted();
+    Solo solo = Solo.booted(3, new HardState(2, null), 1, 2).campaign().persisted();
     solo.receive(N2, new RaftMessage.VoteResponse(3, true, false));
     assertThat(solo.sentTo(N2, AppendRequest.class))
         .containsExactly(

@@ -132,7 +132,7 @@ final class Solo {
   }
 
   /** Times out and wins the pre-vote; asks for votes once the disk is done. */
-  Solo stand() {
+  Solo campaign() {
     pass(core.nextDeadlineNanos() - nowNanos);
     long term = core.status().term() + 1;
     for (NodeId peer : peers()) {
@@ -143,7 +143,7 @@ final class Solo {
 
   /** Becomes leader with everybody's vote; its first entry is durable here, and nowhere else. */
   Solo lead() {
-    stand().persisted();
+    campaign().persisted();
     for (NodeId peer : peers()) {
       receive(peer, new RaftMessage.VoteResponse(core.status().term(), true, false));
     }

@@ -74,7 +74,7 @@ final class ElectionWitnesses {
     return votes;
   }
 
-  private static void stand(LocalGroup group, long term, LocalNode... candidates) {
+  private static void campaign(LocalGroup group, long term, LocalNode... candidates) {
     for (LocalNode candidate : candidates) {
       for (LocalNode voter : group.nodes()) {
         candidate.receive(voter.id(), new VoteResponse(term, true, true));
@@ -91,7 +91,7 @@ final class ElectionWitnesses {
   /** n2 and n3 both stand in term 1; n1 votes for n2, restarts, and is asked by n3. */
   private static void voterRestarts(LocalGroup group) {
     List<VoteResponse> votes = byHand(group);
-    stand(group, 1, group.node(2), group.node(3));
+    campaign(group, 1, group.node(2), group.node(3));
     ask(group, group.node(1), N2, 1);
     group.node(1).crash();
     group.node(1).start();
@@ -102,7 +102,7 @@ final class ElectionWitnesses {
   /** n1 votes for n2 and follows it; when n2 is gone, n3's old request for a vote arrives. */
   private static void voterFollowsThenLosesTheLeader(LocalGroup group) {
     List<VoteResponse> votes = byHand(group);
-    stand(group, 1, group.node(2), group.node(3));
+    campaign(group, 1, group.node(2), group.node(3));
     ask(group, group.node(1), N2, 1);
     group.node(1).receive(N2, new AppendRequest(1, 0, 0, List.of(), 0, 1));
     group.run(TIMEOUT);
@@ -139,12 +139,12 @@ final class ElectionWitnesses {
   /** n2's vote for n1 in term 1 is under way while n2 elects n3 in term 2, where n1 stands too. */
   private static void voteOfAnEarlierTermArrives(LocalGroup group) {
     List<VoteResponse> votes = byHand(group);
-    stand(group, 1, group.node(1));
+    campaign(group, 1, group.node(1));
     ask(group, group.node(2), N1, 1);
     VoteResponse late = votes.getLast();
     group.node(3).receive(N2, new VoteResponse(1, false, false));
     group.run(TIMEOUT);
-    stand(group, 2, group.node(1), group.node(3));
+    campaign(group, 2, group.node(1), group.node(3));
     ask(group, group.node(2), N3, 2);
     group.node(3).receive(N2, votes.getLast());
     assertThat(group.node(3).isLeader()).isTrue();
@@ -155,7 +155,7 @@ final class ElectionWitnesses {
   /** Three of five vote for n3; n2 votes for n1, and its answer arrives twice. */
   private static void voteArrivesTwice(LocalGroup group) {
     List<VoteResponse> votes = byHand(group);
-    stand(group, 1, group.node(1), group.node(3));
+    campaign(group, 1, group.node(1), group.node(3));
     for (LocalNode voter : List.of(group.node(4), group.node(5))) {
       ask(group, voter, N3, 1);
       group.node(3).receive(voter.id(), votes.getLast());

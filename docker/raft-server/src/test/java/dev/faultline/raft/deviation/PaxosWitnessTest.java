@@ -74,8 +74,8 @@ class PaxosWitnessTest {
   /** n2 and n3 do not hear of each other, and n1 listens to both. */
   private static void twoProposers(PaxosGroup group) {
     group.lose(letter -> !letter.from().name().equals("n1") && !letter.to().name().equals("n1"));
-    group.node(2).stand();
-    group.node(3).stand();
+    group.node(2).campaign();
+    group.node(3).campaign();
     group.deliver();
     group.node(2).propose("x");
     group.deliver();

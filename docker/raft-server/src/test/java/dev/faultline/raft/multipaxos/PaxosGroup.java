@@ -166,7 +166,7 @@ public final class PaxosGroup {
     }
 
     /** Loses its patience with whoever leads. */
-    public void stand() {
+    public void campaign() {
       nowNanos = Math.max(nowNanos, consensus.nextDeadlineNanos());
       step(new Input.Tick());
     }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 final class RandomSchedule {
 
   private static final int STEPS = 400;
-  private static final int MOST_LETTERS = 60;
+  private static final int MAX_LETTERS = 60;
 
   private final SplittableRandom random;
   private final PaxosRules rules;
@@ -115,7 +115,7 @@ final class RandomSchedule {
       }
       if (crash == 1) {
         restart();
-      } else if (network.size() < MOST_LETTERS) {
+      } else if (network.size() < MAX_LETTERS) {
         network.addAll(letters);
       }
     }

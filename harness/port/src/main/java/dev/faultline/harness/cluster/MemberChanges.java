@@ -59,7 +59,7 @@ public final class MemberChanges implements AutoCloseable {
   }
 
   /** The maximum number of attempts to remove a node before the fault is abandoned. */
-  private static final int MOST_TRIES = 25;
+  private static final int MAX_TRIES = 25;
 
   private final Membership membership;
   private final Hosts hosts;
@@ -88,7 +88,7 @@ public final class MemberChanges implements AutoCloseable {
     synchronized (this) {
       unwanted.add(node);
     }
-    return inTurn(() -> letGo(node, MOST_TRIES));
+    return inTurn(() -> letGo(node, MAX_TRIES));
   }
 
   private CompletionStage<Void> letGo(String node, int tries) {

@@ -146,7 +146,7 @@ public final class CommandFiles {
 
   private static String tail(Path log) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      byte[] last = new byte[(int) Math.min(file.length(), CommandEnd.MOST_OUTPUT)];
+      byte[] last = new byte[(int) Math.min(file.length(), CommandEnd.MAX_OUTPUT)];
       file.seek(file.length() - last.length);
       file.readFully(last);
       return new String(last, UTF_8);

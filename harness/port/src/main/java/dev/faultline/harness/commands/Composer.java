@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Composer {
 
-  private static final int MOST_AT_ONCE = 6;
+  private static final int MAX_AT_ONCE = 6;
   private static final long LONGEST_PAUSE_NANOS = 200_000_000;
 
   /** A listener for command executions, called on the scheduler. */
@@ -79,7 +79,7 @@ public final class Composer {
     this.random = random;
     this.log = log;
     this.rules = new CommandRules(List.copyOf(places.keySet()));
-    this.atOnce = 1 + random.nextInt(MOST_AT_ONCE);
+    this.atOnce = 1 + random.nextInt(MAX_AT_ONCE);
     boolean prefersItself = random.nextBoolean();
     this.driversEndThemselves =
         has(CommandKind.FINALLY) && (prefersItself || !has(CommandKind.EVENTUALLY));

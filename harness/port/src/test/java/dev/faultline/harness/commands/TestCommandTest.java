@@ -32,7 +32,7 @@ class TestCommandTest {
 
   @Test
   void theEndOfALongOutputIsKept() {
-    CommandEnd end = new CommandEnd(1, "x".repeat(CommandEnd.MOST_OUTPUT) + "the reason");
-    assertThat(end.output()).hasSize(CommandEnd.MOST_OUTPUT).endsWith("the reason");
+    CommandEnd end = new CommandEnd(1, "x".repeat(CommandEnd.MAX_OUTPUT) + "the reason");
+    assertThat(end.output()).hasSize(CommandEnd.MAX_OUTPUT).endsWith("the reason");
   }
 }

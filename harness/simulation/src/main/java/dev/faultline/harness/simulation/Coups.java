@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Coups {
 
-  private static final int MOST_IN_A_ROW = 5;
+  private static final int MAX_IN_A_ROW = 5;
 
   /** How many times per election timeout the cluster is polled for a leader. */
   private static final int LOOKS_IN_TIMEOUT = 50;
@@ -49,7 +49,7 @@ final class Coups {
   /** Reconnects all nodes, and schedules the next series after a random delay. */
   void rest() {
     cluster.joinAll();
-    int row = 2 + random.nextInt(MOST_IN_A_ROW - 1);
+    int row = 2 + random.nextInt(MAX_IN_A_ROW - 1);
     after(random.nextLong(REST_TIMEOUTS * electionNanos), () -> awaitLeader(null, row, 0));
   }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumLivenessCheck {
 
   private static final int ELECTION_TIMEOUTS = 10;
-  private static final Duration LEAST_BOUND = Duration.ofSeconds(20);
+  private static final Duration MIN_BOUND = Duration.ofSeconds(20);
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
   /** No workload uses this key, so writes to it need not appear in any history. */
@@ -96,7 +96,7 @@ final class QuorumLivenessCheck {
     this.others = List.copyOf(hosts.subList(majority.size(), hosts.size()));
     this.end = end;
     this.boundNanos =
-        Math.max(LEAST_BOUND.toNanos(), electionTimeout.multipliedBy(ELECTION_TIMEOUTS).toNanos());
+        Math.max(MIN_BOUND.toNanos(), electionTimeout.multipliedBy(ELECTION_TIMEOUTS).toNanos());
   }
 
   void begin() {

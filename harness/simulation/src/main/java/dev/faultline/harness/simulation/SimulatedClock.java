@@ -20,7 +20,7 @@ public final class SimulatedClock {
    */
   private static final long NEVER_NANOS = 1L << 60;
 
-  private static final long MOST_AT_FIRST_NANOS = Duration.ofDays(100).toNanos();
+  private static final long MAX_AT_FIRST_NANOS = Duration.ofDays(100).toNanos();
   private static final long LONGEST_LEAP_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final double ownRate;
@@ -41,7 +41,7 @@ public final class SimulatedClock {
     double drift = world.share(WorldFault.DRIFT);
     ownRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
     rate = ownRate;
-    aheadNanos = drift == 0 ? 0 : random.nextLong(MOST_AT_FIRST_NANOS);
+    aheadNanos = drift == 0 ? 0 : random.nextLong(MAX_AT_FIRST_NANOS);
   }
 
   /** Returns the monotonic clock's value at the given simulation time. */

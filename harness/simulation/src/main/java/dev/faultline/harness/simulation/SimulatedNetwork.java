@@ -26,7 +26,7 @@ public final class SimulatedNetwork {
    * The exclusive upper bound on how many messages of the same type overtake a delayed duplicate
    * before it is delivered.
    */
-  private static final int MOST_LET_PASS = 4;
+  private static final int MAX_LET_PASS = 4;
 
   /**
    * A delayed duplicate that arrives just before a newer message of the same type, for which it may
@@ -152,7 +152,7 @@ public final class SimulatedNetwork {
       scheduler.after(delayNanos + hopNanos(), arrival);
     } else if (isFree(lateCopy) && random.nextBoolean()) {
       long endNanos = scheduler.nowNanos() + world.longestDelayNanos();
-      lateCopy = new LateCopy(link, kind, arrival, endNanos, random.nextInt(MOST_LET_PASS));
+      lateCopy = new LateCopy(link, kind, arrival, endNanos, random.nextInt(MAX_LET_PASS));
     } else {
       scheduler.after(delayNanos + random.nextLong(world.longestDelayNanos()) + 1, arrival);
     }

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /** Formats a stack trace of a node as a single line. */
 public final class StackText {
 
-  private static final int MOST_FRAMES = 4;
+  private static final int MAX_FRAMES = 4;
 
   private StackText() {}
 
@@ -14,7 +14,7 @@ public final class StackText {
   public static String of(StackTraceElement[] trace) {
     return Arrays.stream(trace)
         .filter(frame -> !frame.getClassName().startsWith("java."))
-        .limit(MOST_FRAMES)
+        .limit(MAX_FRAMES)
         .map(frame ->
             "%s (%s:%d)"
                 .formatted(frame.getMethodName(), frame.getFileName(), frame.getLineNumber()))

@@ -71,7 +71,7 @@ public record HttpDriver(
   private static final Pattern REQUEST = Pattern.compile("([A-Z]+)\\s+(/\\S*)(?:\\s+(.+))?");
   private static final Pattern VARIABLE = Pattern.compile("\\{([a-z][\\w-]*)}");
   private static final String CONTENT_TYPE = "Content-Type";
-  private static final int MOST_REDIRECTS = 5;
+  private static final int MAX_REDIRECTS = 5;
 
   /**
    * A request template from the system file. Variables such as {@code {key}} are replaced with the
@@ -265,7 +265,7 @@ public record HttpDriver(
         Optional<String> elsewhere = answer.headers().firstValue("Location");
         if (!HttpAnswers.isElsewhere(answer.statusCode())
             || elsewhere.isEmpty()
-            || redirects == MOST_REDIRECTS) {
+            || redirects == MAX_REDIRECTS) {
           return operation instanceof NamedOperation
               ? customOutcome(request, operation, answer)
               : outcome(operation, answer);

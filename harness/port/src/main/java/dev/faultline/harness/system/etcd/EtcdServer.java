@@ -26,7 +26,7 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
    * The minimum election timeout in heartbeat intervals, so that one or two lost heartbeats do not
    * trigger an election.
    */
-  private static final int LEAST_HEARTBEATS = 5;
+  private static final int MIN_HEARTBEATS = 5;
 
   private static final Duration LONGEST_ELECTION = Duration.ofSeconds(50);
 
@@ -71,7 +71,7 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
   public Optional<String> refusal(SystemOptions options) {
     Duration heartbeat = options.heartbeat();
     Duration election = options.electionTimeout();
-    Duration least = heartbeat.multipliedBy(LEAST_HEARTBEATS);
+    Duration least = heartbeat.multipliedBy(MIN_HEARTBEATS);
     if (election.compareTo(least) < 0) {
       return Optional.of(
           "an election timeout of %s is too short for a heartbeat interval of %s; use at least %s"

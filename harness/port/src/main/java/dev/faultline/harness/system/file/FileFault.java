@@ -53,7 +53,7 @@ record FileFault(
   /** The value of {@code probe} for a fault that is expected to make nodes exit. */
   private static final String DOWN = "down";
 
-  private static final int MOST_TRIES = 40;
+  private static final int MAX_TRIES = 40;
   private static final long AGAIN_AFTER_MILLIS = 200;
 
   /** Parses the {@code faults} section of {@code system}. */
@@ -145,7 +145,7 @@ record FileFault(
         act.perform(node);
         return;
       } catch (ConnectException e) {
-        if (tries == MOST_TRIES) {
+        if (tries == MAX_TRIES) {
           throw e;
         }
         Thread.sleep(AGAIN_AFTER_MILLIS);

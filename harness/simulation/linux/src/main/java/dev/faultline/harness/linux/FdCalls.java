@@ -225,7 +225,7 @@ final class FdCalls implements SyscallHandler {
       }
       case F_SETOWN -> 0;
       case F_GETPIPE_SZ, F_SETPIPE_SZ ->
-          file.descriptor() instanceof PipeEnd ? PipeEnd.MOST_BYTES : -Errno.EBADF;
+          file.descriptor() instanceof PipeEnd ? PipeEnd.MAX_BYTES : -Errno.EBADF;
       default -> -Errno.EINVAL;
     };
   }

@@ -39,7 +39,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
   private static final long OVERDUE_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** The minimum number of entries between two comparisons of the contents. A power of two. */
-  private static final int LEAST_ENTRIES = 128;
+  private static final int MIN_ENTRIES = 128;
 
   /** An applied entry. The command is empty if the entry has none or was skipped. */
   private record Applied(long term, ByteString command) {
@@ -284,10 +284,10 @@ final class CheckedStore implements StateMachine<CommandResult> {
    */
   private void compare(long index) {
     appliedIndex = index;
-    if (index % LEAST_ENTRIES == 0) {
+    if (index % MIN_ENTRIES == 0) {
       KvSnapshot contents = store.snapshot();
       int keys = Math.max(1, contents.count(KeyRange.ALL));
-      if (index % Math.max(LEAST_ENTRIES, Integer.highestOneBit(keys)) == 0) {
+      if (index % Math.max(MIN_ENTRIES, Integer.highestOneBit(keys)) == 0) {
         others.hold(machine, ServerInvariant.SAME_CONTENTS, index, store, hash(contents));
       }
     }

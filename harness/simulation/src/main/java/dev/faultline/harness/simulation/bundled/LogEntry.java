@@ -41,7 +41,7 @@ public record LogEntry(
   /** The pseudo-key of entries that compact the store's history. */
   public static final String OLDEST_REVISION = "oldest revision";
 
-  private static final int MOST_LETTERS = 300;
+  private static final int MAX_LETTERS = 300;
 
   static List<LogEntry> of(List<Entry> entries) {
     return entries.stream().map(LogEntry::of).toList();
@@ -74,7 +74,7 @@ public record LogEntry(
   /** Returns the full text of a command, truncated to a few lines. */
   static String inFull(byte[] command) {
     String all = Command.decode(command).toString().replaceAll("\\s+", " ");
-    return Ascii.truncate(all, MOST_LETTERS, "…");
+    return Ascii.truncate(all, MAX_LETTERS, "…");
   }
 
   /** Returns the members' names, with non-voters marked. */

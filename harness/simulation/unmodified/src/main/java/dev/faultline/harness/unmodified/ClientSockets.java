@@ -18,7 +18,7 @@ import java.util.Queue;
  */
 record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop {
 
-  private static final int MOST_BYTES = 1 << 16;
+  private static final int MAX_BYTES = 1 << 16;
 
   @Override
   public Wire dial(InetSocketAddress server, Listener listener) {
@@ -66,7 +66,7 @@ record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop
     }
 
     private void read() {
-      byte[] data = new byte[Math.min(MOST_BYTES, Math.max(1, socket.available()))];
+      byte[] data = new byte[Math.min(MAX_BYTES, Math.max(1, socket.available()))];
       while (!socket.isClosed()) {
         int count = socket.read(ByteBuffer.wrap(data));
         if (count > 0) {

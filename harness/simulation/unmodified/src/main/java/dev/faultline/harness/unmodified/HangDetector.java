@@ -20,7 +20,7 @@ final class HangDetector {
    * The number of consecutive checks without CPU use after which a task counts as blocked. There is
    * one check per second.
    */
-  static final int MOST_LOOKS = 60;
+  static final int MAX_LOOKS = 60;
 
   /**
    * CPU use below this counts as no progress: a thread that only wakes periodically to poll uses
@@ -68,6 +68,6 @@ final class HangDetector {
       looks = 0;
       return ownNanos - begunNanos >= BUSY.toNanos() ? State.IS_BUSY : State.GETS_ON;
     }
-    return ++looks >= MOST_LOOKS ? State.IS_BLOCKED : State.GETS_ON;
+    return ++looks >= MAX_LOOKS ? State.IS_BLOCKED : State.GETS_ON;
   }
 }

@@ -50,7 +50,7 @@ final class JavaDisk {
   private static final int SYNCHRONOUS = 0x1000;
 
   /** After this many writes without an fsync, power may also fail during a write. */
-  private static final int MOST_UNSYNCED = 16;
+  private static final int MAX_UNSYNCED = 16;
 
   /**
    * How long a thread sleeps after it has triggered a power failure. The failure takes effect
@@ -230,7 +230,7 @@ final class JavaDisk {
     if (open != null && open.isSynchronous) {
       sync(descriptor);
     } else if (open != null
-        && ++writesSinceSync > MOST_UNSYNCED
+        && ++writesSinceSync > MAX_UNSYNCED
         && world.brings(WorldFault.FLICKER, random)) {
       powerFails.run();
     }

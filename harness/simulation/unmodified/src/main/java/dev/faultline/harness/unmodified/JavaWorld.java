@@ -45,7 +45,7 @@ final class JavaWorld implements Hooks.World {
    * The number of steps after which a thread that has not blocked is preempted. Each step counts as
    * one nanosecond.
    */
-  private static final int MOST_STEPS = 100_000;
+  private static final int MAX_STEPS = 100_000;
 
   private static final long FIRST_THREAD_ID = 1_000_000;
 
@@ -282,7 +282,7 @@ final class JavaWorld implements Hooks.World {
     if (process.disk() == null) {
       return Integer.MAX_VALUE;
     }
-    int most = races == 0 ? MOST_STEPS : 1 + random.nextInt((int) Math.min(MOST_STEPS, 2 / races));
+    int most = races == 0 ? MAX_STEPS : 1 + random.nextInt((int) Math.min(MAX_STEPS, 2 / races));
     return absences.begin(most, now());
   }
 
@@ -292,7 +292,7 @@ final class JavaWorld implements Hooks.World {
     long awayNanos = Statics.loading == 0 ? absences.nanos(now()) : 0;
     absences.end(0);
     if (races == 0 && awayNanos == 0) {
-      lookedNanos += MOST_STEPS; // Lets time advance for a thread that busy-waits.
+      lookedNanos += MAX_STEPS; // Lets time advance for a thread that busy-waits.
     }
     Statics.countSteps(steps(process())); // In case a native frame prevents the yield.
     if (Statics.loading == 0) {

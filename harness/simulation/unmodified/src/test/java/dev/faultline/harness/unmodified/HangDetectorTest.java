@@ -18,20 +18,20 @@ class HangDetectorTest {
 
   @Test
   void aTaskThatUsesNothingIsBlocked() {
-    assertThat(looksUntilItIsGivenUp(0, 0)).isEqualTo(HangDetector.MOST_LOOKS);
+    assertThat(looksUntilItIsGivenUp(0, 0)).isEqualTo(HangDetector.MAX_LOOKS);
     assertThat(standstill.look(TASK, 0, 0)).isEqualTo(State.IS_BLOCKED);
   }
 
   @Test
   void aTaskWhoseDeputyGetsOnGoesOn() {
-    assertThat(looksUntilItIsGivenUp(0, LITTLE_NANOS)).isEqualTo(100 * HangDetector.MOST_LOOKS);
+    assertThat(looksUntilItIsGivenUp(0, LITTLE_NANOS)).isEqualTo(100 * HangDetector.MAX_LOOKS);
   }
 
   @Test
   void aTaskIsBlockedAlsoIfItHasWorkedBefore() {
     standstill.look(TASK, 0, 0);
     standstill.look(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS);
-    for (int look = 1; look < HangDetector.MOST_LOOKS; look++) {
+    for (int look = 1; look < HangDetector.MAX_LOOKS; look++) {
       assertThat(standstill.look(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS))
           .isEqualTo(State.GETS_ON);
     }
@@ -51,7 +51,7 @@ class HangDetectorTest {
 
   @Test
   void eachTaskBeginsAnew() {
-    for (int task = 0; task < 3 * HangDetector.MOST_LOOKS; task++) {
+    for (int task = 0; task < 3 * HangDetector.MAX_LOOKS; task++) {
       assertThat(standstill.look(new Task(Thread.currentThread(), task), 0, 0))
           .isEqualTo(State.GETS_ON);
     }
@@ -61,7 +61,7 @@ class HangDetectorTest {
   private int looksUntilItIsGivenUp(long ownNanos, long deputyNanos) {
     int look = 0;
     while (standstill.look(TASK, look * ownNanos, look * deputyNanos) == State.GETS_ON
-        && look < 100 * HangDetector.MOST_LOOKS) {
+        && look < 100 * HangDetector.MAX_LOOKS) {
       look++;
     }
     return look;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class PipeEnd extends Descriptor {
 
   /** The capacity of a pipe, as on Linux by default. */
-  public static final int MOST_BYTES = 1 << 16;
+  public static final int MAX_BYTES = 1 << 16;
 
   /** PIPE_BUF: writes of up to this many bytes are atomic. */
   private static final int PIPE_BUF = 1 << 12;
@@ -49,7 +49,7 @@ public final class PipeEnd extends Descriptor {
   }
 
   private boolean hasRoom() {
-    return content.size() <= MOST_BYTES - PIPE_BUF;
+    return content.size() <= MAX_BYTES - PIPE_BUF;
   }
 
   public boolean isToRead() {
@@ -97,7 +97,7 @@ public final class PipeEnd extends Descriptor {
     if (isClosed() || other().isClosed()) {
       return -Errno.EPIPE;
     }
-    int count = Math.min(from.remaining(), MOST_BYTES - content.size());
+    int count = Math.min(from.remaining(), MAX_BYTES - content.size());
     if (count < Math.min(from.remaining(), PIPE_BUF)) {
       return -Errno.EAGAIN;
     }

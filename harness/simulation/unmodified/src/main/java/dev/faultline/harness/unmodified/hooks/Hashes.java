@@ -17,7 +17,7 @@ public final class Hashes {
   private static final int WORD_BYTES = 4;
 
   /** The number of words of the native thread structure that are searched for the generator. */
-  private static final int MOST_WORDS = 512;
+  private static final int MAX_WORDS = 512;
 
   /**
    * A marker stored in word y of the generator. It moves to x when the JVM generates a hash, which
@@ -49,7 +49,7 @@ public final class Hashes {
     int[] before = words(thread);
     int drawn = System.identityHashCode(new Object());
     int[] after = words(thread);
-    for (int i = 0; i < MOST_WORDS - 3 && where == 0; i++) {
+    for (int i = 0; i < MAX_WORDS - 3 && where == 0; i++) {
       if ((after[i] & Integer.MAX_VALUE) == drawn
           && after[i + 1] == before[i + 2]
           && after[i + 2] == before[i + 3]
@@ -63,8 +63,8 @@ public final class Hashes {
   }
 
   private static int[] words(long address) {
-    int[] words = new int[MOST_WORDS];
-    for (int i = 0; i < MOST_WORDS; i++) {
+    int[] words = new int[MAX_WORDS];
+    for (int i = 0; i < MAX_WORDS; i++) {
       words[i] = (int) Jdk.word(address + (long) i * WORD_BYTES);
     }
     return words;

@@ -17,14 +17,14 @@ public final class Machine {
   private static final long USED_BYTES = MEMORY_BYTES / 4;
 
   /** The file descriptor limit that every simulated process sees. */
-  private static final long MOST_FILES = 1 << 16;
+  private static final long MAX_FILES = 1 << 16;
 
   private static final long FIRST_PID = 1_000;
 
   /**
    * The number of waits for direct memory, with exponential backoff. It is the same as in the JDK.
    */
-  private static final int MOST_WAITS_FOR_MEMORY = 9;
+  private static final int MAX_WAITS_FOR_MEMORY = 9;
 
   private Machine() {}
 
@@ -62,7 +62,7 @@ public final class Machine {
           MEMORY_BYTES;
       case "getUsed" -> USED_BYTES;
       case "getFreeMemorySize" -> MEMORY_BYTES - USED_BYTES;
-      case "getMaxFileDescriptorCount" -> MOST_FILES;
+      case "getMaxFileDescriptorCount" -> MAX_FILES;
       case "getUptime" -> uptime;
       case "getStartTime" -> inside.currentTimeMillis() - uptime;
       case "getProcessCpuTime",
@@ -94,7 +94,7 @@ public final class Machine {
     if (!isReserved) {
       System.gc();
     }
-    for (int i = 0; i < MOST_WAITS_FOR_MEMORY && !isReserved; i++) {
+    for (int i = 0; i < MAX_WAITS_FOR_MEMORY && !isReserved; i++) {
       Jdk.park(/* absolute= */ false, (long) MILLI_NANOS << i);
       isReserved = Jdk.tryReserveMemory(size, capacity);
     }

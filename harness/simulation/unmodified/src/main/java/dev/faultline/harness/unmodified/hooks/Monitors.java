@@ -44,7 +44,7 @@ public final class Monitors {
   private static final long WORD_BYTES = 8;
 
   /** The number of words of an ObjectMonitor that are searched for the owner field. */
-  private static final int MOST_WORDS = 32;
+  private static final int MAX_WORDS = 32;
 
   private static final long FIRST_SLEEP_NANOS = 1_000;
   private static final long LONGEST_SLEEP_NANOS = 1_000_000;
@@ -61,7 +61,7 @@ public final class Monitors {
   @SuppressWarnings("WaitNotInLoop") // The wait forces the JVM to inflate the monitor.
   static void find() {
     Object monitor = new Object();
-    long[] held = new long[MOST_WORDS];
+    long[] held = new long[MAX_WORDS];
     long address;
     synchronized (monitor) {
       try {
@@ -75,12 +75,12 @@ public final class Monitors {
         return;
       }
       address = word ^ INFLATED;
-      for (int i = 0; i < MOST_WORDS; i++) {
+      for (int i = 0; i < MAX_WORDS; i++) {
         held[i] = Jdk.word(address + i * WORD_BYTES);
       }
     }
     long self = Thread.currentThread().threadId();
-    for (int i = 1; i < MOST_WORDS && where == 0; i++) {
+    for (int i = 1; i < MAX_WORDS && where == 0; i++) {
       if (held[i] == self && Jdk.word(address + i * WORD_BYTES) == NO_OWNER) {
         where = i * WORD_BYTES;
       }
