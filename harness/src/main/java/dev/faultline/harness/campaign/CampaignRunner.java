@@ -2,11 +2,11 @@ package dev.faultline.harness.campaign;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSeries;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;

@@ -2,11 +2,11 @@ package dev.faultline.harness.compare;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSeries;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.UnmodifiedServers;

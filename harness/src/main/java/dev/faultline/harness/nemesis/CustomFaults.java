@@ -1,7 +1,7 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.nemeses.fault.OfferedFault;
 import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.OfferedFault;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -91,7 +91,8 @@ public final class PlanRunner {
    * @param own the custom faults that the cluster's system and plugins provide
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the plan
    */
-  public PlanRunner(Scheduler loop, Cluster cluster, CustomFaults own, FaultPlan plan, FaultLog log) {
+  public PlanRunner(
+      Scheduler loop, Cluster cluster, CustomFaults own, FaultPlan plan, FaultLog log) {
     plan.check(
         cluster.nodes(),
         new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), own.offers()));

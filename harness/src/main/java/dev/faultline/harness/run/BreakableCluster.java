@@ -16,9 +16,9 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
-import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
@@ -185,8 +185,7 @@ record BreakableCluster(
           "%s does not define how to change its membership: add 'members' to its system file, or membership() to its driver."
               .formatted(system.name()));
     }
-    if (RunSetup.isAskedFor(StandardFault.CLOCK, scenario)
-        && !capabilities.containsAll(CLOCKS)) {
+    if (RunSetup.isAskedFor(StandardFault.CLOCK, scenario) && !capabilities.containsAll(CLOCKS)) {
       boolean wantsConsent =
           scenario.cluster().kind() == ClusterKind.SSH
               && system.timekeeping().asksTheMachine()

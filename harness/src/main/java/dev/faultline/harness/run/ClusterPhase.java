@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a run during which the cluster exists. It starts the cluster, executes the
- * {@linkplain RunLifecycle life} cycle of the run (load, faults, recovery and final reads), and stops
- * the cluster regardless of the outcome.
+ * {@linkplain RunLifecycle life} cycle of the run (load, faults, recovery and final reads), and
+ * stops the cluster regardless of the outcome.
  *
  * <p>It never blocks. Time and threads are the {@linkplain RunEnvironment environment's}, and all
  * of this code runs on its event loop.

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Collects external events that affect a run: interruption by the user, infrastructure failures,
- * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life} cycle as
- * soon as it has started. Thread-safe.
+ * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life} cycle
+ * as soon as it has started. Thread-safe.
  */
 final class Interruptions {
 

@@ -34,7 +34,10 @@ public final class Workloads {
               LogWorkload.FACTORIES,
               List.of(
                   WatchWorkload.FACTORY, WatchWorkload.CONFIGURATION, DiscoveryWorkload.FACTORY),
-              List.of(ExclusiveResourceWorkload.LOCK, ExclusiveResourceWorkload.FENCED_LOCK, ExclusiveResourceWorkload.ELECTION),
+              List.of(
+                  ExclusiveResourceWorkload.LOCK,
+                  ExclusiveResourceWorkload.FENCED_LOCK,
+                  ExclusiveResourceWorkload.ELECTION),
               List.of(RequestsWorkload.FACTORY))
           .flatMap(List::stream)
           .toList();

@@ -1,10 +1,10 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.shrink.Shrinking.Patience;
 import dev.faultline.harness.shrink.Story.StoryStep;
 import dev.faultline.results.text.ScreenText;

@@ -141,7 +141,9 @@ abstract class NodeSteps {
       boolean again = before != null && found != null && found.incarnation() <= before;
       long snapshot = found == null ? 0 : found.snapshotIndex();
       String withoutSnapshot =
-          subject.breaks(ServerInvariant.MEMBERS_OF_LOG) ? ", from its log: it has no snapshot" : "";
+          subject.breaks(ServerInvariant.MEMBERS_OF_LOG)
+              ? ", from its log: it has no snapshot"
+              : "";
       tell(
           began,
           again || gone.stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,

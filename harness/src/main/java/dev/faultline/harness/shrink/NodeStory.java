@@ -127,7 +127,8 @@ final class NodeStory implements NodeWatch {
     List<NodeEvent> before = until(endNanos - offsetNanos, NodeEvent.class).toList();
     List<StoryStep> steps = new ArrayList<>(ofNodes.of(before));
     if (subject.waits()) {
-      steps.addAll(new StallExplainer(subject, before, endNanos - offsetNanos).of(lastWords.values()));
+      steps.addAll(
+          new StallExplainer(subject, before, endNanos - offsetNanos).of(lastWords.values()));
     }
     for (int invocation : subject.invocations()) {
       String node = history.node(invocation);
@@ -160,7 +161,8 @@ final class NodeStory implements NodeWatch {
     Optional<IncarnationEvent.ServedRead> served =
         until(answeredNanos, IncarnationEvent.ServedRead.class)
             .filter(read -> read.nanos() >= askedNanos && read.node().equals(node))
-            .min(Comparator.comparing(IncarnationEvent.ServedRead::confirmed)); // Unconfirmed first.
+            .min(
+                Comparator.comparing(IncarnationEvent.ServedRead::confirmed)); // Unconfirmed first.
     long servedNanos = served.map(NodeEvent::nanos).orElse(answeredNanos);
     List<String> reasons = new ArrayList<>();
     served

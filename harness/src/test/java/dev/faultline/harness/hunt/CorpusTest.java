@@ -171,7 +171,8 @@ class CorpusTest {
     List<Long> all = new ArrayList<>();
     for (int number = 1; number <= 3; number++) {
       Shard part = new Shard(number, 3);
-      LongStream.iterate(Corpus.next(0, part), n -> n <= 9 * Corpus.BLOCK, n -> Corpus.next(n, part))
+      LongStream.iterate(
+              Corpus.next(0, part), n -> n <= 9 * Corpus.BLOCK, n -> Corpus.next(n, part))
           .forEach(all::add);
       assertThat(all).hasSize(number * 3 * Corpus.BLOCK);
     }

@@ -194,7 +194,8 @@ class ScenarioGeneratorTest {
   void whatWasSaidLeavesTheRestAsItWas() throws Exception {
     Map<ScenarioKey<?>, String> free = ScenarioGenerator.of(GivenOptions.NONE).draw(new Seed(1));
     Map<ScenarioKey<?>, String> bound =
-        ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(LoadSettings.RATE, "7"))).draw(new Seed(1));
+        ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(LoadSettings.RATE, "7")))
+            .draw(new Seed(1));
     free.remove(LoadSettings.RATE);
     assertThat(bound).isEqualTo(free).containsKey(ClusterSettings.NODES);
   }

@@ -12,8 +12,8 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.nemeses.NodeCondition;
-import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.Target;
@@ -194,7 +194,9 @@ class ClusterFaultsTest {
         at,
         stay,
         new Fault(
-            new CustomFault(fault.name), nodes.length == 0 ? Target.ALL : Target.ONE, List.of(nodes)));
+            new CustomFault(fault.name),
+            nodes.length == 0 ? Target.ALL : Target.ONE,
+            List.of(nodes)));
   }
 
   private static FaultStep step(String id, int at, int stay, Fault fault) {

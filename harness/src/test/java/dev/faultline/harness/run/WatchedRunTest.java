@@ -33,7 +33,8 @@ class WatchedRunTest {
       assertThat(events.stream().filter(IncarnationEvent.Applied.class::isInstance)).isNotEmpty();
       assertThat(
               events.stream()
-                  .filter(event -> event instanceof IncarnationEvent.ServedRead read && !read.confirmed()))
+                  .filter(event ->
+                      event instanceof IncarnationEvent.ServedRead read && !read.confirmed()))
           .isEmpty();
     }
   }

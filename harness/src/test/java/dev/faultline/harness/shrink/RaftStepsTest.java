@@ -220,7 +220,8 @@ class RaftStepsTest {
                 new IncarnationEvent.Synced(3, "n1", List.of("wal-1.log")),
                 new IncarnationEvent.Synced(4, "n1", List.of("wal-1.log", "wal-2.log")),
                 new IncarnationEvent.Synced(5, "n2", List.of("wal-1.log", "wal-2.log")),
-                new IncarnationEvent.Synced(6, "n1", List.of("wal-1.log", "wal-2.log", "wal-3.log")),
+                new IncarnationEvent.Synced(
+                    6, "n1", List.of("wal-1.log", "wal-2.log", "wal-3.log")),
                 new IncarnationEvent.Synced(7, "n1", List.of("wal-3.log", "wal-4.log")),
                 found(ServerInvariant.PERSISTENT_STATE, vote)))
         .containsExactly(
@@ -239,7 +240,8 @@ class RaftStepsTest {
             new LogEntry(3, 1, "n1/1/3", "lock/2", ""),
             new LogEntry(4, 1, "n1/1/4", "lease 9", null),
             new LogEntry(5, 1, "n1/1/5", "lock/9", ""))
-        .forEach(entry -> nodes.happened(new IncarnationEvent.Applied(entry.index(), "n1", entry, false)));
+        .forEach(entry ->
+            nodes.happened(new IncarnationEvent.Applied(entry.index(), "n1", entry, false)));
 
     assertThat(nodes.whoWaitedLonger("n1", "lock/2", 3, 5))
         .contains(

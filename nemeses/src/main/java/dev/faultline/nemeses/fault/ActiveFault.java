@@ -56,7 +56,8 @@ public record ActiveFault(
           StandardFault.DISCONNECT,
           StandardFault.CLOCK ->
           NodeCondition.RUNNING;
-      case CustomFault unused -> NodeCondition.RUNNING; // A custom fault manages its targets itself.
+      case CustomFault unused ->
+          NodeCondition.RUNNING; // A custom fault manages its targets itself.
     };
   }
 

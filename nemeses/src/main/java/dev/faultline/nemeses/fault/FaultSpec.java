@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Without a variant, the plan chooses one at random for each step.
  *
  * <p>This is the only place where fault names are parsed. A name that is not built in is treated as
- * an {@link CustomFault}. Whether that fault exists depends on the cluster; see {@link
+ * a {@link CustomFault}. Whether that fault exists depends on the cluster; see {@link
  * SupportedFaults#require(FaultSpec)}.
  */
 public record FaultSpec(FaultKind kind, Optional<Variant> variant) {

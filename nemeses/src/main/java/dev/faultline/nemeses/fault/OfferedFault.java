@@ -10,4 +10,8 @@ import java.util.Optional;
  * @param refusal a clause that explains why this cluster does not support it; empty if it does
  */
 public record OfferedFault(
-    CustomFault fault, String description, Reach reach, boolean endsNodes, Optional<String> refusal) {}
+    CustomFault fault,
+    String description,
+    Reach reach,
+    boolean endsNodes,
+    Optional<String> refusal) {}

@@ -215,8 +215,7 @@ public final class PlanGenerator {
    * which may be too short to verify it.
    */
   private boolean isTooLate(long startNanos) {
-    return endNanos - startNanos
-        < Math.max(MIN_STAY.toNanos(), settings.duration().toNanos() / 2);
+    return endNanos - startNanos < Math.max(MIN_STAY.toNanos(), settings.duration().toNanos() / 2);
   }
 
   /** Returns a random fault duration between 75% and 125% of the requested one. */

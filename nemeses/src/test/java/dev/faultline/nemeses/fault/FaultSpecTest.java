@@ -27,7 +27,8 @@ class FaultSpecTest {
 
   @Test
   void everyNameCanBeDrawnInAClusterOfFive() {
-    FaultGenerator drawer = new FaultGenerator(new Random(1), List.of("n1", "n2", "n3", "n4", "n5"), ANY);
+    FaultGenerator drawer =
+        new FaultGenerator(new Random(1), List.of("n1", "n2", "n3", "n4", "n5"), ANY);
     for (String name : FaultSpec.names()) {
       assertThat(drawer.draw(FaultSpec.parse(name)).name()).startsWith(name);
     }

@@ -122,7 +122,8 @@ record ExclusiveResourceClient(
   /** The error codes of operations that never reached a node. */
   private static final List<String> UNHEARD = List.of("not-connected", "not-sent");
 
-  ExclusiveResourceClient(ExclusiveResource custody, int ttlSeconds, int sleepersInHundred, String key) {
+  ExclusiveResourceClient(
+      ExclusiveResource custody, int ttlSeconds, int sleepersInHundred, String key) {
     this(custody, ttlSeconds, sleepersInHundred, key, 0, State.NOTHING);
   }
 

@@ -149,7 +149,8 @@ public final class ExclusiveResourceWorkload {
         chosen.of(Option.KEYS),
         (number, unused) ->
             Generators.eachProcess(
-                new ExclusiveResourceClient(locks, chosen.of(TTL), chosen.of(SLEEPERS), "lock" + number)));
+                new ExclusiveResourceClient(
+                    locks, chosen.of(TTL), chosen.of(SLEEPERS), "lock" + number)));
   }
 
   private static Workload election(int elections, int ttlSeconds) {
@@ -189,7 +190,8 @@ public final class ExclusiveResourceWorkload {
           String key = "election" + number;
           Generator candidates =
               Generators.eachProcess(
-                  new ExclusiveResourceClient(OFFICE, ttlSeconds, SLEEPING_LEADERS_IN_HUNDRED, key));
+                  new ExclusiveResourceClient(
+                      OFFICE, ttlSeconds, SLEEPING_LEADERS_IN_HUNDRED, key));
           return concurrency / elections > 1
               ? Generators.reserve(1, Generators.draw(unused2 -> new LockOperation.Observe(key)))
                   .rest(candidates)

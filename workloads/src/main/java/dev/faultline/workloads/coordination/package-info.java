@@ -11,12 +11,12 @@
  *
  * <h2>The design</h2>
  *
- * Each process ({@code ExclusiveResourceClient}) is a state machine with three states: no lease, holding a
- * lease, and holding the lock. It acquires the lock, writes a few times to the protected key, and
- * releases the lock. Lease renewals are ordinary operations, and some are sent so late that they
- * race with the expiry. A process trusts its lease for three quarters of the TTL, counted from when
- * it requested the renewal. After that it does not write until it has renewed the lease. The
- * exception is a <em>sleeper</em>, a holder that stalls in the middle of its work for 1.5 to 3
+ * Each process ({@code ExclusiveResourceClient}) is a state machine with three states: no lease,
+ * holding a lease, and holding the lock. It acquires the lock, writes a few times to the protected
+ * key, and releases the lock. Lease renewals are ordinary operations, and some are sent so late
+ * that they race with the expiry. A process trusts its lease for three quarters of the TTL, counted
+ * from when it requested the renewal. After that it does not write until it has renewed the lease.
+ * The exception is a <em>sleeper</em>, a holder that stalls in the middle of its work for 1.5 to 3
  * times the TTL and then continues as if no time had passed.
  *
  * <p>The value written is the token itself. {@code lock} writes it unconditionally, and {@code

@@ -4,9 +4,9 @@
  *
  * <p>Keys are divided into small groups, each with a few clients. Each group is checked for
  * linearizability as a separate object, with the responses that {@link
- * dev.faultline.workloads.requests.RequestEvaluation} specifies. The check includes the revisions in the
- * responses. All groups share one revision counter, so within a group the model only requires that
- * it increases.
+ * dev.faultline.workloads.requests.RequestEvaluation} specifies. The check includes the revisions
+ * in the responses. All groups share one revision counter, so within a group the model only
+ * requires that it increases.
  *
  * <p>A revision that no client has seen matches any value, as does a read of a past revision that
  * the model has not kept. If a comparison depends on such a revision, {@link

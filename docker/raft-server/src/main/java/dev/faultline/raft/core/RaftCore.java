@@ -259,7 +259,8 @@ final class RaftCore implements Consensus, LeaderRoute {
       return replica.nowNanos();
     }
     Leader leading = replica.leading();
-    long roleNanos = leading == null ? replica.electionDeadlineNanos() : leading.nextDeadlineNanos();
+    long roleNanos =
+        leading == null ? replica.electionDeadlineNanos() : leading.nextDeadlineNanos();
     return Math.min(roleNanos, Math.min(proposals.nextDeadlineNanos(), reads.nextDeadlineNanos()));
   }
 }

@@ -207,8 +207,8 @@ public final class SimulatedCluster implements ManagedCluster {
 
   /**
    * Stops background faults on machines, because all planned faults are about to be healed. In half
-   * of the cases, it then checks that a majority can {@linkplain QuorumLivenessCheck make progress on its
-   * own}, with background faults suspended.
+   * of the cases, it then checks that a majority can {@linkplain QuorumLivenessCheck make progress
+   * on its own}, with background faults suspended.
    */
   public void healing() {
     world = world.without(STROKES);

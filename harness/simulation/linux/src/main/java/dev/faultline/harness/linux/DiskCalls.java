@@ -246,7 +246,7 @@ final class DiskCalls implements SyscallHandler {
         recordResize(unsynced, Math.max(unsynced.size(), call.argument(2) + call.argument(3)));
       } else if (mode
           != FALLOC_FL_KEEP_SIZE) { // Other modes can punch holes or shift data, so save the whole
-                                    // file.
+        // file.
         unsynced.beforeWrite(0, unsynced.size());
       }
     }

@@ -44,8 +44,7 @@ final class PipeCalls implements SyscallHandler {
     }
     long count = Integer.toUnsignedLong((int) call.argument(0));
     boolean isSemaphore = (flags & EFD_SEMAPHORE) != 0;
-    return OpenDescriptor.open(
-        call, new EventFd(call.process().node(), count, isSemaphore), flags);
+    return OpenDescriptor.open(call, new EventFd(call.process().node(), count, isSemaphore), flags);
   }
 
   /** Implements signalfd(2): creates a descriptor, or changes the mask of an existing one. */

@@ -16,8 +16,8 @@ import static dev.faultline.harness.linux.abi.Poll.SIZEOF_POLLFD;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.Epoll;
+import dev.faultline.harness.unmodified.descriptors.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -176,8 +176,7 @@ final class PollCalls implements SyscallHandler {
   /**
    * Writes the ready events to the caller's {@code struct epoll_event} array, and returns how many.
    */
-  private static int copyEvents(Call call, Epoll epoll, int maxEvents)
-      throws BadAddressException {
+  private static int copyEvents(Call call, Epoll epoll, int maxEvents) throws BadAddressException {
     byte[] bytes = new byte[SIZEOF_EPOLL_EVENT * maxEvents];
     ByteBuffer events = Structs.of(bytes);
     int count =

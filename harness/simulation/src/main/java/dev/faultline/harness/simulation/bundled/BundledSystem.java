@@ -96,8 +96,10 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
   @Override
   public List<String> moments() {
     return switch (protocol) {
-      case RAFT -> Arrays.stream(RaftCoveragePoints.Moment.values()).map(moment -> moment.text).toList();
-      case PAXOS -> Arrays.stream(PaxosCoveragePoints.Moment.values()).map(moment -> moment.text).toList();
+      case RAFT ->
+          Arrays.stream(RaftCoveragePoints.Moment.values()).map(moment -> moment.text).toList();
+      case PAXOS ->
+          Arrays.stream(PaxosCoveragePoints.Moment.values()).map(moment -> moment.text).toList();
     };
   }
 

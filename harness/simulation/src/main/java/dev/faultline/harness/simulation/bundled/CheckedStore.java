@@ -107,8 +107,8 @@ final class CheckedStore implements StateMachine<CommandResult> {
     try {
       result = store.apply(index, term, command);
     } catch (RuntimeException e) {
-      life.tell(
-          (nanos, self) -> new IncarnationEvent.NotApplied(nanos, self, index, LogEntry.inFull(command)));
+      life.tell((nanos, self) ->
+          new IncarnationEvent.NotApplied(nanos, self, index, LogEntry.inFull(command)));
       throw e;
     }
     if (command[0] == Command.FORMAT_VERSION

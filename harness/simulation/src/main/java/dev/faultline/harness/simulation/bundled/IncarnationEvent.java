@@ -22,7 +22,8 @@ public sealed interface IncarnationEvent extends NodeEvent {
    * @param duplicate whether the entry was ignored because the client's proposal had already been
    *     applied
    */
-  record Applied(long nanos, String node, LogEntry entry, boolean duplicate) implements IncarnationEvent {}
+  record Applied(long nanos, String node, LogEntry entry, boolean duplicate)
+      implements IncarnationEvent {}
 
   /**
    * The node crashed or violated an invariant in the step in which it received {@code message}.
@@ -36,7 +37,8 @@ public sealed interface IncarnationEvent extends NodeEvent {
   record ProposedEnd(long nanos, String node, long lease) implements IncarnationEvent {}
 
   /** The node's state machine threw an exception while applying the command at {@code index}. */
-  record NotApplied(long nanos, String node, long index, String command) implements IncarnationEvent {}
+  record NotApplied(long nanos, String node, long index, String command)
+      implements IncarnationEvent {}
 
   /**
    * The node began to serve a read for one of its clients.
@@ -55,7 +57,8 @@ public sealed interface IncarnationEvent extends NodeEvent {
    *
    * @param proposal the proposal, which has no log index yet
    */
-  record Forwarded(long nanos, String node, String peer, LogEntry proposal) implements IncarnationEvent {}
+  record Forwarded(long nanos, String node, String peer, LogEntry proposal)
+      implements IncarnationEvent {}
 
   /** The node synced its writes. {@code files} lists the files on its disk, in order. */
   record Synced(long nanos, String node, List<String> files) implements IncarnationEvent {}
@@ -64,7 +67,8 @@ public sealed interface IncarnationEvent extends NodeEvent {
   record KeptSnapshot(long nanos, String node, long index) implements IncarnationEvent {}
 
   /** The node found that a peer needs a snapshot, and sends the one at {@code index}. */
-  record SentSnapshot(long nanos, String node, String peer, long index) implements IncarnationEvent {}
+  record SentSnapshot(long nanos, String node, String peer, long index)
+      implements IncarnationEvent {}
 
   /**
    * The node sent a chunk of its snapshot at {@code index}.
@@ -81,7 +85,8 @@ public sealed interface IncarnationEvent extends NodeEvent {
       implements IncarnationEvent {}
 
   /** The node installed another node's snapshot, replacing its log and its state machine. */
-  record TookSnapshot(long nanos, String node, long index, long committed) implements IncarnationEvent {}
+  record TookSnapshot(long nanos, String node, long index, long committed)
+      implements IncarnationEvent {}
 
   /** The node ignored another node's snapshot because it had already caught up. */
   record RefusedSnapshot(long nanos, String node, long index, long committed)

@@ -59,7 +59,8 @@ final class PaxosInvariants extends WatchedIncarnation {
           cluster.promises(latest.state().promised(), before.state().promised()));
     }
     boot.log().forEach(this::learnt);
-    moments = new PaxosCoveragePoints(latest.state().term(), moment -> machine.reached(moment.text));
+    moments =
+        new PaxosCoveragePoints(latest.state().term(), moment -> machine.reached(moment.text));
   }
 
   private static long lastSlot(List<Entry> entries, long before) {

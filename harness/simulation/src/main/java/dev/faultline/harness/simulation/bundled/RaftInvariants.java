@@ -190,7 +190,8 @@ final class RaftInvariants extends WatchedIncarnation {
           ReadWitnesses.Served read = reads.serve(token, members);
           boolean leads = status.role() == Role.LEADER;
           tell((nanos, self) ->
-              new IncarnationEvent.ServedRead(nanos, self, leads, status.term(), index, read.confirmed()));
+              new IncarnationEvent.ServedRead(
+                  nanos, self, leads, status.term(), index, read.confirmed()));
           isCurrent(read, index);
         }
         case Effect.ReadDropped(long token) -> reads.answers(new NodeId(node), token);

@@ -113,7 +113,8 @@ final class RaftLivenessChecks {
 
   private long membersIndex;
 
-  RaftLivenessChecks(String node, Duration electionTimeout, ClusterLogs cluster, ReadWitnesses reads) {
+  RaftLivenessChecks(
+      String node, Duration electionTimeout, ClusterLogs cluster, ReadWitnesses reads) {
     this.reads = reads;
     this.node = node;
     this.timeoutNanos = electionTimeout.toNanos();

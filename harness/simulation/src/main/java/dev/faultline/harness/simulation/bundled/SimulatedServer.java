@@ -157,7 +157,10 @@ final class SimulatedServer {
    * @param etcd the service that handles client requests
    */
   record Node(
-      HostedNode<CommandResult> hosted, WatchedIncarnation life, CheckedStore store, EtcdService etcd)
+      HostedNode<CommandResult> hosted,
+      WatchedIncarnation life,
+      CheckedStore store,
+      EtcdService etcd)
       implements SimulatedNode {
 
     @Override

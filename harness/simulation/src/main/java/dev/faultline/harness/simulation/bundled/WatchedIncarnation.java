@@ -271,7 +271,8 @@ abstract class WatchedIncarnation implements HostedNode.Host {
           answers.add(answer);
         }
       }
-      tell((nanos, self) -> new IncarnationEvent.HeardLast(nanos, self, from.name(), message, answers));
+      tell((nanos, self) ->
+          new IncarnationEvent.HeardLast(nanos, self, from.name(), message, answers));
     }
   }
 
@@ -304,7 +305,8 @@ abstract class WatchedIncarnation implements HostedNode.Host {
               part.number(),
               Arrays.hashCode(part.bytes())));
     } else if (message instanceof SnapshotMessage.Wanted(long transfer, int part)) {
-      tell((nanos, self) -> new IncarnationEvent.WantedPart(nanos, self, to.name(), transfer, part));
+      tell(
+          (nanos, self) -> new IncarnationEvent.WantedPart(nanos, self, to.name(), transfer, part));
     }
   }
 
@@ -317,9 +319,11 @@ abstract class WatchedIncarnation implements HostedNode.Host {
 
   private void tellOf(Effect effect, long appliedIndex) {
     if (effect instanceof Effect.Apply(var entry, boolean duplicate)) {
-      tell((nanos, self) -> new IncarnationEvent.Applied(nanos, self, LogEntry.of(entry), duplicate));
+      tell((nanos, self) ->
+          new IncarnationEvent.Applied(nanos, self, LogEntry.of(entry), duplicate));
     } else if (effect instanceof Effect.SendSnapshot(NodeId to)) {
-      tell((nanos, self) -> new IncarnationEvent.SentSnapshot(nanos, self, to.name(), appliedIndex));
+      tell(
+          (nanos, self) -> new IncarnationEvent.SentSnapshot(nanos, self, to.name(), appliedIndex));
     }
   }
 }

@@ -33,7 +33,8 @@ class CheckedStoreTest {
     n1.apply(1, 1, put("a"));
     n2.apply(1, 1, put("a"));
     n1.skip(2, 1);
-    SharedMachines.assertBreaks(ServerInvariant.STATE_MACHINE_SAFETY, () -> n2.apply(2, 1, put("a")));
+    SharedMachines.assertBreaks(
+        ServerInvariant.STATE_MACHINE_SAFETY, () -> n2.apply(2, 1, put("a")));
   }
 
   @Test

@@ -67,7 +67,8 @@ class FollowerLivenessChecksTest {
     Input arrived = new Input.SnapshotReceived(snapshot);
     Effect taken = new Effect.Persist(2, null, snapshot, List.of());
     n3.appends(entry(1, 1, 'x'), entry(2, 1, 'y')).takes(arrived, taken); // Those lead elsewhere.
-    SharedMachines.assertBreaks(ServerInvariant.KEEPS_LATER_ENTRIES, () -> n2.takes(arrived, taken));
+    SharedMachines.assertBreaks(
+        ServerInvariant.KEEPS_LATER_ENTRIES, () -> n2.takes(arrived, taken));
   }
 
   private static RaftMessage heartbeat(long term, long round) {

@@ -204,7 +204,8 @@ final class JudgedNode {
             appliedIndex,
             proposals,
             members);
-    promises.stepped(new WatchedIncarnation.Step(inputs, List.of(effects), before, status, nowNanos));
+    promises.stepped(
+        new WatchedIncarnation.Step(inputs, List.of(effects), before, status, nowNanos));
     return this;
   }
 }

@@ -38,7 +38,8 @@ class PaxosInvariantsTest {
   void aPromiseIsOnTheDiskFirst() {
     n1.writes(3).sends(new MultiPaxosMessage.Promise(3, List.of()));
     SharedMachines.assertBreaks(
-        ServerInvariant.STABLE_STORAGE, () -> n1.sends(new MultiPaxosMessage.Promise(4, List.of())));
+        ServerInvariant.STABLE_STORAGE,
+        () -> n1.sends(new MultiPaxosMessage.Promise(4, List.of())));
   }
 
   @Test

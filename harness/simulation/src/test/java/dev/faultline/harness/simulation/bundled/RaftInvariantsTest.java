@@ -33,7 +33,8 @@ class RaftInvariantsTest {
   void aNodeVotesOnceInATerm() {
     n1.term(3, "n2").syncs().sends("n2", new RaftMessage.VoteResponse(3, true, false));
     SharedMachines.assertBreaks(
-        ServerInvariant.ONE_VOTE, () -> n1.sends("n3", new RaftMessage.VoteResponse(3, true, false)));
+        ServerInvariant.ONE_VOTE,
+        () -> n1.sends("n3", new RaftMessage.VoteResponse(3, true, false)));
   }
 
   @Test
@@ -206,7 +207,8 @@ class RaftInvariantsTest {
     byte[] state = new Remembered(1, new SessionTable(), two).toBytes(true);
     n1.appends(entry(1, 1, 'a'), removal(2, 1)).promises.made(new Snapshot(2, 1, state, List.of()));
     SharedMachines.assertBreaks(
-        ServerInvariant.SAME_SNAPSHOT, () -> n1.promises.made(new Snapshot(1, 1, state, List.of())));
+        ServerInvariant.SAME_SNAPSHOT,
+        () -> n1.promises.made(new Snapshot(1, 1, state, List.of())));
   }
 
   @Test
@@ -215,7 +217,8 @@ class RaftInvariantsTest {
     byte[] state = new Remembered(1, new SessionTable(), two).toBytes(true);
     n1.appends(removal(1, 1), entry(2, 2, 'a')).promises.made(new Snapshot(1, 1, state, List.of()));
     SharedMachines.assertBreaks(
-        ServerInvariant.SAME_SNAPSHOT, () -> n1.promises.made(new Snapshot(1, 2, state, List.of())));
+        ServerInvariant.SAME_SNAPSHOT,
+        () -> n1.promises.made(new Snapshot(1, 2, state, List.of())));
   }
 
   @Test
@@ -230,7 +233,8 @@ class RaftInvariantsTest {
     commitTwoEntries();
     RaftMessage acknowledges = new RaftMessage.AppendResponse(2, true, 2, 0, 0, 1);
     n3.term(2, "n1").syncs().takesSnapshot(2, 2);
-    SharedMachines.assertBreaks(ServerInvariant.PERSISTENT_STATE, () -> n3.sends("n1", acknowledges));
+    SharedMachines.assertBreaks(
+        ServerInvariant.PERSISTENT_STATE, () -> n3.sends("n1", acknowledges));
     n3.syncs().sends("n1", acknowledges);
   }
 

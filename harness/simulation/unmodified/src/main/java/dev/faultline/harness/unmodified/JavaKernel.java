@@ -1,6 +1,5 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.descriptors.Descriptor;
 import dev.faultline.harness.unmodified.descriptors.Errno;
 import dev.faultline.harness.unmodified.descriptors.EventFd;
@@ -8,6 +7,7 @@ import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
 import dev.faultline.harness.unmodified.descriptors.PipeEnd;
 import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import dev.faultline.harness.unmodified.descriptors.UdpSocket;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Kernel;
 import java.io.FileDescriptor;
@@ -426,8 +426,7 @@ final class JavaKernel implements Kernel {
     return count;
   }
 
-  private static int send(
-      UdpSocket from, long address, int length, @Nullable InetSocketAddress to)
+  private static int send(UdpSocket from, long address, int length, @Nullable InetSocketAddress to)
       throws IOException {
     int count = from.send(ByteBuffer.wrap(NativeMemory.read(address, length)), to);
     checkHeard(count);

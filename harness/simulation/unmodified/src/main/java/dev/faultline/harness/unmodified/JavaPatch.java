@@ -46,8 +46,8 @@ import org.objectweb.asm.Type;
  * generated once per JDK, and replace the originals through {@code --patch-module}.
  *
  * <p>In java.base, the patch redirects uses of time and threads ({@link Rewriter}), inserts hooks
- * at method entry ({@link MethodEntryHooks}), and exposes private members ({@link JdkAccessors}). Every line of the
- * latter two tables must match a member. A JDK that lacks one is rejected.
+ * at method entry ({@link MethodEntryHooks}), and exposes private members ({@link JdkAccessors}).
+ * Every line of the latter two tables must match a member. A JDK that lacks one is rejected.
  */
 final class JavaPatch {
 

@@ -197,7 +197,11 @@ final class Rewriter implements Hooks.Definer {
    * @param isOfServer whether to record method coverage
    */
   private static byte[] shared(
-      ClassReader reader, ClassMetadata self, ClassMetadata.Lookup others, boolean looks, boolean isOfServer) {
+      ClassReader reader,
+      ClassMetadata self,
+      ClassMetadata.Lookup others,
+      boolean looks,
+      boolean isOfServer) {
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
     ClassVisitor last = isOfServer ? new MarkedMethods(self.name, writer) : writer;
     Map<String, KeptMonitors> monitors = KeptMonitors.of(reader);

@@ -57,7 +57,10 @@ final class SharedClass extends ClassVisitor {
   boolean hasFrames;
 
   SharedClass(
-      ClassVisitor next, ClassMetadata self, ClassMetadata.Lookup others, Map<String, KeptMonitors> monitors) {
+      ClassVisitor next,
+      ClassMetadata self,
+      ClassMetadata.Lookup others,
+      Map<String, KeptMonitors> monitors) {
     super(Opcodes.ASM9, next);
     this.self = self;
     this.others = others;

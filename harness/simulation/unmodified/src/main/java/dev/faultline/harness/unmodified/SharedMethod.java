@@ -327,7 +327,8 @@ final class SharedMethod extends MethodVisitor {
     if (named != null && named.isVolatile(name + descriptor)) {
       step();
     }
-    ClassMetadata declaring = named == null || !isStatic ? null : named.declaring(name + descriptor);
+    ClassMetadata declaring =
+        named == null || !isStatic ? null : named.declaring(name + descriptor);
     if (named == null
         || declaring == null
         || !declaring.isInitialized()

@@ -10,7 +10,7 @@ import java.util.List;
  */
 public abstract class Descriptor {
 
-  /** POLLIN. The next four constants are POLLPRI, POLLOUT, POLLERR and POLLHUP. See poll(2). */
+  /** Data can be read. See poll(2) for this and the following events. */
   public static final int POLLIN = 1;
 
   public static final int POLLPRI = 2;
@@ -72,7 +72,8 @@ public abstract class Descriptor {
    */
   public final int ready(int events) {
     int ready = ready();
-    int normal = ((ready & POLLIN) == 0 ? 0 : POLLRDNORM) | ((ready & POLLOUT) == 0 ? 0 : POLLWRNORM);
+    int normal =
+        ((ready & POLLIN) == 0 ? 0 : POLLRDNORM) | ((ready & POLLOUT) == 0 ? 0 : POLLWRNORM);
     return (ready | normal) & (events | ALWAYS_REPORTED);
   }
 

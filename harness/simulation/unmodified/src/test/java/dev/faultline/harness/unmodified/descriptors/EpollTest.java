@@ -75,7 +75,6 @@ class EpollTest {
     choice.control(ADD, 1, counter, Descriptor.POLLIN, 7);
     counter.close();
     assertThat(told(9)).isEmpty();
-    assertThat(choice.control(ADD, 1, new EventFd(OWNER, 0, false), Descriptor.POLLIN, 7))
-        .isZero();
+    assertThat(choice.control(ADD, 1, new EventFd(OWNER, 0, false), Descriptor.POLLIN, 7)).isZero();
   }
 }
