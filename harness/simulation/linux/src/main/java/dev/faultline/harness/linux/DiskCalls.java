@@ -244,9 +244,8 @@ final class DiskCalls implements SyscallHandler {
       UnsyncedFile unsynced = disk(call).file(file);
       if (mode == 0) {
         recordResize(unsynced, Math.max(unsynced.size(), call.argument(2) + call.argument(3)));
-      } else if (mode
-          != FALLOC_FL_KEEP_SIZE) { // Other modes can punch holes or shift data, so save the whole
-        // file.
+      } else if (mode != FALLOC_FL_KEEP_SIZE) {
+        // Other modes can punch holes or shift data, so save the whole file.
         unsynced.beforeWrite(0, unsynced.size());
       }
     }

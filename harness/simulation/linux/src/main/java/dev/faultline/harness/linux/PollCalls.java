@@ -225,7 +225,7 @@ final class PollCalls implements SyscallHandler {
     return found;
   }
 
-  /** Returns the {@code revents} of a descriptor. An open real file is always ready. */
+  /** Returns the poll events that a descriptor reports. An open real file is always ready. */
   private static int readyEvents(Call call, int fd, int events) {
     OpenDescriptor file = OpenDescriptor.find(call, fd);
     if (file != null) {
