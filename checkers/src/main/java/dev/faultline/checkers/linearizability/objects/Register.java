@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of a register with the operations {@code read}, {@code write v}, {@code delete} and, if
- * {@code withCas} is true, {@code cas [expected, new]}.
+ * A model of a register with the operations {@code read}, {@code write v}, <code>delete</code> and,
+ * if {@code withCas} is true, {@code cas [expected, new]}.
  *
  * @param initial the initial value
  * @param deleted the value after a deletion

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 /**
  * A Toxiproxy toxic: a network fault applied to one direction of a proxy's connections.
  *
- * @param stream the direction, {@code upstream} or {@code downstream}
+ * @param stream the direction, "upstream" or "downstream"
  * @param toxicity the fraction of connections affected; always 1
  * @param attributes the parameters by name, with the units and meanings in Toxiproxy's
  *     documentation
