@@ -27,7 +27,8 @@ class DocumentedSystemIT {
     assertThat(forgetful.said()).contains("INVALID", " as empty at ");
     Ran overdrawn = page.follow(page.scripts().get(2));
     assertThat(overdrawn.status()).as(overdrawn.said()).isEqualTo(1);
-    assertThat(overdrawn.said()).containsIgnoringWhitespaces("INVALID", "Rule violated: ", "(rule no-debts, client ");
+    assertThat(overdrawn.said())
+        .containsIgnoringWhitespaces("INVALID", "Rule violated: ", "(rule no-debts, client ");
   }
 
   @Test

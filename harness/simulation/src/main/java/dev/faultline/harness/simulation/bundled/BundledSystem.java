@@ -59,8 +59,8 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
           "--max-inflight 16 --max-batch-bytes 1000");
 
   /**
-   * Snapshot variants, which vary how often the log and old revisions are compacted, and the size
-   * of snapshot chunks.
+   * Alternative sets of server command-line options, which vary compaction and the snapshot chunk
+   * size. The empty string uses the defaults. Each is combined with every replication variant.
    */
   private static final List<String> SNAPSHOTS =
       List.of(

@@ -655,8 +655,9 @@ public final class Hooks {
   }
 
   /**
-   * Replaces Class.desiredAssertionStatus. A class loader that a program creates would otherwise
-   * follow this JVM's assertion options instead of the process's.
+   * Replaces {@code Class.desiredAssertionStatus}. Returns true if the class's own status or the
+   * simulated process's options enable assertions. A class loader that a program creates would
+   * otherwise ignore the process's options.
    */
   public static boolean desiredAssertionStatus(Class<?> type) {
     SimulatedProcess process = process();
