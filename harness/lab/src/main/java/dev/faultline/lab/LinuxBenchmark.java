@@ -61,7 +61,7 @@ public final class LinuxBenchmark extends LabCommand {
           new Load("idle", "0.1", "120s"),
           new Load("100 a second", "100", "30s"));
 
-  @Option(names = "--system", description = "which (etcd)")
+  @Option(names = "--system", description = "System to measure. Default: etcd.")
   String system = "etcd";
 
   @Option(names = "--nodes", description = "number of nodes. Default: 3")

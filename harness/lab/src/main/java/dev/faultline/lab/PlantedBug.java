@@ -41,7 +41,7 @@ record PlantedBug(String what, String known, Path file, String text, String beco
               .getValue()
               .value()
               .mapping(entry.getKey(), List.of("what", "known", "in", "text", "becomes"));
-      String why = "every bug has it";
+      String why = "every bug needs this key";
       bugs.put(
           entry.getKey(),
           new PlantedBug(
@@ -65,8 +65,9 @@ record PlantedBug(String what, String known, Path file, String text, String beco
     if (place < 0 || sound.indexOf(text, place + 1) >= 0) {
       throw new UserError(
           name,
-          "%s has %s of what %s replaces: %s"
-              .formatted(file.getFileName(), place < 0 ? "nothing" : "more than one", DATA, text));
+          "%s has %s for the text that %s replaces: %s"
+              .formatted(
+                  file.getFileName(), place < 0 ? "no match" : "several matches", DATA, text));
     }
     return sound.substring(0, place) + becomes + sound.substring(place + text.length());
   }

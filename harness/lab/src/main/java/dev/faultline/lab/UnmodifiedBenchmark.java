@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     })
 public final class UnmodifiedBenchmark extends LabCommand {
 
-  @Option(names = "--system", description = "which (zookeeper)")
+  @Option(names = "--system", description = "System to measure. Default: zookeeper.")
   String system = "zookeeper";
 
   @Option(names = "--duration", description = "duration of each run. Default: 30s")

@@ -36,9 +36,9 @@ class PlantedBugTest {
     assertThatThrownBy(() -> new PlantedBug("", "", file, "no such text", "").source("lost"))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("lost")
-        .hasMessageContaining("nothing of what");
+        .hasMessageContaining("no match");
     assertThatThrownBy(() -> new PlantedBug("", "", file, "return", "").source("twice"))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("more than one");
+        .hasMessageContaining("several matches");
   }
 }

@@ -186,9 +186,9 @@ final class TargetLookup {
       case DOWN -> step.fault().kind() == StandardFault.MEMBER; // A dead node is replaced.
       case PAUSED ->
           step.fault().kind() != StandardFault.PAUSE
-              && !(step.fault().kind() instanceof CustomFault); // It could not answer.
-      // Not known: better to hit one that is down than to leave out one that runs.
+              && !(step.fault().kind() instanceof CustomFault); // A paused node cannot respond.
       case RUNNING -> true;
+      // If the state is unknown, targeting a dead node is better than skipping a running one.
       case null -> true;
     };
   }
