@@ -122,6 +122,11 @@ class ExistingClusterIT {
                 "--endpoints=" + endpoint,
                 "--duration=" + duration));
     options.addAll(List.of(more));
+    if (options.contains("--workload=watch") || options.contains("--workload=discovery")) {
+      // In etcd 3.4.23 a progress notification can overtake events (etcd issue 15220). That is a
+      // real violation, but not the subject of these tests.
+      options.add("--progress-requests=no");
+    }
     return HarnessProcess.run(directory, Map.of(), options.toArray(String[]::new));
   }
 
