@@ -79,7 +79,7 @@ class ReadmeTest {
     return commands;
   }
 
-  static List<Path> pages() throws IOException {
+  private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
     pages.add(ROOT.resolve("CONTRIBUTING.md"));
     pages.add(ROOT.resolve("ARCHITECTURE.md"));
