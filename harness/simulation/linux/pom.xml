@@ -36,10 +36,6 @@
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-nemeses</artifactId>
     </dependency>
-    <dependency>
-      <groupId>dev.faultline</groupId>
-      <artifactId>faultline-unmodified</artifactId>
-    </dependency>
   </dependencies>
 
   <build>

@@ -28,7 +28,7 @@ import static dev.faultline.harness.linux.abi.Wait.W_CONTINUED;
 import static dev.faultline.harness.linux.abi.Wait.W_STOPPED;
 import static dev.faultline.harness.linux.abi.Wait.__WALL;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

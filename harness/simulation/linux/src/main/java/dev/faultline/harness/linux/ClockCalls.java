@@ -6,7 +6,7 @@ import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
 import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;

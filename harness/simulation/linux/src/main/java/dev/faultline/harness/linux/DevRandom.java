@@ -3,7 +3,7 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import java.nio.ByteBuffer;
 
 /**

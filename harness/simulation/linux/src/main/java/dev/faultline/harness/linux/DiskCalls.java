@@ -14,7 +14,7 @@ import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 
 /** Routes the system calls that create, use or poll emulated file descriptors to their handlers. */
 final class EmulatedFds implements SyscallHandler {

@@ -24,7 +24,7 @@ import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_FILTER_FLAG_TSYNC;
 import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_SET_MODE_FILTER;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -39,10 +39,10 @@ import static dev.faultline.harness.linux.abi.Stat.S_IFSOCK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
-import dev.faultline.harness.unmodified.descriptors.PipeEnd;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
 import java.nio.ByteBuffer;
 
 /**

@@ -24,7 +24,7 @@ import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_OP;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;

@@ -7,9 +7,9 @@ import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.PipeEnd;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
 import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

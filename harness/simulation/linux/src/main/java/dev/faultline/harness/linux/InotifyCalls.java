@@ -3,7 +3,7 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 
 /** Handles inotify_init(2), inotify_add_watch(2) and inotify_rm_watch(2). See {@link Inotify}. */
 final class InotifyCalls implements SyscallHandler {

@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.descriptors.Owner;
+import dev.faultline.harness.simulation.kernel.Owner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

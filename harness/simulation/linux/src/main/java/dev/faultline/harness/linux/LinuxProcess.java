@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.descriptors.Epoll;
+import dev.faultline.harness.simulation.kernel.Epoll;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.Launch;
-import dev.faultline.harness.unmodified.NodeMachine;
-import dev.faultline.harness.unmodified.NodePrograms;
-import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

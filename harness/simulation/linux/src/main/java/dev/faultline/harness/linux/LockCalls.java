@@ -9,7 +9,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.L_PID;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.time.Duration;
 
 /**

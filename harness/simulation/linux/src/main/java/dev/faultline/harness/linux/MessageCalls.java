@@ -9,8 +9,8 @@ import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MMSGHDR;
 import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
 import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.UdpSocket;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.UdpSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 

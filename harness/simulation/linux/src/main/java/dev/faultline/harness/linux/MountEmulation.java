@@ -11,7 +11,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.FileSystemView.Lookup;
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 import static dev.faultline.harness.linux.abi.Socket.AF_NETLINK;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;

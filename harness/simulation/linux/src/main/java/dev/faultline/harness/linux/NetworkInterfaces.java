@@ -41,7 +41,7 @@ import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_NLMSGHDR;
 import static dev.faultline.harness.linux.abi.Socket.AF_INET;
 import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
 import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,9 +4,9 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.Poll.EFD_SEMAPHORE;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.EventFd;
-import dev.faultline.harness.unmodified.descriptors.PipeEnd;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.EventFd;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
 import java.nio.ByteBuffer;
 
 /** Handles the calls that create pipes, eventfds and signalfds. */

@@ -15,9 +15,9 @@ import static dev.faultline.harness.linux.abi.Poll.SIZEOF_EPOLL_EVENT;
 import static dev.faultline.harness.linux.abi.Poll.SIZEOF_POLLFD;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Epoll;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Epoll;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;

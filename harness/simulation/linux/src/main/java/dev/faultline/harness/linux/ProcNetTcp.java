@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -6,7 +6,7 @@ import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
 import static dev.faultline.harness.linux.abi.Signal.SI_SIGNO;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -13,11 +13,11 @@ import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
 import static dev.faultline.harness.linux.abi.Socket.SO_RCVTIMEO;
 import static dev.faultline.harness.linux.abi.Socket.SO_SNDTIMEO;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
-import dev.faultline.harness.unmodified.descriptors.UdpSocket;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.kernel.UdpSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

@@ -10,7 +10,7 @@ import static dev.faultline.harness.linux.abi.Resource.RLIM_INFINITY;
 import static dev.faultline.harness.linux.abi.Resource.RLIM_NLIMITS;
 import static dev.faultline.harness.linux.abi.Resource.SIZEOF_RLIMIT;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -30,7 +30,7 @@ import static dev.faultline.harness.linux.abi.Seccomp.SIZEOF_SOCK_FILTER;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.EnumSet;

@@ -15,7 +15,7 @@ import static dev.faultline.harness.linux.abi.Shm.SIZEOF_SHMID_DS;
 import static dev.faultline.harness.linux.abi.Stat.S_IRUSR;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -14,8 +14,8 @@ import static dev.faultline.harness.linux.abi.Signal.SSI_INT;
 import static dev.faultline.harness.linux.abi.Signal.SSI_PTR;
 import static dev.faultline.harness.linux.abi.Signal.SSI_STATUS;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 
 /** An emulated signalfd(2), from which a process reads its pending signals. */

@@ -17,7 +17,7 @@ import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEVAL;
 import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.NavigableMap;

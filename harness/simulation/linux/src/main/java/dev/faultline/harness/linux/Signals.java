@@ -19,7 +19,7 @@ import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGACTION;
 import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -16,11 +16,11 @@ import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
 import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
-import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
-import dev.faultline.harness.unmodified.descriptors.UdpSocket;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.kernel.UdpSocket;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 

@@ -38,10 +38,10 @@ import static dev.faultline.harness.linux.abi.Socket.TCP_REPAIR;
 import static dev.faultline.harness.linux.abi.Socket.TCP_ULP;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
-import dev.faultline.harness.unmodified.descriptors.UdpSocket;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.kernel.UdpSocket;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;

@@ -6,8 +6,8 @@ import static dev.faultline.harness.linux.abi.Fcntl.SPLICE_F_NONBLOCK;
 import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.PipeEnd;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;

@@ -14,7 +14,7 @@ import static dev.faultline.harness.linux.abi.Stat.NAME_MAX;
 import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATFS;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;

@@ -6,7 +6,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
 import static dev.faultline.harness.linux.abi.Mman.MFD_CLOEXEC;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -3,9 +3,9 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.Owner;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.Owner;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
 import static dev.faultline.harness.linux.abi.Time.TFD_TIMER_ABSTIME;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 
 /** Handles timerfd_create(2), timerfd_settime(2) and timerfd_gettime(2). */
 final class TimerFdCalls implements SyscallHandler {

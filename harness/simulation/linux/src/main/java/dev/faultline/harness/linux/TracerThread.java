@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.Deputy;
+import dev.faultline.harness.simulation.programs.DelegateThread;
 import java.lang.management.ManagementFactory;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The thread that makes all ptrace calls. The kernel accepts them only from the thread that
  * attached, whereas the scheduler's loop moves between threads.
  */
-final class TracerThread implements AutoCloseable, Deputy {
+final class TracerThread implements AutoCloseable, DelegateThread {
 
   private final Thread thread = new Thread(this::serve, "programs");
   private final LongSupplier traceeCpuNanos;

@@ -10,7 +10,7 @@ import static dev.faultline.harness.linux.abi.Socket.SCM_RIGHTS;
 import static dev.faultline.harness.linux.abi.Socket.SIZEOF_CMSGHDR;
 import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

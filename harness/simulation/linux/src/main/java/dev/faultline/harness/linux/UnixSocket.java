@@ -6,9 +6,9 @@ import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.Owner;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.Owner;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -12,7 +12,7 @@ import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
 import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

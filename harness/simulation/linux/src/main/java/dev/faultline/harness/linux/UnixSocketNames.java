@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
 import static dev.faultline.harness.linux.abi.Stat.S_IFSOCK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

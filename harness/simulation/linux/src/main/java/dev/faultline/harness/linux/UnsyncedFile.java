@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.unmodified.UnsyncedWrite;
+import dev.faultline.harness.simulation.programs.UnsyncedWrite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSIO
 import static dev.faultline.harness.linux.abi.Capability.SIZEOF_USER_CAP_DATA_STRUCT;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -8,7 +8,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.faultline.harness.linux.FileSystemView.Lookup;
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.unmodified.descriptors.Errno;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
-import dev.faultline.harness.unmodified.descriptors.Owner;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.kernel.Owner;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.workloads.grpc.ClientLoop;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.unmodified;
 
+import dev.faultline.harness.simulation.programs.DelegateThread;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -52,17 +53,17 @@ final class HangDetector {
    * Checks whether the currently running task is making progress.
    *
    * @param ownNanos the CPU time of the task's thread
-   * @param deputyNanos the CPU time of the {@link Deputy} that the thread is waiting for, or 0 if
-   *     there is none
+   * @param delegateNanos the CPU time of the {@link DelegateThread} that the thread is waiting for,
+   *     or 0 if there is none
    */
-  State look(Task now, long ownNanos, long deputyNanos) {
-    long used = ownNanos + deputyNanos;
+  State look(Task now, long ownNanos, long delegateNanos) {
+    long used = ownNanos + delegateNanos;
     boolean isNew = !now.equals(task);
     if (isNew) {
       task = now;
       begunNanos = ownNanos;
     }
-    // The sum can decrease when the deputy changes.
+    // The sum can decrease when the delegate changes.
     if (isNew || Math.abs(used - usedNanos) >= NOTHING_NANOS) {
       usedNanos = used;
       looks = 0;

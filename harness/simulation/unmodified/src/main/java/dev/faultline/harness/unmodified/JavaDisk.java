@@ -2,6 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.programs.UnsyncedWrite;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import java.io.FileDescriptor;

@@ -1,8 +1,8 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
 import java.net.SocketException;
 import java.util.LinkedHashMap;
 import java.util.List;

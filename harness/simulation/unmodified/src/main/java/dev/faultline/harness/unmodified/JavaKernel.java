@@ -1,13 +1,13 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
-import dev.faultline.harness.unmodified.descriptors.Errno;
-import dev.faultline.harness.unmodified.descriptors.EventFd;
-import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
-import dev.faultline.harness.unmodified.descriptors.NetworkSocket;
-import dev.faultline.harness.unmodified.descriptors.PipeEnd;
-import dev.faultline.harness.unmodified.descriptors.StreamSocket;
-import dev.faultline.harness.unmodified.descriptors.UdpSocket;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.EventFd;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.kernel.UdpSocket;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Kernel;
 import java.io.FileDescriptor;

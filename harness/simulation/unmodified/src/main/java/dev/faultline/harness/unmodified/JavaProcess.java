@@ -2,8 +2,8 @@ package dev.faultline.harness.unmodified;
 
 import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.kernel.Owner;
 import dev.faultline.harness.system.ProgramOutput;
-import dev.faultline.harness.unmodified.descriptors.Owner;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Statics;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.Epoll;
-import dev.faultline.harness.unmodified.descriptors.Owner;
+import dev.faultline.harness.simulation.kernel.Epoll;
+import dev.faultline.harness.simulation.kernel.Owner;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

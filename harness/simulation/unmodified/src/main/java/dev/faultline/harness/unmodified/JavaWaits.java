@@ -1,6 +1,6 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.unmodified.descriptors.Descriptor;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.programs.DelegateThread;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -165,7 +166,9 @@ final class Loop implements Runnable {
         standstill.look(
             new HangDetector.Task(now, tasks),
             TIMES.getThreadCpuTime(now.threadId()),
-            LockSupport.getBlocker(now) instanceof Deputy deputy ? deputy.usedNanos() : 0);
+            LockSupport.getBlocker(now) instanceof DelegateThread delegate
+                ? delegate.usedNanos()
+                : 0);
     if (state != HangDetector.State.GETS_ON) {
       throw new UnmodifiedServers.StandstillException(
           "the simulation hangs: "

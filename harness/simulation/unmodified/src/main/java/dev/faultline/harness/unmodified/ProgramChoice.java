@@ -4,6 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SystemOptions;

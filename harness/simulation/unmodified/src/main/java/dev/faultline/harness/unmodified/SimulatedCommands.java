@@ -8,6 +8,8 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -23,7 +23,7 @@ class HangDetectorTest {
   }
 
   @Test
-  void aTaskWhoseDeputyGetsOnGoesOn() {
+  void aTaskWhoseDelegateGetsOnGoesOn() {
     assertThat(looksUntilItIsGivenUp(0, LITTLE_NANOS)).isEqualTo(100 * HangDetector.MAX_LOOKS);
   }
 
@@ -58,9 +58,9 @@ class HangDetectorTest {
   }
 
   /** Looks until then, but not for ever; the task uses so much between two looks. */
-  private int looksUntilItIsGivenUp(long ownNanos, long deputyNanos) {
+  private int looksUntilItIsGivenUp(long ownNanos, long delegateNanos) {
     int look = 0;
-    while (standstill.look(TASK, look * ownNanos, look * deputyNanos) == State.GETS_ON
+    while (standstill.look(TASK, look * ownNanos, look * delegateNanos) == State.GETS_ON
         && look < 100 * HangDetector.MAX_LOOKS) {
       look++;
     }

@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified.descriptors;
+package dev.faultline.harness.simulation.kernel;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified.descriptors;
+package dev.faultline.harness.simulation.kernel;
 
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Link;

@@ -1,9 +1,9 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
-import dev.faultline.harness.unmodified.descriptors.LoopbackNetwork;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -14,12 +14,15 @@ import java.util.ServiceLoader;
  */
 public interface NodePrograms {
 
+  /** The Java release for which the implementation is compiled. */
+  int MIN_JAVA_VERSION = 25;
+
   /**
    * Returns the implementation on the class path, or empty if there is none or this JDK is too old
    * for simulation.
    */
   static Optional<NodePrograms> find() {
-    if (Runtime.version().feature() < JavaServers.FEATURE) {
+    if (Runtime.version().feature() < MIN_JAVA_VERSION) {
       return Optional.empty();
     }
     return ServiceLoader.load(NodePrograms.class, NodePrograms.class.getClassLoader()).findFirst();

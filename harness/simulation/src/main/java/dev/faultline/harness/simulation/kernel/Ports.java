@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified.descriptors;
+package dev.faultline.harness.simulation.kernel;
 
 import java.net.InetAddress;
 import java.util.ArrayList;

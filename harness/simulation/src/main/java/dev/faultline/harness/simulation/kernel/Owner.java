@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified.descriptors;
+package dev.faultline.harness.simulation.kernel;
 
 /** The process that owns a descriptor: one incarnation of a node, or the run's clients. */
 public interface Owner {

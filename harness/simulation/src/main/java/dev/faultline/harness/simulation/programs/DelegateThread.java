@@ -1,11 +1,11 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 /**
  * A helper thread to which the run's event loop delegates tasks. The loop's thread waits for it in
  * the meantime, and passes it as the {@linkplain
  * java.util.concurrent.locks.LockSupport#park(Object) blocker} when it parks.
  */
-public interface Deputy {
+public interface DelegateThread {
 
   /**
    * Returns the CPU time in nanoseconds used for delegated tasks, including that of programs for

@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.WorldSettings;

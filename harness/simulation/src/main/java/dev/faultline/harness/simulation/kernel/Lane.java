@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified.descriptors;
+package dev.faultline.harness.simulation.kernel;
 
 import dev.faultline.nemeses.Link;
 import java.time.Duration;
