@@ -4,7 +4,6 @@ import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.RunLedger;
-import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.FakeTime;
 import dev.faultline.nemeses.ClockReading;
@@ -249,7 +248,7 @@ final class NodeProcess implements ClusterNode {
 
   /** Returns how many seconds a process may take to shut down gracefully. */
   static long graceSeconds() {
-    return System.getenv().getOrDefault(RaftSystem.NODE_FLAGS, "").contains("AOTCacheOutput")
+    return System.getenv().getOrDefault("FAULTLINE_NODE_FLAGS", "").contains("AOTCacheOutput")
         ? GRACE_SECONDS_WHEN_RECORDING
         : GRACE_SECONDS;
   }

@@ -151,7 +151,7 @@ final class LocalEnvironment implements RunEnvironment {
         case DOCKER -> DockerCluster.create(layout, ledger, random, events);
         case SSH ->
             SshCluster.create(
-                layout, request.scenario().cluster(), needs, ledger.id(), random, events);
+                layout, request.scenario().cluster().ssh(), needs, ledger.id(), random, events);
         case EXISTING ->
             ExistingCluster.of(
                 layout,

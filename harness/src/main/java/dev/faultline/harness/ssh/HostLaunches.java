@@ -8,7 +8,6 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.disk.DiskAgent;
-import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.file.BuiltInSystems;
@@ -53,7 +52,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
    * @param runDirectory the run directory on the hosts
    */
   static HostLaunches of(
-      ClusterLayout layout, ClusterSettings settings, Path directory, String runDirectory)
+      ClusterLayout layout, SshSettings settings, Path directory, String runDirectory)
       throws IOException, EnvironmentException {
     UploadedFiles files = new UploadedFiles(runDirectory, uploadLimitBytes());
     String system = settings.system();

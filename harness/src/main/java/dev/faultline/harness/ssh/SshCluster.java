@@ -16,7 +16,6 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.ThreadedCluster;
 import dev.faultline.harness.disk.NodeDisk;
-import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.nemeses.Capability;
@@ -45,7 +44,7 @@ public final class SshCluster implements Closeable {
   private static final Duration NODES_END_WITHIN = Duration.ofSeconds(60);
 
   private final ClusterLayout layout;
-  private final ClusterSettings settings;
+  private final SshSettings settings;
   private final ClusterEvents events;
   private final Path directory;
   private final Set<Capability> needs;
@@ -57,7 +56,7 @@ public final class SshCluster implements Closeable {
   private volatile @Nullable ClusterLinks links;
 
   private SshCluster(
-      ClusterLayout layout, ClusterSettings settings, Set<Capability> needs, ClusterEvents events) {
+      ClusterLayout layout, SshSettings settings, Set<Capability> needs, ClusterEvents events) {
     this.layout = layout;
     this.needs = needs;
     this.hosts = new SshHosts(layout.nodes());
@@ -76,7 +75,7 @@ public final class SshCluster implements Closeable {
    */
   public static ManagedCluster create(
       ClusterLayout layout,
-      ClusterSettings settings,
+      SshSettings settings,
       Set<Capability> needs,
       String run,
       RandomGenerator random,
@@ -101,7 +100,7 @@ public final class SshCluster implements Closeable {
     HostLaunches launches = HostLaunches.of(layout, settings, directory, SshHost.directoryOf(run));
     checkLocally(launches);
     var unused = heartbeats.scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
-    List<String> names = settings.hosts().hosts();
+    List<String> names = settings.hosts();
     events.progress("connecting to " + String.join(", ", names));
     hosts.connect(node -> connect(node, names.get(layout.nodes().indexOf(node)), run));
     HostFacts facts =
@@ -130,7 +129,7 @@ public final class SshCluster implements Closeable {
 
   /** Finds the mistakes that can be found without contacting a host. */
   private void checkLocally(HostLaunches launches) throws IOException, EnvironmentException {
-    Optional<Path> config = settings.hosts().config();
+    Optional<Path> config = settings.config();
     if (config.isPresent() && !Files.isReadable(config.get())) {
       throw new EnvironmentException(
           "cannot read the SSH configuration " + config.get(), "Check the value of --ssh-config.");
@@ -152,11 +151,11 @@ public final class SshCluster implements Closeable {
       }
     }
     events.progress(
-        "clock faults will affect every process on " + String.join(", ", settings.hosts().hosts()));
+        "clock faults will affect every process on " + String.join(", ", settings.hosts()));
   }
 
   private SshHost connect(String node, String name, String run) throws EnvironmentException {
-    SshCommand ssh = new SshCommand(directory, node, name, settings.hosts());
+    SshCommand ssh = new SshCommand(directory, node, name, settings);
     try {
       return new SshHost(ssh, run, new ConnectionListener(node));
     } catch (IOException e) {

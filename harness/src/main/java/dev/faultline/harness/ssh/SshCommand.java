@@ -1,6 +1,5 @@
 package dev.faultline.harness.ssh;
 
-import dev.faultline.harness.scenario.HostSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +20,7 @@ import java.util.Optional;
  * @param node the name of the node
  * @param host the host's name as the user gave it
  */
-record SshCommand(Path directory, String node, String host, HostSettings settings) {
+record SshCommand(Path directory, String node, String host, SshSettings settings) {
 
   /**
    * The line that a remote command prints before its own output. Anything earlier comes from the

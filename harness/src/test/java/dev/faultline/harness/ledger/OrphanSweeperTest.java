@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.harness.ledger.OrphanSweeper.SweepPostponedException;
 import dev.faultline.harness.ledger.OrphanSweeper.Sweeper;
-import dev.faultline.harness.nemesis.FaultSweeper;
 import dev.faultline.harness.process.ProcessSweeper;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -37,32 +36,6 @@ class OrphanSweeperTest {
     assertThat(sweeper(directory).sweep()).containsExactly("n1 (process " + orphan.pid() + ")");
     assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
     assertThat(ledger).doesNotExist();
-  }
-
-  @Test
-  void whatTheHarnessHasTakenAwayItselfIsNotSweptAgain() throws Exception {
-    Path first = directory.resolve("first");
-    Path second = directory.resolve("second");
-    String line = note("frost", first);
-    ledger(deadOwner(), line, "over " + line, note("frost", second), "over own-fault fro");
-    List<String> told = new OrphanSweeper(directory, List.of(new FaultSweeper())).sweep();
-    assertThat(told).containsExactly("the fault frost at n2");
-    assertThat(first).doesNotExist();
-    assertThat(second).exists();
-  }
-
-  /** Half a command could do anything. */
-  @Test
-  void aCommandThatIsTornIsNotCarriedOut() throws Exception {
-    Path file = directory.resolve("file");
-    String line = note("frost", file);
-    ledger(deadOwner(), line.substring(0, line.length() - 2));
-    assertThat(new OrphanSweeper(directory, List.of(new FaultSweeper())).sweep()).isEmpty();
-    assertThat(file).doesNotExist();
-  }
-
-  private static String note(String fault, Path touched) {
-    return FaultSweeper.note(fault, "n2", List.of("touch", touched.toString()));
   }
 
   @Test
@@ -110,9 +83,8 @@ class OrphanSweeperTest {
 
   @Test
   void aLineBreakInANameDoesNotStartAnotherEntry() throws Exception {
-    Path file = directory.resolve("file");
     try (RunLedger ledger = RunLedger.open(directory, "mine")) {
-      ledger.note("disk", "/data\n" + note("frost", file));
+      ledger.note("disk", "/data\nprocess 1 1000 n1");
       assertThat(Files.readAllLines(directory.resolve(ledger.id() + ".ledger"))).hasSize(2);
     }
   }

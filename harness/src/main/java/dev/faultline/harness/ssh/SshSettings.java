@@ -1,0 +1,21 @@
+package dev.faultline.harness.ssh;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Specifies how to reach the hosts of an SSH cluster, and which local files may be uploaded to them.
+ *
+ * @param hosts the SSH host names, one per node
+ * @param user the login user; empty to use the SSH configuration
+ * @param config an SSH configuration file to use instead of the user's
+ * @param system the name of the system under test, or the absolute path of its system file
+ * @param plugins the absolute paths of jars with the user's classes
+ */
+public record SshSettings(
+    List<String> hosts,
+    Optional<String> user,
+    Optional<Path> config,
+    String system,
+    List<Path> plugins) {}
