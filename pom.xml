@@ -40,6 +40,7 @@
     <module>results</module>
     <module>docker/raft-server</module>
     <module>harness/port</module>
+    <module>harness/clusters</module>
     <module>harness/simulation</module>
     <module>harness/simulation/unmodified</module>
     <module>harness/simulation/linux</module>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>dev.faultline</groupId>
         <artifactId>faultline-port</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.faultline</groupId>
+        <artifactId>faultline-clusters</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>faultline-harness</artifactId>
   <name>Faultline harness</name>
-  <description>Scenario to verdict: interpreter, clusters, command line.</description>
+  <description>Scenarios, the execution of runs, and the command line.</description>
 
   <properties>
     <!-- Those that take minutes are in the package cli: none of them begins when the others are done. -->
@@ -46,6 +46,10 @@
     <dependency>
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-port</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-clusters</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.faultline</groupId>

@@ -26,6 +26,11 @@
       </dependency>
       <dependency>
         <groupId>dev.faultline</groupId>
+        <artifactId>faultline-clusters</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.faultline</groupId>
         <artifactId>faultline-harness</artifactId>
         <version>${project.version}</version>
       </dependency>

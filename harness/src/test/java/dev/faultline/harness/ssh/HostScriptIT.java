@@ -66,7 +66,7 @@ class HostScriptIT {
     assumeTrue("root".equals(System.getProperty("user.name")), "namespaces require root");
     assumeInstalled("unshare", "setpriv");
     assumeTrue(start("true").waitFor() == 0, "cannot create namespaces");
-    try (InputStream script = SshHost.class.getResourceAsStream("host.sh")) {
+    try (InputStream script = SshHost.class.getResourceAsStream("remote/host.sh")) {
       Files.copy(script, directory.resolve("host.sh"));
     }
   }

@@ -33,6 +33,7 @@ class ReadmeTest {
           "checkers",
           "docker/raft-server",
           "harness",
+          "harness/clusters",
           "harness/junit",
           "harness/lab",
           "harness/port",

@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterLinks;
-import dev.faultline.harness.cluster.ProxiedLinks;
+import dev.faultline.harness.proxy.ProxiedLinks;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Link;

@@ -214,7 +214,7 @@ class ComposeFileTest {
 
   @Test
   void theDocumentationNamesEveryKeyThatIsReadOrChangesNothing() throws Exception {
-    assertThat(Files.readString(Path.of("../docs/how-to/compose.md")))
+    assertThat(Files.readString(Path.of("../../docs/how-to/compose.md")))
         .contains(ComposeKeys.known().stream().map(key -> "`" + key + "`").toList());
   }
 

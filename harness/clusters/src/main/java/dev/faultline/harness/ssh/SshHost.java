@@ -95,7 +95,7 @@ final class SshHost implements Closeable {
   }
 
   private static String script() throws IOException {
-    try (InputStream in = SshHost.class.getResourceAsStream("host.sh")) {
+    try (InputStream in = SshHost.class.getResourceAsStream("remote/host.sh")) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

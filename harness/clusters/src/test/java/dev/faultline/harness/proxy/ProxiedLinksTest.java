@@ -1,8 +1,9 @@
-package dev.faultline.harness.cluster;
+package dev.faultline.harness.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.harness.system.file.SystemFile;

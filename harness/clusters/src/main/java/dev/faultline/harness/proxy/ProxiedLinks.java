@@ -1,9 +1,7 @@
-package dev.faultline.harness.cluster;
+package dev.faultline.harness.proxy;
 
 import com.google.common.net.InetAddresses;
-import dev.faultline.harness.proxy.LinkProxies;
-import dev.faultline.harness.proxy.SocksFront;
-import dev.faultline.harness.proxy.ToxiproxyServer;
+import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.PeerNames;
