@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.story.NodeStory;
 import dev.faultline.results.FindingKind;
 import java.time.Duration;
 import java.util.Arrays;

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Specifies how to reach the hosts of an SSH cluster, and which local files may be uploaded to them.
+ * Specifies how to reach the hosts of an SSH cluster, and which local files may be uploaded to
+ * them.
  *
  * @param hosts the SSH host names, one per node
  * @param user the login user; empty to use the SSH configuration

@@ -1,9 +1,9 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.HashMap;
 import java.util.HashSet;

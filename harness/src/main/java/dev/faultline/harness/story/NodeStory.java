@@ -1,13 +1,13 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import com.google.common.collect.MapMaker;
 import dev.faultline.checkers.history.History;
-import dev.faultline.harness.shrink.Story.StoryStep;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.PaxosEvent;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
+import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.raft.core.RaftMessage;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Collects the events of a run's nodes for the story of its finding. Nodes that are real processes
  * report no events.
  */
-final class NodeStory implements NodeWatch {
+public final class NodeStory implements NodeWatch {
 
   /** A message that takes longer than this counts as delayed. */
   private static final long LATE_NANOS = 100_000_000;

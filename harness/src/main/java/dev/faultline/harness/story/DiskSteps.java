@@ -1,11 +1,11 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import com.google.common.collect.EvictingQueue;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.MachineEvent.LeftFile;
 import dev.faultline.harness.simulation.MachineEvent.LostPower;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

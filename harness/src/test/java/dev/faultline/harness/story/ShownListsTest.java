@@ -1,9 +1,9 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.shrink.ClientSteps.ShownLists;
+import dev.faultline.harness.story.ClientSteps.ShownLists;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

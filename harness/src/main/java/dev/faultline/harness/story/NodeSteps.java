@@ -1,14 +1,14 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import com.google.common.base.Throwables;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
-import dev.faultline.harness.shrink.Story.StoryStep;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.StackText;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
+import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.results.text.NumberText;

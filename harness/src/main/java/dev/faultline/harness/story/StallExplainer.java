@@ -1,9 +1,9 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import com.google.common.collect.Streams;
-import dev.faultline.harness.shrink.Story.StoryStep;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
+import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;

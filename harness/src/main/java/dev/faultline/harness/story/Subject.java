@@ -1,4 +1,4 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.CheckResult;

@@ -1,11 +1,11 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.shrink.Story.StoryStep;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
 import java.util.List;

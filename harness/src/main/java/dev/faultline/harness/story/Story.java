@@ -1,4 +1,4 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
@@ -10,7 +10,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.run.NemesisEvents;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.PowerFailure;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * enough to read in a minute. It uses the clients' history and, for a simulated run, the nodes'
  * internal events.
  */
-final class Story {
+public final class Story {
 
   private static final int MAX_STEPS = 16;
 
@@ -53,7 +53,7 @@ final class Story {
    * @param results the result of each checker
    * @param nodes the events of the run's nodes
    */
-  static List<StoryStep> tell(History history, List<CheckResult> results, NodeStory nodes) {
+  public static List<StoryStep> tell(History history, List<CheckResult> results, NodeStory nodes) {
     Subject subject = Subject.of(history, results);
     long endNanos = history.timeNanos(history.indexOf(subject.finding().events().getLast()));
     FaultWindows nemesis = FaultWindows.of(history);
@@ -121,7 +121,7 @@ final class Story {
   }
 
   /** Formats a story as lines of up to {@code width} columns, one or more per step. */
-  static List<String> lines(List<StoryStep> story, int width) {
+  public static List<String> lines(List<StoryStep> story, int width) {
     List<String> lines = new ArrayList<>();
     for (StoryStep step : story) {
       String lead = String.format(Locale.ROOT, "%9s s  ", NumberText.seconds(step.nanos()));
@@ -182,14 +182,14 @@ final class Story {
    * @param text a clause that describes what happened
    * @param endOf if this step ends a fault, the text of the step that began it; otherwise empty
    */
-  record StoryStep(long nanos, Weight weight, String text, String endOf) {
+  public record StoryStep(long nanos, Weight weight, String text, String endOf) {
 
     StoryStep(long nanos, Weight weight, String text) {
       this(nanos, weight, text, "");
     }
 
     /** The importance of a step, in ascending order. */
-    enum Weight {
+    public enum Weight {
       /** Context that is shown if there is room. */
       BACKGROUND,
       /** A turning point: a change of leader, of the running nodes, or of their connectivity. */

@@ -1,6 +1,6 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 
 /** Adds a step to a story. The step's text is prefixed with the name of the event's node. */

@@ -1,4 +1,4 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +8,8 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.shrink.Story.StoryStep;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 import java.nio.file.Files;
 import java.nio.file.Path;

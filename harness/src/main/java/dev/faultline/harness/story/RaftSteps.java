@@ -1,11 +1,11 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.story;
 
 import com.google.common.collect.EvictingQueue;
-import dev.faultline.harness.shrink.Story.StoryStep.Weight;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
+import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.raft.core.RaftMessage;
