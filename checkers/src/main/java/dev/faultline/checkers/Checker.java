@@ -19,6 +19,14 @@ public interface Checker {
   /** Returns the name by which users select this checker, such as {@code linearizable}. */
   String name();
 
+  /**
+   * Returns whether this checker relies on the {@linkplain History#hasRealTimeOrder real-time
+   * order} of operations. If so, its result is UNKNOWN for a history without that order.
+   */
+  default boolean needsRealTimeOrder() {
+    return true;
+  }
+
   /** Checks {@code recording} within {@code budget}. */
   CheckResult check(Recording recording, Budget budget);
 
@@ -31,6 +39,12 @@ public interface Checker {
    * lacks}.
    */
   default CheckResult check(History history, Budget budget) {
+    if (!history.hasRealTimeOrder() && needsRealTimeOrder()) {
+      String reason =
+          "the history has no real-time order, only the order within each session; choose a model"
+              + " that needs none, such as --consistency-model strong-session-serializable";
+      return new Judgement(List.of(), "", reason).by(name(), System.nanoTime());
+    }
     CheckResult result = checkOrders(history, budget);
     Doubt doubt = history.doubt().orElse(null);
     return doubt == null ? result : result.doubted(doubt);

@@ -28,6 +28,11 @@ public final class AutomaticChecker implements Checker {
   }
 
   @Override
+  public boolean needsRealTimeOrder() {
+    return false;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     return CombinedVerdict.of(
         Recogniser.recognise(recording.history()),

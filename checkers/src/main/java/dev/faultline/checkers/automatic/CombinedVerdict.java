@@ -14,6 +14,7 @@ import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.Workload;
+import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -143,6 +144,8 @@ public final class CombinedVerdict {
    *
    * <p>Dependencies can be inferred only if each value is written once. Otherwise this checker
    * searches for a linearization, treating the transactions as operations on a single object.
+   *
+   * <p>A history without real-time order is checked for strong session serializability instead.
    */
   private static final class RegisterTransactionChecker implements Checker {
 
@@ -158,7 +161,17 @@ public final class CombinedVerdict {
     }
 
     @Override
+    public boolean needsRealTimeOrder() {
+      return false;
+    }
+
+    @Override
     public CheckResult check(Recording recording, Budget budget) {
+      if (!recording.history().hasRealTimeOrder()) {
+        return new TransactionChecker(
+                Workload.WR, TransactionOptions.of(ConsistencyModel.STRONG_SESSION_SERIALIZABLE))
+            .check(recording, budget);
+      }
       CheckResult result = byDependencies.check(recording, budget);
       if (!hasProblems(result)) {
         return result;

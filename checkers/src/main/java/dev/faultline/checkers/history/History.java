@@ -60,6 +60,14 @@ public interface History {
     return Optional.empty();
   }
 
+  /**
+   * Returns whether an operation that completes before another is invoked really preceded it. If
+   * not, only the order within each process is known.
+   */
+  default boolean hasRealTimeOrder() {
+    return true;
+  }
+
   /** Returns an ambiguity in the input that may affect the verdict. Usually empty. */
   default Optional<Doubt> doubt() {
     return Optional.empty();

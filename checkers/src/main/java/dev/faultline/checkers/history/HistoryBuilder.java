@@ -41,6 +41,7 @@ public final class HistoryBuilder {
 
   private final Pairing pairing;
   private final boolean anyTimes;
+  private boolean realTimeOrder = true;
   private int size;
 
   /** Creates an empty builder. */
@@ -59,6 +60,12 @@ public final class HistoryBuilder {
    */
   static HistoryBuilder ofAnyTimes() {
     return new HistoryBuilder(true);
+  }
+
+  /** Declares that the order of events is meaningful only within each process. */
+  public HistoryBuilder withoutRealTimeOrder() {
+    realTimeOrder = false;
+    return this;
   }
 
   /** Returns how many events were appended. */
@@ -274,6 +281,11 @@ public final class HistoryBuilder {
     public int indexOf(int place) {
       int index = places == null ? place : Arrays.binarySearch(places, place);
       return index >= 0 && index < size ? index : -1;
+    }
+
+    @Override
+    public boolean hasRealTimeOrder() {
+      return realTimeOrder;
     }
 
     @Override

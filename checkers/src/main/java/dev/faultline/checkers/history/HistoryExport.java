@@ -39,6 +39,9 @@ public final class HistoryExport {
       StringBuilder line = new StringBuilder();
       boolean withKeys = format == HistoryFormat.EDN && EdnLines.mayMislead(history);
       for (int i = 0; i < history.size(); i++) {
+        if (!history.hasRealTimeOrder() && history.type(i) == EventType.INVOKE) {
+          continue; // Invocations would state an order that was never observed.
+        }
         line.setLength(0);
         if (format == HistoryFormat.EDN) {
           EdnLines.append(line, history, i, withKeys);

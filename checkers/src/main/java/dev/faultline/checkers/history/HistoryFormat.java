@@ -15,7 +15,9 @@ public enum HistoryFormat {
   /** One EDN map per event, concatenated or in one list, as Jepsen and Knossos write them. */
   EDN("edn"),
   /** Lines of Jepsen's log, or of its {@code history.txt}. */
-  JEPSEN_LOG("jepsen-log");
+  JEPSEN_LOG("jepsen-log"),
+  /** The text format of Plume, PolySI, IsoVista and AWDIT: {@code w(key,value,session,txn)}. */
+  PLUME("plume");
 
   /** The advice for input in an unsupported format. */
   static final String KNOWN =
@@ -80,6 +82,9 @@ public enum HistoryFormat {
     String text = beginning.stripLeading();
     if (JSON_ARRAY.matcher(text).lookingAt()) {
       return JSON;
+    }
+    if (PlumeHistory.isAt(text)) {
+      return PLUME;
     }
     if (JepsenLog.isAt(text)) {
       return JEPSEN_LOG;

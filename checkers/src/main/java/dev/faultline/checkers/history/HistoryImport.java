@@ -86,6 +86,9 @@ public final class HistoryImport {
       Optional<History> ofRecords = OperationRecords.read(file, told);
       return ofRecords.isPresent() ? ofRecords.get() : json(file, false, order, told);
     }
+    if (format == HistoryFormat.PLUME) {
+      return PlumeHistory.read(file);
+    }
     try {
       return format == HistoryFormat.EDN ? edn(file, order, told) : new JepsenLog(file).read(order);
     } catch (SyntaxException e) {
@@ -147,7 +150,9 @@ public final class HistoryImport {
       return format.get();
     }
     HistoryFormat found = HistoryFormat.of(beginning);
-    return found != HistoryFormat.JSON && JepsenLog.isIn(file, beginning)
+    return found != HistoryFormat.JSON
+            && found != HistoryFormat.PLUME
+            && JepsenLog.isIn(file, beginning)
         ? HistoryFormat.JEPSEN_LOG
         : found;
   }

@@ -94,6 +94,9 @@ public final class Recogniser {
   private final AnswersOfAdditions sums = new AnswersOfAdditions();
 
   public static Recognition recognise(History history) {
+    if (!history.hasRealTimeOrder()) {
+      return Recognition.of(new Transactional(Workload.WR, "sessions of register transactions"));
+    }
     Recogniser recogniser = new Recogniser();
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {

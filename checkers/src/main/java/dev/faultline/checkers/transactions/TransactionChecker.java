@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryFormatException;
 import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.Dependency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -44,6 +45,12 @@ public final class TransactionChecker implements Checker {
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public boolean needsRealTimeOrder() {
+    int orders = new ForbiddenAnomalies(options.models(), options.anomalies()).orders();
+    return options.linearizableKeys() || (orders & Dependency.REALTIME) != 0;
   }
 
   @Override

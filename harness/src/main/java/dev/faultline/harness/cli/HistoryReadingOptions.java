@@ -30,7 +30,8 @@ final class HistoryReadingOptions {
   @Option(
       names = "--format",
       paramLabel = "NAME",
-      description = "Format of the files: ndjson, json, edn or jepsen-log. Default: detected.")
+      description =
+          "Format of the files: ndjson, json, edn, jepsen-log or plume. Default: detected.")
   @Nullable String format;
 
   @Option(
