@@ -2,12 +2,16 @@ package dev.faultline.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.coordination.LockChecker;
 import dev.faultline.harness.hunt.HuntedRun;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +34,30 @@ class LockWorkloadsTest {
     assertThat(hunt(workload, Map.of("locking", locking, "sleepers", sleepers), 4))
         .allSatisfy(
             run -> assertThat(run.run().verdict()).as(run.summary()).isEqualTo(Verdict.valid()));
+  }
+
+  /** In this run, every client that wins the lock during the faults loses the response. */
+  @Test
+  void aLockThatWasOrphanedThroughoutTheFaultsChangesHandsAfterRecovery() throws Exception {
+    Map<ScenarioKey<?>, String> options = new HashMap<>();
+    """
+    cluster=simulated; workload=lock; locking=recipe; keys=1; stalled-holders=0; nodes=5; concurrency=25
+    rate=400; duration=10s; election=200ms; heartbeat=20ms; every=4s; fault-duration=500ms
+    faults=partition,pause,slow,lossy,reset,disconnect; with=idle-clients,concurrent-reconfiguration
+    arguments=--max-part-bytes 300 --snapshot-count 20 --snapshot-catchup-entries 5; seed=0x7c29c43544e032df
+    """
+        .lines()
+        .flatMap(
+            line -> Splitter.on("; ").withKeyValueSeparator('=').split(line).entrySet().stream())
+        .forEach(
+            option -> options.put(Scenario.key(option.getKey()).orElseThrow(), option.getValue()));
+
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
+      CheckResult locks =
+          new LockChecker().check(SimulatedRun.of(setup.request()).history(), Budget.standard());
+
+      assertThat(locks.verdict()).as(locks.summary()).isEqualTo(Verdict.valid());
+    }
   }
 
   @Test

@@ -91,6 +91,14 @@ public final class ExclusiveResourceWorkload {
   /** The limit on the final phase, to which a run allows at most one minute. */
   private static final int MAX_SECONDS = 55;
 
+  /** The part of the final phase that remains if the final reads reach their own limit. */
+  private static final int MAX_HANDOVER_SECONDS = 20;
+
+  /** Operations per second during the handover. */
+  private static final int HANDOVER_RATE = 50;
+
+  private static final String LOCK_KEY = "lock";
+
   private ExclusiveResourceWorkload() {}
 
   private static boolean waits(String way) {
@@ -129,28 +137,51 @@ public final class ExclusiveResourceWorkload {
         !fenced, // Lease expiry depends on the leader's clock; fencing tokens do not.
         (nodes, concurrency) -> locking(chosen, fenced, concurrency),
         (nodes, keys) ->
-            FinalReads.throughEach(nodes.size(), keys.stream().map(Operation.Read::new).toList()));
+            FinalReads.throughEach(nodes.size(), keys.stream().map(Operation.Read::new).toList())
+                .then(handover(chosen, fenced, nodes.size())));
+  }
+
+  private static ExclusiveResource locks(Option.Values chosen, boolean fenced) {
+    boolean waits = chosen.of(WAITS);
+    return fenced
+        ? new ExclusiveResource(
+            (key, lease) -> new LockOperation.FencedAcquire(key, lease, waits),
+            (key, lock) -> fencedWrite(key, lock.token()),
+            LockOperation.Release::new)
+        : new ExclusiveResource(
+            (key, lease) -> new LockOperation.Acquire(key, lease, waits),
+            (key, lock) -> new Operation.Write(key, lock.token()),
+            LockOperation.Release::new);
+  }
+
+  /**
+   * Returns the end of the final phase, in which one client per node competes for the first lock
+   * until it has changed hands.
+   *
+   * <p>The main phase alone may end without any holder. A client whose response was lost holds the
+   * lock without knowing it, and frequent elections keep extending its lease. This phase outlasts
+   * such a lease, so a system that has recovered always gets to grant the lock.
+   */
+  private static Generator handover(Option.Values chosen, boolean fenced, int nodes) {
+    int ttlSeconds = chosen.of(TTL);
+    return Generators.eachProcess(
+            new ExclusiveResourceClient(locks(chosen, fenced), ttlSeconds, 0, LOCK_KEY + 0))
+        .stagger(HANDOVER_RATE)
+        .limitOk(2, LockOperation.Release.class::isInstance)
+        .onThreads(thread -> thread < nodes)
+        .timeLimit(
+            Duration.ofSeconds(Math.min(ttlSeconds + SECONDS_BEYOND_LEASE, MAX_HANDOVER_SECONDS)));
   }
 
   private static Generator locking(Option.Values chosen, boolean fenced, int concurrency) {
     Option.requireThreads(chosen.of(Option.KEYS), concurrency);
-    boolean waits = chosen.of(WAITS);
-    ExclusiveResource locks =
-        fenced
-            ? new ExclusiveResource(
-                (key, lease) -> new LockOperation.FencedAcquire(key, lease, waits),
-                (key, lock) -> fencedWrite(key, lock.token()),
-                LockOperation.Release::new)
-            : new ExclusiveResource(
-                (key, lease) -> new LockOperation.Acquire(key, lease, waits),
-                (key, lock) -> new Operation.Write(key, lock.token()),
-                LockOperation.Release::new);
+    ExclusiveResource locks = locks(chosen, fenced);
     return Generators.perKey(
         chosen.of(Option.KEYS),
         (number, unused) ->
             Generators.eachProcess(
                 new ExclusiveResourceClient(
-                    locks, chosen.of(TTL), chosen.of(SLEEPERS), "lock" + number)));
+                    locks, chosen.of(TTL), chosen.of(SLEEPERS), LOCK_KEY + number)));
   }
 
   private static Workload election(int elections, int ttlSeconds) {

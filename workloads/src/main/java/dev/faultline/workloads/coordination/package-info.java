@@ -21,12 +21,13 @@
  *
  * <p>The value written is the token itself. {@code lock} writes it unconditionally, and {@code
  * fenced-lock} only if the key does not hold a greater one. A process that stops waiting for a lock
- * also revokes its lease, so that no lock is orphaned.
+ * also revokes its lease, so that no lock is orphaned. After the final reads, a few clients compete
+ * for one lock until it has changed hands.
  *
- * <p>{@code election} works in the same way, with leadership instead of a lock ({@code Custody}
- * abstracts over both). A leader publishes increasing numbers, and one thread of each group
- * observes the leader and its latest value. In the final phase, when all leaders have gone without
- * resigning, a new candidate must be able to take over.
+ * <p>{@code election} works in the same way, with leadership instead of a lock ({@code
+ * ExclusiveResource} abstracts over both). A leader publishes increasing numbers, and one thread of
+ * each group observes the leader and its latest value. In the final phase, when all leaders have
+ * gone without resigning, a new candidate must be able to take over.
  *
  * <p>{@link dev.faultline.checkers.coordination} describes how the history is checked, and the
  * assumptions about clocks.

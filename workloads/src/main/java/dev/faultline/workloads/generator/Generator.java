@@ -3,6 +3,7 @@ package dev.faultline.workloads.generator;
 import dev.faultline.workloads.client.Operation;
 import java.time.Duration;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -45,6 +46,14 @@ public interface Generator {
   /** Returns a generator that stops after {@code count} invocations. */
   default Generator limit(long count) {
     return new Wrappers.Limited(this, count);
+  }
+
+  /**
+   * Returns a generator that stops once {@code count} operations that match {@code counted} have
+   * completed {@code ok}. The predicate must be pure.
+   */
+  default Generator limitOk(long count, Predicate<Operation> counted) {
+    return new Wrappers.LimitedOk(this, count, counted);
   }
 
   /** Returns a generator that stops after one invocation. */

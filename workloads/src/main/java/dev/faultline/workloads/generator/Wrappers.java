@@ -1,6 +1,8 @@
 package dev.faultline.workloads.generator;
 
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** The decorators behind the combinator methods of {@link Generator}. */
@@ -29,6 +31,30 @@ final class Wrappers {
     @Override
     public Step emit(Context context, Invocation invocation, Generator rest) {
       return new Step.Emit(invocation, new Limited(rest, remaining - 1));
+    }
+  }
+
+  record LimitedOk(Generator inner, long remaining, Predicate<Operation> counted)
+      implements Wrapper {
+
+    @Override
+    public Generator around(Generator next) {
+      return new LimitedOk(next, remaining, counted);
+    }
+
+    @Override
+    public Step next(Context context) {
+      return remaining <= 0 ? Step.DONE : Wrapper.super.next(context);
+    }
+
+    @Override
+    public Generator update(Context context, OperationEvent event) {
+      boolean counts =
+          event instanceof OperationEvent.Completed completed
+              && completed.outcome() instanceof Outcome.Ok
+              && counted.test(completed.operation());
+      return new LimitedOk(
+          inner.update(context, event), counts ? remaining - 1 : remaining, counted);
     }
   }
 

@@ -74,6 +74,14 @@ class GeneratorsTest {
   }
 
   @Test
+  void limitOkCountsOnlyMatchingOperations() {
+    Generator untilTwoReads =
+        Generators.flipFlop(writes(1).repeat(), READS).limitOk(2, Read.class::isInstance);
+
+    assertThat(simulate(1, QUICK, untilTwoReads)).hasSize(4);
+  }
+
+  @Test
   void repeatStartsAgain() {
     assertThat(written(simulate(1, QUICK, writes(1, 2).repeat(3))))
         .containsExactly(1L, 2L, 1L, 2L, 1L, 2L);
