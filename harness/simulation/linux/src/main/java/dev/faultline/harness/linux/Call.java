@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A system call in progress. The calling thread stays stopped until the call completes. Except for
  * {@link #wake}, these methods may only be used while a {@link SyscallHandler} handles the call.
  */
-interface Call {
+interface Call extends StoppedThread {
 
   /** Returns which system call this is. */
   SystemCall syscall();
@@ -15,19 +15,17 @@ interface Call {
   /** Returns the argument register with index 0 to 5. Cast it for an {@code int} argument. */
   long argument(int index);
 
+  /** Returns all six argument registers. */
+  default long[] arguments() {
+    long[] arguments = new long[6];
+    for (int i = 0; i < arguments.length; i++) {
+      arguments[i] = argument(i);
+    }
+    return arguments;
+  }
+
   /** Returns the calling process. */
   LinuxProcess process();
-
-  // The program's memory.
-
-  /** Reads {@code length} bytes at {@code address}. */
-  byte[] read(long address, int length) throws BadAddressException;
-
-  /** Writes {@code data} to {@code address}. */
-  void write(long address, byte[] data) throws BadAddressException;
-
-  /** Reads a NUL-terminated string, such as a path, as ISO 8859-1. */
-  String readString(long address) throws BadAddressException;
 
   // Blocking: a handler returns SyscallHandler.WAIT, and runs again after wake().
 
@@ -77,18 +75,4 @@ interface Call {
    * thread. Handlers use this to unregister whatever would call {@link #wake}.
    */
   void onCompletion(Runnable task);
-
-  // Access to the real kernel.
-
-  /**
-   * Executes another system call in the calling thread, on the real kernel. That call must not
-   * block. Returns its result or a negated errno.
-   */
-  long inject(SystemCall other, long... arguments);
-
-  /**
-   * Returns the address of {@code length} bytes of scratch memory in the program, for the arguments
-   * of {@link #inject}. Every invocation returns the same address.
-   */
-  long scratch(int length);
 }

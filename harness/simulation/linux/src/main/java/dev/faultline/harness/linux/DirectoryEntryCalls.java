@@ -12,8 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * Records the creation, removal and renaming of files, so that a power loss can undo them. The
@@ -21,14 +19,8 @@ import java.util.Set;
  */
 final class DirectoryEntryCalls implements SyscallHandler {
 
-  /** The calls that change directories. They are recorded if {@link LinuxDisk#tracksWrites}. */
-  static final Set<SystemCall> CHANGES =
-      EnumSet.of(
-          OPEN, OPENAT, CREAT, RENAME, RENAMEAT, RENAMEAT2, UNLINK, UNLINKAT, RMDIR, MKDIR, MKDIRAT,
-          LINK, LINKAT, SYMLINK, SYMLINKAT);
-
   void registerIn(SyscallTable table) {
-    table.registerFallback(this, CHANGES.toArray(SystemCall[]::new));
+    table.registerFallback(this, TrackedCalls.DIRECTORY_CHANGES.toArray(SystemCall[]::new));
   }
 
   @Override
@@ -84,7 +76,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
     if (disk(call).rejectsWrite()) {
       return -ENOSPC;
     }
-    long result = call.inject(call.syscall(), DiskCalls.arguments(call));
+    long result = call.inject(call.syscall(), call.arguments());
     if (result >= 0) {
       disk(call).entries().created(path);
     }
@@ -117,7 +109,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
   }
 
   private static long runAndRecord(Call call, Runnable record) {
-    long result = call.inject(call.syscall(), DiskCalls.arguments(call));
+    long result = call.inject(call.syscall(), call.arguments());
     if (result >= 0) {
       record.run();
     }
@@ -131,9 +123,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
    */
   static Path resolvePath(Call call, int index) throws BadAddressException {
     FileSystemView.Lookup found =
-        PathArgument.of(call.syscall())
-            .get(index)
-            .resolve(call, call.syscall(), DiskCalls.arguments(call));
+        PathArgument.of(call.syscall()).get(index).resolve(call, call.syscall(), call.arguments());
     return found == null ? Path.of("/") : found.path();
   }
 }

@@ -34,20 +34,6 @@ final class DiskCalls implements SyscallHandler {
   private static final Set<SystemCall> SYNCS =
       EnumSet.of(FSYNC, FDATASYNC, SYNC_FILE_RANGE, SYNCFS, SYNC, MSYNC);
 
-  /** The calls that change file contents. They are recorded if {@link LinuxDisk#tracksWrites}. */
-  static final Set<SystemCall> WRITES =
-      EnumSet.of(
-          WRITE,
-          WRITEV,
-          PWRITE64,
-          PWRITEV,
-          PWRITEV2,
-          TRUNCATE,
-          FTRUNCATE,
-          FALLOCATE,
-          COPY_FILE_RANGE,
-          MMAP);
-
   private final Scheduler scheduler;
 
   DiskCalls(Scheduler scheduler) {
@@ -56,7 +42,7 @@ final class DiskCalls implements SyscallHandler {
 
   void registerIn(SyscallTable table) {
     table.register(this, SYNCS.toArray(SystemCall[]::new));
-    table.registerFallback(this, WRITES.toArray(SystemCall[]::new));
+    table.registerFallback(this, TrackedCalls.WRITES.toArray(SystemCall[]::new));
   }
 
   @Override
@@ -102,7 +88,7 @@ final class DiskCalls implements SyscallHandler {
     if (call.syscall() == SYNC_FILE_RANGE) {
       return 0; // It guarantees no durability; see sync_file_range(2).
     }
-    Path file = fdLink(call, call.argument(0));
+    Path file = FdInfo.link(call, call.argument(0));
     return Files.exists(file) ? beginSync(call, disk.beginSync(file), 0) : -Errno.EBADF;
   }
 
@@ -160,7 +146,7 @@ final class DiskCalls implements SyscallHandler {
               call.argument(3) == 0 ? -1 : Structs.readLong(call, call.argument(3));
           default -> -1;
         };
-    Path file = fdLink(call, fd);
+    Path file = FdInfo.link(call, fd);
     if (!isOnDisk(call, file)) {
       return PASS_THROUGH;
     }
@@ -172,7 +158,7 @@ final class DiskCalls implements SyscallHandler {
     if (outcome < 0 || !isSynced) {
       return outcome < 0 ? outcome : PASS_THROUGH;
     }
-    long result = call.inject(call.syscall(), arguments(call));
+    long result = call.inject(call.syscall(), call.arguments());
     return result < 0 ? result : beginSync(call, disk(call).beginSync(file), result);
   }
 
@@ -183,7 +169,7 @@ final class DiskCalls implements SyscallHandler {
    * @return 0, or {@code -ENOSPC} if the disk is full
    */
   static long beforeWrite(Call call, long fd, long offset, long length) throws IOException {
-    Path file = fdLink(call, fd);
+    Path file = FdInfo.link(call, fd);
     return disk(call).tracksWrites() && isOnDisk(call, file)
         ? recordWrite(disk(call), file, FdInfo.of(call.process(), fd), offset, length)
         : 0;
@@ -220,7 +206,7 @@ final class DiskCalls implements SyscallHandler {
     Path file =
         call.syscall() == TRUNCATE
             ? DirectoryEntryCalls.resolvePath(call, 0)
-            : fdLink(call, call.argument(0));
+            : FdInfo.link(call, call.argument(0));
     if (Files.exists(file) && isOnDisk(call, file)) {
       recordResize(disk(call).file(file), call.argument(1));
     }
@@ -235,7 +221,7 @@ final class DiskCalls implements SyscallHandler {
 
   /** Records a fallocate(2) in the undo log, or fails with ENOSPC if the disk is full. */
   private long fallocate(Call call) throws IOException {
-    Path file = fdLink(call, call.argument(0));
+    Path file = FdInfo.link(call, call.argument(0));
     if (isOnDisk(call, file)) {
       if (disk(call).rejectsWrite()) {
         return -ENOSPC;
@@ -257,7 +243,7 @@ final class DiskCalls implements SyscallHandler {
    * that a short run never fills, and the kernel would allocate and zero every page.
    */
   private static long extendSparsely(Call call) throws IOException {
-    Path file = fdLink(call, call.argument(0));
+    Path file = FdInfo.link(call, call.argument(0));
     long length = call.argument(3);
     long end = call.argument(2) + length;
     boolean isLonger =
@@ -275,7 +261,7 @@ final class DiskCalls implements SyscallHandler {
         (call.argument(2) & PROT_WRITE) != 0
             && (call.argument(3) & MAP_SHARED) != 0
             && (int) call.argument(4) >= 0;
-    Path file = fdLink(call, call.argument(4));
+    Path file = FdInfo.link(call, call.argument(4));
     if (isSharedWritable && isOnDisk(call, file)) {
       disk(call).file(file).addMapping(call.argument(5), call.argument(1));
     }
@@ -283,19 +269,6 @@ final class DiskCalls implements SyscallHandler {
   }
 
   // Helpers.
-
-  static long[] arguments(Call call) {
-    long[] arguments = new long[6];
-    for (int i = 0; i < arguments.length; i++) {
-      arguments[i] = call.argument(i);
-    }
-    return arguments;
-  }
-
-  /** Returns {@code /proc/PID/fd/FD}, through which this JVM can reach a program's open file. */
-  static Path fdLink(Call call, long fd) {
-    return FdInfo.procPath(call.process(), "fd").resolve(Integer.toString((int) fd));
-  }
 
   /** Returns whether {@code file} is, or links to, a regular file in the node's data directory. */
   private static boolean isOnDisk(Call call, Path file) throws IOException {

@@ -31,6 +31,11 @@ record FdInfo(long position, int flags) {
     return Path.of("/proc", Integer.toString(process.hostPid()), name);
   }
 
+  /** Returns {@code /proc/PID/fd/FD}, through which this JVM can reach a program's open file. */
+  static Path link(Call call, long fd) {
+    return procPath(call.process(), "fd").resolve(Integer.toString((int) fd));
+  }
+
   boolean has(int flag) {
     return (flags & flag) != 0;
   }

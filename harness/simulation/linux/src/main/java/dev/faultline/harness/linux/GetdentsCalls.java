@@ -3,9 +3,7 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_CUR;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
 import static dev.faultline.harness.linux.abi.Stat.DT_DIR;
-import static dev.faultline.harness.linux.abi.Stat.D_NAME;
 import static dev.faultline.harness.linux.abi.Stat.D_RECLEN;
-import static dev.faultline.harness.linux.abi.Stat.D_TYPE;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -31,24 +29,6 @@ final class GetdentsCalls implements SyscallHandler {
 
   private static final Path PROC = Path.of("/proc");
 
-  /** A directory entry, with its {@code d_ino} and {@code d_type}. */
-  record Entry(String name, long inode, byte type) {
-
-    int length() {
-      return Math.ceilDiv(D_NAME + name.length() + 1, Long.BYTES) * Long.BYTES;
-    }
-
-    private static Entry at(ByteBuffer data, int begin) {
-      int end = begin + D_NAME;
-      while (data.get(end) != 0) {
-        end++;
-      }
-      byte[] name = new byte[end - begin - D_NAME];
-      data.get(begin + D_NAME, name);
-      return new Entry(new String(name, ISO_8859_1), data.getLong(begin), data.get(begin + D_TYPE));
-    }
-  }
-
   private final LongSupplier now;
 
   /** Creates the handler. {@code now} supplies the world time. */
@@ -60,9 +40,9 @@ final class GetdentsCalls implements SyscallHandler {
   public long handle(Call call) throws BadAddressException {
     int fd = (int) call.argument(0);
     long position = call.inject(LSEEK, fd, 0, SEEK_CUR);
-    List<Entry> entries = call.process().listings().get(fd);
+    List<DirectoryEntry> entries = call.process().listings().get(fd);
     if (position <= 0 || entries == null) {
-      List<Entry> found = new ArrayList<>();
+      List<DirectoryEntry> found = new ArrayList<>();
       long error = position < 0 ? position : readAll(call, fd, found);
       if (error < 0) {
         return error;
@@ -73,11 +53,15 @@ final class GetdentsCalls implements SyscallHandler {
     ByteBuffer output = Structs.allocate((int) Math.min(call.argument(2), CHUNK_BYTES));
     int next = (int) Math.min(position, entries.size());
     while (next < entries.size() && entries.get(next).length() <= output.remaining()) {
-      Entry entry = entries.get(next);
+      DirectoryEntry entry = entries.get(next);
       next++;
       int begin = output.position();
-      output.putLong(entry.inode).putLong(next).putShort((short) entry.length()).put(entry.type);
-      output.put(entry.name.getBytes(ISO_8859_1)).position(begin + entry.length());
+      output
+          .putLong(entry.inode())
+          .putLong(next)
+          .putShort((short) entry.length())
+          .put(entry.type());
+      output.put(entry.name().getBytes(ISO_8859_1)).position(begin + entry.length());
     }
     if (output.position() == 0 && next < entries.size()) {
       return -Errno.EINVAL;
@@ -93,20 +77,20 @@ final class GetdentsCalls implements SyscallHandler {
    * Fills {@code entries} with the sorted listing and virtual inode numbers. Returns 0 or a negated
    * errno.
    */
-  private long readAll(Call call, int fd, List<Entry> entries) throws BadAddressException {
+  private long readAll(Call call, int fd, List<DirectoryEntry> entries) throws BadAddressException {
     long scratch = call.scratch(CHUNK_BYTES);
     long length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);
     while (length > 0) {
       ByteBuffer data = Structs.read(call, scratch, (int) length);
       for (int at = 0; at < length; at += data.getShort(at + D_RECLEN)) {
-        entries.add(Entry.at(data, at));
+        entries.add(DirectoryEntry.at(data, at));
       }
       length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);
     }
     if (length < 0) {
       return length;
     }
-    Path link = DiskCalls.fdLink(call, fd);
+    Path link = FdInfo.link(call, fd);
     try {
       Path directory = Files.readSymbolicLink(link);
       if (directory.equals(PROC)) {
@@ -116,26 +100,27 @@ final class GetdentsCalls implements SyscallHandler {
         if (directory.equals(hidden.getParent())) {
           String name =
               new String(String.valueOf(hidden.getFileName()).getBytes(UTF_8), ISO_8859_1);
-          entries.removeIf(entry -> entry.name.equals(name));
+          entries.removeIf(entry -> entry.name().equals(name));
         }
       }
-      entries.sort(Comparator.comparing(Entry::name));
+      entries.sort(Comparator.comparing(DirectoryEntry::name));
       long device = (long) Files.getAttribute(link, "unix:dev");
       long nanos = call.process().clock().realtime(now.getAsLong());
       FileMetadata metadata = call.process().node().disk().metadata();
       entries.replaceAll(entry ->
-          new Entry(entry.name, metadata.virtualInode(device, entry.inode, nanos), entry.type));
+          new DirectoryEntry(
+              entry.name(), metadata.virtualInode(device, entry.inode(), nanos), entry.type()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return 0;
   }
 
-  private static void showOwnProcesses(LinuxNode node, List<Entry> entries) {
-    entries.removeIf(entry -> Character.isDigit(entry.name.charAt(0)));
+  private static void showOwnProcesses(LinuxNode node, List<DirectoryEntry> entries) {
+    entries.removeIf(entry -> Character.isDigit(entry.name().charAt(0)));
     for (LinuxProcess each : node.processes()) {
       if (!each.hasExited()) {
-        entries.add(new Entry(Integer.toString(each.pid()), each.pid(), DT_DIR));
+        entries.add(new DirectoryEntry(Integer.toString(each.pid()), each.pid(), DT_DIR));
       }
     }
   }

@@ -1,11 +1,15 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Socket.MSG_IOV;
+import static dev.faultline.harness.linux.abi.Socket.MSG_IOVLEN;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The buffers in a program's memory that one call reads or fills, in order. See readv(2). */
 record IoVector(List<Part> parts) {
@@ -18,7 +22,7 @@ record IoVector(List<Part> parts) {
   }
 
   /** Reads an array of {@code count} {@code struct iovec} from the program. */
-  static IoVector read(Call call, long address, int count) throws BadAddressException {
+  static IoVector read(StoppedThread call, long address, int count) throws BadAddressException {
     ByteBuffer data = Structs.read(call, address, count * SIZEOF_IOVEC);
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -27,12 +31,24 @@ record IoVector(List<Part> parts) {
     return new IoVector(parts);
   }
 
+  /**
+   * Reads the buffers of a {@code struct msghdr}. Returns null if {@code msg_iovlen} is out of
+   * range.
+   */
+  static @Nullable IoVector ofMessage(StoppedThread call, ByteBuffer header)
+      throws BadAddressException {
+    long count = header.getLong(MSG_IOVLEN);
+    return count < 0 || count > UIO_MAXIOV
+        ? null
+        : read(call, header.getLong(MSG_IOV), (int) count);
+  }
+
   long size() {
     return parts.stream().mapToLong(Part::length).sum();
   }
 
   /** Copies up to {@code maxBytes} out of the buffers, starting {@code skip} bytes in. */
-  byte[] gather(Call call, long skip, int maxBytes) throws BadAddressException {
+  byte[] gather(StoppedThread call, long skip, int maxBytes) throws BadAddressException {
     if (parts.size() == 1) {
       Part only = parts.getFirst();
       return call.read(only.address + skip, (int) Math.min(only.length - skip, maxBytes));
@@ -55,7 +71,7 @@ record IoVector(List<Part> parts) {
   /**
    * Copies {@code count} bytes of {@code data} into the buffers, starting {@code skip} bytes in.
    */
-  void scatter(Call call, long skip, byte[] data, int count) throws BadAddressException {
+  void scatter(StoppedThread call, long skip, byte[] data, int count) throws BadAddressException {
     int done = 0;
     long left = skip;
     for (Part part : parts) {

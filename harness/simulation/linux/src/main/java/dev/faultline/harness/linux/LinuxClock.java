@@ -1,12 +1,9 @@
 package dev.faultline.harness.linux;
 
 import static dev.faultline.harness.linux.abi.Time.CLOCK_PROCESS_CPUTIME_ID;
-import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
-import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME_ALARM;
-import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME_COARSE;
-import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
 
+import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import java.time.Duration;
@@ -38,13 +35,6 @@ final class LinuxClock {
     this.clock = clock;
   }
 
-  static boolean isRealtime(int clockId) {
-    return clockId == CLOCK_REALTIME
-        || clockId == CLOCK_REALTIME_COARSE
-        || clockId == CLOCK_REALTIME_ALARM
-        || clockId == CLOCK_TAI;
-  }
-
   /** Returns CLOCK_MONOTONIC at the given world time. */
   long monotonic(long worldNanos) {
     return Math.max(clock.at(worldNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
@@ -62,7 +52,7 @@ final class LinuxClock {
 
   /** Returns the value of a clock at the given world time. */
   long read(int clockId, long worldNanos) {
-    return isRealtime(clockId)
+    return Time.isRealtime(clockId)
         ? realtime(worldNanos)
         : clockId == CLOCK_PROCESS_CPUTIME_ID || clockId == CLOCK_THREAD_CPUTIME_ID || clockId < 0
             ? cpuNanos(worldNanos)

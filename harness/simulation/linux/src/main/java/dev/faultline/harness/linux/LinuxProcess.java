@@ -36,7 +36,7 @@ final class LinuxProcess {
   private int hostPid;
   private final ResourceLimits limits;
   private final GroupStop groupStop = new GroupStop();
-  private final Map<Integer, List<GetdentsCalls.Entry>> listings = new LinkedHashMap<>();
+  private final Map<Integer, List<DirectoryEntry>> listings = new LinkedHashMap<>();
   private int tracedFdLimit;
   private boolean hasExited;
   private int status;
@@ -101,7 +101,7 @@ final class LinuxProcess {
   }
 
   /** Returns the cached listings of the directories being read, by file descriptor. */
-  Map<Integer, List<GetdentsCalls.Entry>> listings() {
+  Map<Integer, List<DirectoryEntry>> listings() {
     return listings;
   }
 

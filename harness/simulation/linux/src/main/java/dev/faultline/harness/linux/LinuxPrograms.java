@@ -115,15 +115,12 @@ public final class LinuxPrograms implements NodePrograms {
     private LinuxWorld world(Path folder) throws IOException {
       LinuxWorld present = world;
       if (present == null) {
-        EmulatedFds files = new EmulatedFds(network);
-        SyscallTable calls = new SyscallTable(files);
-        files.registerIn(calls);
         present =
-            new LinuxWorld(
+            Syscalls.createWorld(
                 surroundings.scheduler(),
+                network,
                 surroundings.chance("programs"),
                 surroundings.watch(),
-                calls,
                 folder);
         world = present;
       }

@@ -45,10 +45,11 @@ final class LinuxWorld implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * Creates a world without programs, and registers its handlers in {@code calls}.
+   * Creates a world without programs.
    *
    * @param random makes the scheduling decisions
    * @param watch receives an event for each system call
+   * @param calls the handlers, which must be registered before a program starts
    * @param folder where the file of the {@link SharedPage} is created
    */
   LinuxWorld(
@@ -67,19 +68,6 @@ final class LinuxWorld implements AutoCloseable {
     this.lifecycle = new ProcessLifecycle(this, page);
     tracer.run(lifecycle::pinToCurrentCpu);
     this.futexes = new Futexes(scheduler::nowNanos);
-    calls.register(futexes, SystemCall.FUTEX);
-    new ClockCalls(scheduler::nowNanos).registerIn(calls);
-    new SignalTimers(scheduler, lifecycle.signals()).registerIn(calls);
-    new SystemInfoCalls(scheduler::nowNanos).registerIn(calls);
-    new SystemInfoFiles(scheduler::nowNanos).registerIn(calls);
-    new StatCalls(scheduler::nowNanos).registerIn(calls);
-    new UserCalls().registerIn(calls);
-    new SharedMemoryCalls().registerIn(calls);
-    calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
-    new ProcessCalls(lifecycle).registerIn(calls);
-    calls.register(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
-    new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
-    new DirectoryEntryCalls().registerIn(calls);
   }
 
   VirtualScheduler scheduler() {

@@ -3,12 +3,9 @@ package dev.faultline.harness.linux;
 import static dev.faultline.harness.linux.abi.Socket.MSG_CONTROL;
 import static dev.faultline.harness.linux.abi.Socket.MSG_CONTROLLEN;
 import static dev.faultline.harness.linux.abi.Socket.MSG_FLAGS;
-import static dev.faultline.harness.linux.abi.Socket.MSG_IOV;
-import static dev.faultline.harness.linux.abi.Socket.MSG_IOVLEN;
 import static dev.faultline.harness.linux.abi.Socket.MSG_NAME;
 import static dev.faultline.harness.linux.abi.Socket.MSG_NAMELEN;
 import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
-import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +36,13 @@ record MessageHeader(long name, int nameLength, IoVector data, long control, lon
   /** Reads a {@code struct msghdr}. Returns null if {@code msg_iovlen} is out of range. */
   static @Nullable MessageHeader read(Call call, long address) throws BadAddressException {
     ByteBuffer header = Structs.read(call, address, SIZEOF_MSGHDR);
-    long count = header.getLong(MSG_IOVLEN);
-    return count < 0 || count > UIO_MAXIOV
+    IoVector data = IoVector.ofMessage(call, header);
+    return data == null
         ? null
         : new MessageHeader(
             header.getLong(MSG_NAME),
             header.getInt(MSG_NAMELEN),
-            IoVector.read(call, header.getLong(MSG_IOV), (int) count),
+            data,
             header.getLong(MSG_CONTROL),
             header.getLong(MSG_CONTROLLEN));
   }

@@ -63,7 +63,7 @@ final class MountEmulation {
    *     errno
    */
   static long redirectExec(LinuxThread thread) throws BadAddressException {
-    long[] arguments = DiskCalls.arguments(thread);
+    long[] arguments = thread.arguments();
     int index = PathArgument.of(thread.syscall()).getFirst().pathIndex();
     long given = arguments[index];
     redirect(thread, thread.syscall(), arguments);
@@ -121,9 +121,7 @@ final class MountEmulation {
     int dirfd = argument.dirfd(arguments);
     if (argument.text(thread, arguments).isEmpty()) {
       Path link =
-          dirfd == AT_FDCWD
-              ? FdInfo.procPath(thread.process(), "cwd")
-              : DiskCalls.fdLink(thread, dirfd);
+          dirfd == AT_FDCWD ? FdInfo.procPath(thread.process(), "cwd") : FdInfo.link(thread, dirfd);
       return checkLink(thread, link);
     }
     int flags = O_PATH | O_CLOEXEC | (argument.follows(thread, call, arguments) ? 0 : O_NOFOLLOW);
@@ -131,7 +129,7 @@ final class MountEmulation {
     if (fd < 0) {
       return fd;
     }
-    long result = checkLink(thread, DiskCalls.fdLink(thread, fd));
+    long result = checkLink(thread, FdInfo.link(thread, fd));
     thread.injectDirectly(CLOSE, fd);
     return result;
   }

@@ -130,7 +130,7 @@ record PathArgument(int dirfdIndex, int pathIndex) {
   static boolean writes(Call call) throws BadAddressException {
     return switch (call.syscall()) {
       case OPEN, OPENAT, OPENAT2 ->
-          (openFlags(call, call.syscall(), DiskCalls.arguments(call))
+          (openFlags(call, call.syscall(), call.arguments())
                   & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC))
               != 0;
       default -> mayWrite(call.syscall());
@@ -193,7 +193,7 @@ record PathArgument(int dirfdIndex, int pathIndex) {
       Path path = Path.of(text);
       if (!path.isAbsolute()) {
         Path link =
-            dirfd == AT_FDCWD ? FdInfo.procPath(process, "cwd") : DiskCalls.fdLink(thread, dirfd);
+            dirfd == AT_FDCWD ? FdInfo.procPath(process, "cwd") : FdInfo.link(thread, dirfd);
         path = Files.readSymbolicLink(link).resolve(path);
       }
       return path.isAbsolute()

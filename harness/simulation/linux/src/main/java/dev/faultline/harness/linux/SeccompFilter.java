@@ -143,7 +143,8 @@ final class SeccompFilter {
     return UNSCHEDULED.contains(call)
         && isMonitored(call, node.view().confinement())
         && !(node.disk().tracksWrites()
-            && (DirectoryEntryCalls.CHANGES.contains(call) || DiskCalls.WRITES.contains(call)));
+            && (TrackedCalls.DIRECTORY_CHANGES.contains(call)
+                || TrackedCalls.WRITES.contains(call)));
   }
 
   private static boolean isMonitored(SystemCall call, Confinement confinement) {
@@ -245,8 +246,8 @@ final class SeccompFilter {
     add(code, JUMP_IF_SET, 0, 1, MAP_SHARED);
     add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
-    returnIfOneOf(code, DiskCalls.WRITES, SECCOMP_RET_TRACE);
-    returnIfOneOf(code, DirectoryEntryCalls.CHANGES, SECCOMP_RET_TRACE);
+    returnIfOneOf(code, TrackedCalls.WRITES, SECCOMP_RET_TRACE);
+    returnIfOneOf(code, TrackedCalls.DIRECTORY_CHANGES, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
   }

@@ -38,7 +38,7 @@ final class SharedMemory implements AutoCloseable {
   private int nextId;
 
   /** Implements shmget(2). Returns a virtual segment id or a negated errno. */
-  long shmget(Call call, int key, long size, int flags) {
+  long shmget(StoppedThread call, int key, long size, int flags) {
     for (Map.Entry<Integer, Segment> each : segments.entrySet()) {
       if (key != IPC_PRIVATE && each.getValue().key == key) {
         return (flags & IPC_CREAT) != 0 && (flags & IPC_EXCL) != 0
@@ -63,7 +63,7 @@ final class SharedMemory implements AutoCloseable {
   }
 
   /** Implements shmat(2). Returns the address or a negated errno. */
-  long shmat(Call call, int id, long address, long flags) {
+  long shmat(StoppedThread call, int id, long address, long flags) {
     Segment segment = segments.get(id);
     return segment == null
         ? -Errno.EINVAL
@@ -71,7 +71,7 @@ final class SharedMemory implements AutoCloseable {
   }
 
   /** Implements shmctl(2). IPC_STAT hides the host's ids and timestamps. */
-  long shmctl(Call call, int id, int command, long buffer) throws BadAddressException {
+  long shmctl(StoppedThread call, int id, int command, long buffer) throws BadAddressException {
     Segment segment = segments.get(id);
     if (segment == null) {
       return -Errno.EINVAL;

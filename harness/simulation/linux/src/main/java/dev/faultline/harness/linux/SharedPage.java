@@ -3,6 +3,7 @@ package dev.faultline.harness.linux;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.faultline.harness.linux.abi.Time;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -154,7 +155,7 @@ final class SharedPage implements AutoCloseable {
    */
   void beginSlice(int slot, long wallNanos, long monotonicNanos, int idleEpollFd) {
     for (int clock = 0; clock < CLOCK_COUNT; clock++) {
-      clocks[1 + clock] = LinuxClock.isRealtime(clock) ? wallNanos : monotonicNanos;
+      clocks[1 + clock] = Time.isRealtime(clock) ? wallNanos : monotonicNanos;
     }
     MemorySegment.copy(clocks, 0, slots[slot], JAVA_LONG, ELAPSED, clocks.length);
     slots[slot].set(JAVA_INT, IDLE_EPOLL, idleEpollFd);

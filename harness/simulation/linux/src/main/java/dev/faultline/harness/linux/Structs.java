@@ -26,24 +26,25 @@ final class Structs {
   }
 
   /** Writes the whole buffer to the program's memory. */
-  static void write(Call call, long address, ByteBuffer structure) throws BadAddressException {
+  static void write(StoppedThread call, long address, ByteBuffer structure)
+      throws BadAddressException {
     call.write(address, bytes(structure));
   }
 
   /** Reads {@code length} bytes of the program's memory into a little-endian buffer. */
-  static ByteBuffer read(Call call, long address, int length) throws BadAddressException {
+  static ByteBuffer read(StoppedThread call, long address, int length) throws BadAddressException {
     return of(call.read(address, length));
   }
 
-  static int readInt(Call call, long address) throws BadAddressException {
+  static int readInt(StoppedThread call, long address) throws BadAddressException {
     return read(call, address, Integer.BYTES).getInt();
   }
 
-  static long readLong(Call call, long address) throws BadAddressException {
+  static long readLong(StoppedThread call, long address) throws BadAddressException {
     return read(call, address, Long.BYTES).getLong();
   }
 
-  static void writeInt(Call call, long address, int value) throws BadAddressException {
+  static void writeInt(StoppedThread call, long address, int value) throws BadAddressException {
     write(call, address, allocate(Integer.BYTES).putInt(value));
   }
 }

@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux;
 
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
+
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +60,7 @@ final class SyscallFormatter {
       case WRITE, PWRITE64, SENDTO -> IoVector.of(call.argument(1), call.argument(2));
       case WRITEV, PWRITEV, PWRITEV2 ->
           IoVector.read(call, call.argument(1), (int) call.argument(2));
-      case SENDMSG -> {
-        MessageHeader header = MessageHeader.read(call, call.argument(1));
-        yield header == null ? null : header.data();
-      }
+      case SENDMSG -> IoVector.ofMessage(call, Structs.read(call, call.argument(1), SIZEOF_MSGHDR));
       default -> null;
     };
   }

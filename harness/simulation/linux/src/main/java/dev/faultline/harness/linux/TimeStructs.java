@@ -18,16 +18,17 @@ final class TimeStructs {
   private TimeStructs() {}
 
   /** Reads a {@code struct timespec} as nanoseconds. Returns -1 if it is invalid. */
-  static long readTimespec(Call call, long address) throws BadAddressException {
+  static long readTimespec(StoppedThread call, long address) throws BadAddressException {
     return read(call, address, 1);
   }
 
   /** Reads a {@code struct timeval} as nanoseconds. Returns -1 if it is invalid. */
-  static long readTimeval(Call call, long address) throws BadAddressException {
+  static long readTimeval(StoppedThread call, long address) throws BadAddressException {
     return read(call, address, MICRO_NANOS);
   }
 
-  private static long read(Call call, long address, long unitNanos) throws BadAddressException {
+  private static long read(StoppedThread call, long address, long unitNanos)
+      throws BadAddressException {
     ByteBuffer data =
         ByteBuffer.wrap(call.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
     long seconds = data.getLong();
@@ -38,11 +39,13 @@ final class TimeStructs {
     return Math.min(seconds, MAX_SECONDS) * SECOND_NANOS + fraction * unitNanos;
   }
 
-  static void writeTimespec(Call call, long address, long nanos) throws BadAddressException {
+  static void writeTimespec(StoppedThread call, long address, long nanos)
+      throws BadAddressException {
     call.write(address, timespec(nanos));
   }
 
-  static void writeTimeval(Call call, long address, long nanos) throws BadAddressException {
+  static void writeTimeval(StoppedThread call, long address, long nanos)
+      throws BadAddressException {
     call.write(address, timeval(nanos));
   }
 

@@ -79,7 +79,7 @@ final class WriteMonitor {
     if (!isEmulated && !writes) {
       return SyscallHandler.PASS_THROUGH;
     }
-    long[] arguments = DiskCalls.arguments(thread);
+    long[] arguments = thread.arguments();
     boolean isRefused =
         writes && needsRefusal(PathArgument.of(call).getFirst().resolve(thread, call, arguments));
     return observe(thread, isRefused ? -Errno.EROFS : thread.inject(call, arguments));
@@ -119,7 +119,7 @@ final class WriteMonitor {
       return isEmpty ? 0 : -Errno.ENOTEMPTY;
     }
     for (PathArgument argument : PathArgument.of(call.syscall())) {
-      refused(call.syscall(), argument.resolve(call, call.syscall(), DiskCalls.arguments(call)));
+      refused(call.syscall(), argument.resolve(call, call.syscall(), call.arguments()));
     }
     return result;
   }
@@ -156,9 +156,7 @@ final class WriteMonitor {
 
   private boolean namesData(Call call) throws BadAddressException {
     Lookup file =
-        PathArgument.of(call.syscall())
-            .getFirst()
-            .resolve(call, call.syscall(), DiskCalls.arguments(call));
+        PathArgument.of(call.syscall()).getFirst().resolve(call, call.syscall(), call.arguments());
     return file != null && file.path().equals(view.data());
   }
 

@@ -59,20 +59,16 @@ record OneProgram(String output, int status, Duration time) {
     // Keeps the simulator's own files out of the program's directory.
     Path ours = folder.resolveSibling(folder.getFileName() + ".ours");
     Path log = Files.createDirectories(ours).resolve("log");
-    EmulatedFds files =
-        new EmulatedFds(
-            new LoopbackNetwork(
-                scheduler,
-                new SimulatedNetwork(
-                    scheduler, chance.fork("network").random(), WorldSettings.CALM),
-                scheduler::nowNanos));
-    SyscallTable calls = new SyscallTable(files);
-    files.registerIn(calls);
+    LoopbackNetwork network =
+        new LoopbackNetwork(
+            scheduler,
+            new SimulatedNetwork(scheduler, chance.fork("network").random(), WorldSettings.CALM),
+            scheduler::nowNanos);
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
         LinuxWorld world =
-            new LinuxWorld(scheduler, chance.fork("turns").random(), watch, calls, ours)) {
+            Syscalls.createWorld(scheduler, network, chance.fork("turns").random(), watch, ours)) {
       LinuxNode node =
           new LinuxNode(
               "n1",

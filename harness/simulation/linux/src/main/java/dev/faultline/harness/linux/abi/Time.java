@@ -29,4 +29,12 @@ public final class Time {
   public static final int SIZEOF_TIMEVAL = 16;
 
   private Time() {}
+
+  /** Returns whether a clock shows the wall-clock time, which can be set. */
+  public static boolean isRealtime(int clockId) {
+    return clockId == CLOCK_REALTIME
+        || clockId == CLOCK_REALTIME_COARSE
+        || clockId == CLOCK_REALTIME_ALARM
+        || clockId == CLOCK_TAI;
+  }
 }
