@@ -2,6 +2,12 @@ package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.fs.PrivateDirectories;
+import dev.faultline.harness.linux.task.ProgramLauncher;
+import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.TracerThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,5 +1,12 @@
 package dev.faultline.harness.linux;
 
+import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.fs.LinuxDisk;
+import dev.faultline.harness.linux.task.LinuxClock;
+import dev.faultline.harness.linux.task.LinuxNode;
+import dev.faultline.harness.linux.task.LinuxWorld;
+import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;

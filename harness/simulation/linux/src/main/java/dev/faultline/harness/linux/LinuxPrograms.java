@@ -1,6 +1,11 @@
 package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.fs.PrivateDirectories;
+import dev.faultline.harness.linux.syscalls.Syscalls;
+import dev.faultline.harness.linux.task.LinuxWorld;
+import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;

@@ -12,14 +12,14 @@
  *
  * <h2>System calls</h2>
  *
- * Each {@link dev.faultline.harness.linux.Call} is dispatched to one {@link
- * dev.faultline.harness.linux.SyscallHandler}, which returns a result or blocks the call. <b>A
+ * Each {@link dev.faultline.harness.linux.task.Call} is dispatched to one {@link
+ * dev.faultline.harness.linux.task.SyscallHandler}, which returns a result or blocks the call. <b>A
  * blocked call is retried</b>: its handler runs again whenever something may have unblocked it.
  * There is no other representation of a blocked thread.
  *
  * <p>The real kernel manages memory and regular files, which have <em>real</em> file descriptors.
  * Sockets, pipes and everything else that can block have <em>emulated</em> descriptors, which start
- * at {@link dev.faultline.harness.linux.FdTable#FIRST_EMULATED}. RLIMIT_NOFILE keeps real
+ * at {@link dev.faultline.harness.linux.fs.FdTable#FIRST_EMULATED}. RLIMIT_NOFILE keeps real
  * descriptors below that number, so the seccomp filter can let calls on them run without a stop.
  *
  * <p>Programs see <em>virtual</em> process and thread ids, which are the same in every run of a
@@ -28,10 +28,10 @@
  *
  * <h2>Confinement</h2>
  *
- * Each node has a {@link dev.faultline.harness.linux.FileSystemView}: the host's files are
+ * Each node has a {@link dev.faultline.harness.linux.fs.FileSystemView}: the host's files are
  * read-only, and only its data directory and its private directories are writable. The kernel
- * enforces that through a {@link dev.faultline.harness.linux.Confinement}, and the {@link
- * dev.faultline.harness.linux.WriteMonitor} logs what was refused.
+ * enforces that through a {@link dev.faultline.harness.linux.fs.Confinement}, and the {@link
+ * dev.faultline.harness.linux.task.WriteMonitor} logs what was refused.
  *
  * <h2>Performance</h2>
  *
@@ -39,11 +39,11 @@
  * registers and memory. The simulator avoids that cost in three ways:
  *
  * <ul>
- *   <li>{@link dev.faultline.harness.linux.SeccompFilter} lets deterministic, non-blocking calls
- *       run without a stop.
- *   <li>Programs read the clock from the {@link dev.faultline.harness.linux.SharedPage}. Go
+ *   <li>{@link dev.faultline.harness.linux.task.SeccompFilter} lets deterministic, non-blocking
+ *       calls run without a stop.
+ *   <li>Programs read the clock from the {@link dev.faultline.harness.linux.trace.SharedPage}. Go
  *       programs also use it for futex wakes, reads and writes; see {@link
- *       dev.faultline.harness.linux.GoIoFastPath}.
+ *       dev.faultline.harness.linux.task.GoIoFastPath}.
  *   <li>The tracer and its tracees are pinned to one CPU.
  * </ul>
  *

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.task.WriteMonitor;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.File;
 import java.io.IOException;

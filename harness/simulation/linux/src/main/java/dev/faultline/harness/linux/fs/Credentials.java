@@ -1,0 +1,104 @@
+package dev.faultline.harness.linux.fs;
+
+import static dev.faultline.harness.linux.abi.Capability.CAP_DAC_OVERRIDE;
+import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSION_3;
+import static dev.faultline.harness.linux.abi.Capability.PR_CAP_AMBIENT;
+import static dev.faultline.harness.linux.abi.Capability.PR_CAP_AMBIENT_RAISE;
+import static dev.faultline.harness.linux.abi.Capability.PR_SET_NO_NEW_PRIVS;
+import static dev.faultline.harness.linux.abi.Capability.PR_SET_SECUREBITS;
+import static dev.faultline.harness.linux.abi.Capability.SECBIT_NOROOT;
+import static dev.faultline.harness.linux.abi.Capability.SECBIT_NOROOT_LOCKED;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_NEWUSER;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+
+import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.InjectedCalls;
+import dev.faultline.harness.linux.trace.Structs;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+
+/**
+ * Sets the real user namespace and capabilities of a node's processes. The ids that programs are
+ * told are emulated separately, by {@code UserCalls}. See user_namespaces(7) and capabilities(7).
+ */
+final class Credentials {
+
+  /** What stat(2) reports for an id that the user namespace does not map. */
+  private static final int OVERFLOW_ID = 65534;
+
+  private static final int UID = (int) new CLibrary().call(GETEUID, 0, 0, 0);
+  private static final int GID = (int) new CLibrary().call(GETEGID, 0, 0, 0);
+
+  private Credentials() {}
+
+  /**
+   * Moves a process into a new user namespace. That lets it mount, and keeps it from following the
+   * links in {@code /proc/PID} of any process outside its node.
+   */
+  static void enterUserNamespace(InjectedCalls calls) throws IOException {
+    calls.require("CLONE_NEWUSER", UNSHARE, CLONE_NEWUSER);
+    Path process = Path.of("/proc", Integer.toString(calls.pid()));
+    Files.writeString(process.resolve("setgroups"), "deny");
+    Files.writeString(process.resolve("uid_map"), idMap("uid_map", UID));
+    Files.writeString(process.resolve("gid_map"), idMap("gid_map", GID));
+  }
+
+  /** Root maps every id to itself. An ordinary user may map only their own id. */
+  private static String idMap(String file, int own) throws IOException {
+    if (UID != 0) {
+      return FileMetadata.UID + " " + Integer.toUnsignedString(own) + " 1\n";
+    }
+    return Files.readAllLines(Path.of("/proc/self", file)).stream()
+        .map(line -> line.strip().split(" +", -1))
+        .map(range -> range[0] + " " + range[0] + " " + range[2] + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** Translates a file's owner from the node's user namespace. Unmapped owners count as root. */
+  static int hostUid(int uid) {
+    return hostId(uid, UID);
+  }
+
+  /** Like {@link #hostUid}, for a file's group. */
+  static int hostGid(int gid) {
+    return hostId(gid, GID);
+  }
+
+  private static int hostId(int id, int own) {
+    return UID == 0 ? id : id == OVERFLOW_ID ? 0 : own;
+  }
+
+  /**
+   * Drops a process's capabilities for good. Root keeps CAP_DAC_OVERRIDE, so that it can still run
+   * a program from another user's home directory. That capability overrides neither a read-only
+   * mount nor Landlock.
+   */
+  static void dropCapabilities(InjectedCalls calls) throws IOException {
+    calls.require("PR_SET_NO_NEW_PRIVS", PRCTL, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    long held = UID == 0 ? effectiveCapabilities(calls.pid()) : 0;
+    if (held != 0) { // Otherwise execve(2) would give root its capabilities back.
+      int bits = SECBIT_NOROOT | SECBIT_NOROOT_LOCKED;
+      calls.require("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
+    }
+    int kept = (int) held & (1 << CAP_DAC_OVERRIDE);
+    ByteBuffer header = Structs.allocate(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
+    ByteBuffer sets = Structs.allocate(6 * Integer.BYTES).putInt(kept).putInt(kept).putInt(kept);
+    calls.require(kept, CAPSET, calls.struct(header), calls.struct(sets));
+    if (kept != 0) {
+      calls.require(
+          "PR_CAP_AMBIENT", PRCTL, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_OVERRIDE, 0, 0);
+    }
+  }
+
+  private static long effectiveCapabilities(int pid) throws IOException {
+    String field = "CapEff:";
+    return Files.readAllLines(Path.of("/proc", Integer.toString(pid), "status")).stream()
+        .filter(line -> line.startsWith(field))
+        .mapToLong(line -> Long.parseUnsignedLong(line.substring(field.length()).strip(), 16))
+        .findFirst()
+        .orElseThrow();
+  }
+}

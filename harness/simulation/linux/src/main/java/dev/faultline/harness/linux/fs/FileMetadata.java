@@ -1,0 +1,218 @@
+package dev.faultline.harness.linux.fs;
+
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
+import static dev.faultline.harness.linux.abi.Stat.STX_ATIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_BLKSIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_BLOCKS;
+import static dev.faultline.harness.linux.abi.Stat.STX_BTIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_CTIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_DEV_MAJOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_DEV_MINOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_GID;
+import static dev.faultline.harness.linux.abi.Stat.STX_INO;
+import static dev.faultline.harness.linux.abi.Stat.STX_MNT_ID;
+import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
+import static dev.faultline.harness.linux.abi.Stat.STX_MTIME;
+import static dev.faultline.harness.linux.abi.Stat.STX_NLINK;
+import static dev.faultline.harness.linux.abi.Stat.STX_RDEV_MAJOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_UID;
+import static dev.faultline.harness.linux.abi.Stat.S_IFDIR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
+import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
+
+import dev.faultline.harness.linux.trace.Structs;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Makes the metadata of real files deterministic: inode and device numbers, owners, block counts
+ * and timestamps do not depend on the host, the user or the date.
+ *
+ * <p>The kernel stamps a modified file with the host's time. When a program next calls stat(2),
+ * that mtime is replaced with the node's time, on disk as well. An mtime from the host's clock
+ * therefore means that the file has changed since the last stat.
+ */
+public final class FileMetadata {
+
+  /** The user and group id that programs see, whoever started Faultline. */
+  public static final int UID = 1000;
+
+  private static final int BLOCKS_PER_PAGE = 8;
+
+  /** Timestamps from here on come from the host's clock. Node clocks normally stay earlier. */
+  private static final long HOST_TIME_THRESHOLD_NANOS =
+      nanos(Instant.parse("2026-01-01T00:00:00Z"));
+
+  /** The major device number reported for all files. */
+  private static final int DISK_MAJOR = 8;
+
+  /** The host's identity of a file. */
+  private record Key(long device, long inode) {}
+
+  /** A file's virtual inode number, and its timestamp when a program first saw it. */
+  private record Seen(long inode, long nanos) {}
+
+  private final long createdNanos;
+  private final int owner;
+
+  /** The parents of the data directory, whose creation time may equal its own. */
+  private final Set<Key> ancestors = new LinkedHashSet<>();
+
+  private final Map<Key, Seen> seen = new LinkedHashMap<>();
+  private final Map<Long, Integer> devices = new LinkedHashMap<>();
+
+  /** The mtimes that programs set explicitly, which must not be mistaken for host time. */
+  private final Map<Key, Long> explicitMtimes = new LinkedHashMap<>();
+
+  /** Creates the metadata for the machine whose data directory is {@code directory}. */
+  FileMetadata(Path directory) throws IOException {
+    this.createdNanos =
+        nanos(((FileTime) Files.getAttribute(directory, "creationTime")).toInstant());
+    this.owner = (int) Files.getAttribute(directory, "unix:uid");
+    for (Path each = directory.getParent(); each != null; each = each.getParent()) {
+      ancestors.add(
+          new Key(
+              (long) Files.getAttribute(each, "unix:dev"),
+              (long) Files.getAttribute(each, "unix:ino")));
+    }
+  }
+
+  /** Sets all permissions below {@code directory} to 755 or 644, as with umask 022. */
+  public static void normalizePermissions(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path each : (Iterable<Path>) all::iterator) {
+        if (!Files.isSymbolicLink(each)) {
+          String permissions = Files.isExecutable(each) ? "rwxr-xr-x" : "rw-r--r--";
+          Files.setPosixFilePermissions(each, PosixFilePermissions.fromString(permissions));
+        }
+      }
+    }
+  }
+
+  /** Replaces the owner and the group in a statx from a user namespace with the host's ids. */
+  public static void translateOwner(ByteBuffer statx) {
+    statx.putInt(STX_UID, Credentials.hostUid(statx.getInt(STX_UID)));
+    statx.putInt(STX_GID, Credentials.hostGid(statx.getInt(STX_GID)));
+  }
+
+  private static long nanos(Instant time) {
+    return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
+  }
+
+  private static long nanos(ByteBuffer statx, int offset) {
+    return TimeUnit.SECONDS.toNanos(statx.getLong(offset)) + statx.getInt(offset + Long.BYTES);
+  }
+
+  /**
+   * Combines the major and minor number at {@code offset} into a {@code dev_t}, like makedev(3).
+   */
+  private static long device(ByteBuffer statx, int offset) {
+    long minor = statx.getInt(offset + Integer.BYTES);
+    return (minor & 0xff) | ((long) statx.getInt(offset) << 8) | ((minor & ~0xffL) << 12);
+  }
+
+  private static Key key(ByteBuffer statx) {
+    return new Key(device(statx, STX_DEV_MAJOR), statx.getLong(STX_INO));
+  }
+
+  /** Returns whether the file was created after the data directory, and so counts as the node's. */
+  private boolean isCreatedByNode(ByteBuffer statx) {
+    return nanos(statx, STX_BTIME) >= createdNanos && !ancestors.contains(key(statx));
+  }
+
+  /** Returns whether the file has been modified since a program last read its metadata. */
+  public boolean hasHostMtime(ByteBuffer statx) {
+    long nanos = nanos(statx, STX_MTIME);
+    return isCreatedByNode(statx)
+        && nanos >= HOST_TIME_THRESHOLD_NANOS
+        && explicitMtimes.getOrDefault(key(statx), 0L) != nanos;
+  }
+
+  /** Remembers the file's current mtime as one that a program set with utimensat(2). */
+  public void recordExplicitMtime(ByteBuffer statx) {
+    explicitMtimes.put(key(statx), nanos(statx, STX_MTIME));
+  }
+
+  /** Returns a file's virtual inode number. Numbers are assigned in the order of first use. */
+  public long virtualInode(long onDevice, long inode, long nowNanos) {
+    return seen(new Key(onDevice, inode), nowNanos).inode;
+  }
+
+  private Seen seen(Key key, long nowNanos) {
+    return seen.computeIfAbsent(key, _ -> new Seen(seen.size() + 2L, nowNanos));
+  }
+
+  /**
+   * Rewrites the kernel's {@code struct statx} in place with the values that programs see.
+   *
+   * @param nowNanos the node's CLOCK_REALTIME
+   */
+  public void virtualize(ByteBuffer statx, long nowNanos) {
+    boolean isCreatedByNode = isCreatedByNode(statx);
+    long nanos = hasHostMtime(statx) ? nowNanos : nanos(statx, STX_MTIME);
+    int type = statx.getShort(STX_MODE) & S_IFMT;
+    if (!isCreatedByNode && (type != S_IFREG || nanos >= createdNanos)) {
+      nanos = 0; // The kernel or other host processes may change this timestamp.
+    }
+    Seen known = seen(key(statx), nanos);
+    int minor = devices.computeIfAbsent(device(statx, STX_DEV_MAJOR), _ -> devices.size() + 1);
+    if (isCreatedByNode || (owner != 0 && statx.getInt(STX_UID) == owner)) {
+      statx.putInt(STX_UID, UID).putInt(STX_GID, UID);
+    }
+    if (type == S_IFDIR) {
+      statx
+          .putLong(STX_SIZE, PAGE_SIZE)
+          .putInt(STX_NLINK, isCreatedByNode ? statx.getInt(STX_NLINK) : 2);
+    }
+    if (type == S_IFDIR
+        || isCreatedByNode) { // The real block count depends on the file system and on writeback.
+      statx.putLong(STX_BLOCKS, Math.ceilDiv(statx.getLong(STX_SIZE), PAGE_SIZE) * BLOCKS_PER_PAGE);
+    }
+    statx
+        .putLong(STX_INO, known.inode)
+        .putInt(STX_DEV_MAJOR, DISK_MAJOR)
+        .putInt(STX_DEV_MINOR, minor);
+    statx.putLong(STX_MNT_ID, minor);
+    for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
+      putTimestamp(statx, offset, nanos);
+    }
+    putTimestamp(statx, STX_BTIME, Math.min(known.nanos, nanos));
+  }
+
+  private static void putTimestamp(ByteBuffer statx, int offset, long nanos) {
+    long second = TimeUnit.SECONDS.toNanos(1);
+    statx.putLong(offset, Math.floorDiv(nanos, second));
+    statx.putInt(offset + Long.BYTES, (int) Math.floorMod(nanos, second));
+  }
+
+  /** Converts a {@code struct statx} to a {@code struct stat}. */
+  public static ByteBuffer toStat(ByteBuffer statx) {
+    ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
+    stat.putLong(device(statx, STX_DEV_MAJOR))
+        .putLong(statx.getLong(STX_INO))
+        .putLong(statx.getInt(STX_NLINK));
+    stat.putInt(Short.toUnsignedInt(statx.getShort(STX_MODE)));
+    stat.putInt(statx.getInt(STX_UID)).putInt(statx.getInt(STX_GID)).putInt(0);
+    stat.putLong(device(statx, STX_RDEV_MAJOR));
+    stat.putLong(statx.getLong(STX_SIZE))
+        .putLong(statx.getInt(STX_BLKSIZE))
+        .putLong(statx.getLong(STX_BLOCKS));
+    for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
+      stat.putLong(statx.getLong(offset)).putLong(statx.getInt(offset + Long.BYTES));
+    }
+    return stat;
+  }
+}

@@ -1,0 +1,187 @@
+package dev.faultline.harness.linux.fs;
+
+import static dev.faultline.harness.linux.abi.Stat.MAXSYMLINKS;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file system as one node sees it: the host's tree, read-only, with {@link PrivateDirectories}
+ * and a few writable directories on top. {@link Confinement} has the kernel enforce it.
+ */
+public final class FileSystemView {
+
+  /** The devices that a node may open. Writing to them changes nothing on the host. */
+  static final List<Path> DEVICES =
+      List.of("null", "zero", "full", "random", "urandom", "tty").stream()
+          .map(name -> Path.of("/dev", name))
+          .filter(Files::exists)
+          .toList();
+
+  private static final Path ROOT = Path.of("/");
+  private static final List<Path> PROC_SELF =
+      List.of(Path.of("/proc/self"), Path.of("/proc/thread-self"));
+
+  /**
+   * A resolved path.
+   *
+   * @param path the absolute path in the node's view, without symbolic links
+   * @param crossesPrivate whether the lookup passed through a private directory, so that the same
+   *     lookup on the host would find something else
+   */
+  public record Lookup(Path path, boolean crossesPrivate) {}
+
+  private final Confinement confinement;
+  private final PrivateDirectories directories;
+  private final List<Path> writable = new ArrayList<>();
+  private final Set<Path> passedThrough = new LinkedHashSet<>();
+
+  /**
+   * Creates a view.
+   *
+   * @param outputs existing directories that the node may change, its data directory first
+   * @param inputs host paths that must stay readable even if a private directory would hide them
+   */
+  public FileSystemView(
+      Confinement confinement,
+      PrivateDirectories directories,
+      List<Path> outputs,
+      List<Path> inputs)
+      throws IOException {
+    this.confinement = confinement;
+    this.directories = directories;
+    for (Path output : outputs) {
+      writable.add(output.toRealPath());
+    }
+    writable.add(directories.home());
+    writable.forEach(this::passThrough);
+    for (Path input : inputs) {
+      if (Files.exists(input)) {
+        passThrough(input.toAbsolutePath().normalize());
+        passThrough(input.toRealPath());
+      }
+    }
+  }
+
+  private void passThrough(Path path) {
+    for (Path mountPoint : directories.mounts().keySet()) {
+      if (path.startsWith(mountPoint) && !path.equals(mountPoint)) {
+        passedThrough.add(mountPoint.resolve(path.getName(mountPoint.getNameCount())));
+      }
+    }
+  }
+
+  public Confinement confinement() {
+    return confinement;
+  }
+
+  public PrivateDirectories directories() {
+    return directories;
+  }
+
+  public Path data() {
+    return writable.getFirst();
+  }
+
+  /** Returns the writable directories that have the same path on the host and for the node. */
+  List<Path> writable() {
+    return writable;
+  }
+
+  /**
+   * Returns the host entries directly below a private directory, such as {@code /tmp/build}, that
+   * the node can still read. Directory listings omit them, so that a run does not depend on where
+   * its files are.
+   */
+  public Set<Path> passedThrough() {
+    return passedThrough;
+  }
+
+  /** Translates an absolute, normalized path of the node to the host. */
+  public Path onHost(Path path) {
+    for (Path entry : passedThrough) {
+      if (path.startsWith(entry)) {
+        return path;
+      }
+    }
+    return inBackingDirectory(path);
+  }
+
+  /** Like {@link #onHost}, but for an entry that is passed through, returns its mount point. */
+  Path inBackingDirectory(Path path) {
+    for (Map.Entry<Path, Path> mount : directories.mounts().entrySet()) {
+      if (path.startsWith(mount.getKey())) {
+        return mount.getValue().resolve(mount.getKey().relativize(path));
+      }
+    }
+    return path;
+  }
+
+  /** Returns the writable host directory that contains a path of the node, or null if none does. */
+  public @Nullable Path writableRoot(Path path) {
+    Path host = onHost(path);
+    for (Path root : writable) {
+      if (host.startsWith(root)) {
+        return root;
+      }
+    }
+    for (Path root : directories.mounts().values()) {
+      if (host.startsWith(root)) {
+        return root;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Resolves an absolute path as the kernel would for a process of this node. Components need not
+   * exist. See path_resolution(7).
+   *
+   * @param pid the host's id of the process, for {@code /proc/self}
+   * @param followLast whether to follow a symbolic link in the last component
+   */
+  public Lookup resolve(int pid, Path path, boolean followLast) {
+    Deque<Path> names = new ArrayDeque<>();
+    path.forEach(names::add);
+    Path current = ROOT;
+    boolean crossesPrivate = false;
+    int links = 0;
+    while (!names.isEmpty()) {
+      Path next = current.resolve(names.pop()).normalize();
+      boolean follow = followLast || !names.isEmpty();
+      if (follow && PROC_SELF.contains(next)) {
+        next = Path.of("/proc", Integer.toString(pid));
+      }
+      Path host = onHost(next);
+      crossesPrivate |= !host.equals(next);
+      Path target = follow && links < MAXSYMLINKS ? linkTarget(host) : null;
+      if (target == null) {
+        current = next;
+      } else {
+        links++;
+        for (int i = target.getNameCount() - 1; i >= 0; i--) {
+          names.push(target.getName(i));
+        }
+        current = target.isAbsolute() ? ROOT : current;
+      }
+    }
+    return new Lookup(current, crossesPrivate);
+  }
+
+  private static @Nullable Path linkTarget(Path path) {
+    try {
+      return Files.isSymbolicLink(path) ? Files.readSymbolicLink(path) : null;
+    } catch (IOException _) {
+      return null; // The kernel reports the same error to the program.
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package dev.faultline.harness.linux.fs;
+
+import static dev.faultline.harness.linux.abi.Fcntl.AT_EMPTY_PATH;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_RECURSIVE;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Mount.MOUNT_ATTR_NODEV;
+import static dev.faultline.harness.linux.abi.Mount.MOUNT_ATTR_RDONLY;
+import static dev.faultline.harness.linux.abi.Mount.MOUNT_ATTR_SIZE_VER0;
+import static dev.faultline.harness.linux.abi.Mount.MOVE_MOUNT_F_EMPTY_PATH;
+import static dev.faultline.harness.linux.abi.Mount.MS_PRIVATE;
+import static dev.faultline.harness.linux.abi.Mount.OPEN_TREE_CLONE;
+import static dev.faultline.harness.linux.abi.Sched.CLONE_NEWNS;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.faultline.harness.linux.trace.InjectedCalls;
+import dev.faultline.harness.linux.trace.Structs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Builds a {@link FileSystemView} out of mounts, in a new mount namespace. The mounts are invisible
+ * to the host and disappear with the node's last process. See mount_namespaces(7), open_tree(2),
+ * mount_setattr(2) and move_mount(2). Requires Linux 5.12.
+ */
+final class MountNamespace {
+
+  /** A bind mount that is not attached yet. */
+  private record Detached(long fd, Path target) {}
+
+  private final InjectedCalls calls;
+
+  private MountNamespace(InjectedCalls calls) {
+    this.calls = calls;
+  }
+
+  /**
+   * Moves a process into a new mount namespace. It must have CAP_SYS_ADMIN in its user namespace.
+   *
+   * @param files single files that stay writable
+   */
+  static void enter(InjectedCalls calls, FileSystemView view, List<Path> files) throws IOException {
+    calls.require("CLONE_NEWNS", UNSHARE, CLONE_NEWNS);
+    new MountNamespace(calls).build(view, files);
+  }
+
+  /** A bind mount inherits the flags of its source, so the order of these steps matters. */
+  private void build(FileSystemView view, List<Path> files) throws IOException {
+    setAttributes(AT_FDCWD, "/", 0, MS_PRIVATE);
+
+    // 1. Clone what stays writable, and the allowed devices.
+    List<Detached> below = new ArrayList<>();
+    for (Map.Entry<Path, Path> mount : view.directories().mounts().entrySet()) {
+      below.add(bind(mount.getValue(), mount.getKey()));
+    }
+    List<Detached> above = new ArrayList<>();
+    for (Path path : view.writable()) {
+      above.add(bind(path, path));
+    }
+    for (Path path : files) {
+      above.add(bind(path, path));
+    }
+    for (Path path : FileSystemView.DEVICES) {
+      Detached device = bind(path, path);
+      setAttributes(device.fd, "", MOUNT_ATTR_RDONLY, 0); // Allows write(2), but not chmod(2).
+      above.add(device);
+    }
+
+    // 2. Make every mount of the host read-only, including /proc and /sys.
+    setAttributes(AT_FDCWD, "/", MOUNT_ATTR_RDONLY | MOUNT_ATTR_NODEV, 0);
+
+    // 3. Clone the host entries that the private directories are about to hide.
+    for (Path entry : view.passedThrough()) {
+      if (Files.exists(entry)) {
+        createMountPoint(view.inBackingDirectory(entry), Files.isDirectory(entry));
+        below.add(bind(entry, entry));
+      }
+    }
+
+    // 4. Attach everything, outer directories first.
+    for (Detached mount : below) {
+      attach(mount);
+    }
+    for (Detached mount : above) {
+      attach(mount);
+    }
+  }
+
+  private static void createMountPoint(Path path, boolean isDirectory) throws IOException {
+    if (!Files.exists(path, NOFOLLOW_LINKS)) {
+      var _ = isDirectory ? Files.createDirectory(path) : Files.createFile(path);
+    }
+  }
+
+  private Detached bind(Path source, Path target) throws IOException {
+    int flags = OPEN_TREE_CLONE | AT_RECURSIVE | O_CLOEXEC;
+    return new Detached(
+        calls.require(source, OPEN_TREE, AT_FDCWD, calls.string(source), flags), target);
+  }
+
+  private void attach(Detached mount) throws IOException {
+    calls.require(
+        mount.target,
+        MOVE_MOUNT,
+        mount.fd,
+        calls.string(""),
+        AT_FDCWD,
+        calls.string(mount.target),
+        MOVE_MOUNT_F_EMPTY_PATH);
+  }
+
+  private void setAttributes(long dirfd, String path, long set, long propagation)
+      throws IOException {
+    calls.require(
+        path,
+        MOUNT_SETATTR,
+        dirfd,
+        calls.string(path),
+        AT_RECURSIVE | AT_EMPTY_PATH,
+        calls.struct(
+            Structs.allocate(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
+        MOUNT_ATTR_SIZE_VER0);
+  }
+}

@@ -1,0 +1,283 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.CLOSE_RANGE_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.FD_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETPIPE_SZ;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETFL;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETPIPE_SZ;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDONLY;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
+import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
+import static dev.faultline.harness.linux.abi.Ioctl.FIOCLEX;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONBIO;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONCLEX;
+import static dev.faultline.harness.linux.abi.Ioctl.FIONREAD;
+import static dev.faultline.harness.linux.abi.Ioctl.TIOCOUTQ;
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
+import static dev.faultline.harness.linux.abi.Stat.STATX_BASIC_STATS;
+import static dev.faultline.harness.linux.abi.Stat.STX_BLKSIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_MASK;
+import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
+import static dev.faultline.harness.linux.abi.Stat.STX_NLINK;
+import static dev.faultline.harness.linux.abi.Stat.ST_BLKSIZE;
+import static dev.faultline.harness.linux.abi.Stat.ST_MODE;
+import static dev.faultline.harness.linux.abi.Stat.ST_NLINK;
+import static dev.faultline.harness.linux.abi.Stat.S_IFCHR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFIFO;
+import static dev.faultline.harness.linux.abi.Stat.S_IFSOCK;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.net.NetlinkSocket;
+import dev.faultline.harness.linux.net.NetworkInterfaces;
+import dev.faultline.harness.linux.net.UnixSocket;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.IoVector;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
+import java.nio.ByteBuffer;
+
+/**
+ * Handles the generic calls on emulated file descriptors: read, write, close, dup, fcntl, ioctl,
+ * lseek and the stat family.
+ */
+final class FdCalls implements SyscallHandler {
+
+  private static final int SOCKET_MODE = S_IFSOCK | 0777;
+  private static final int PIPE_MODE = S_IFIFO | 0600;
+  private static final int DEVICE_MODE = S_IFCHR | 0666;
+  private static final int OTHER_MODE = 0600;
+
+  private static final byte[] DEV_NULL = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
+
+  private final ReadWriteCalls transfers;
+
+  FdCalls(ReadWriteCalls transfers) {
+    this.transfers = transfers;
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    if (call.syscall() == CLOSE_RANGE) {
+      return closeRange(call);
+    }
+    int fd = (int) call.argument(0);
+    OpenDescriptor file = OpenDescriptor.of(call);
+    if (file == null) {
+      return fd >= FdTable.FIRST_EMULATED
+          ? -Errno.EBADF
+          : call.syscall() == DUP2 || call.syscall() == DUP3 ? dup2RealFile(call) : PASS_THROUGH;
+    }
+    return switch (call.syscall()) {
+      case READ -> transfers.read(call, file, IoVector.of(call.argument(1), call.argument(2)), 0);
+      case WRITE -> transfers.write(call, file, IoVector.of(call.argument(1), call.argument(2)), 0);
+      case READV, WRITEV -> readvOrWritev(call, file);
+      case CLOSE -> close(call, fd);
+      case DUP -> call.process().fds().add(file, false, FdTable.FIRST_EMULATED);
+      case DUP2, DUP3 -> dup2(call, file, fd);
+      case FCNTL -> fcntl(call, file, fd);
+      case IOCTL -> ioctl(call, file, fd);
+      case FSTAT -> fstat(call, file, call.argument(1));
+      case NEWFSTATAT -> fstat(call, file, call.argument(2));
+      case LSEEK -> isSeekable(file.descriptor()) ? 0 : -Errno.ESPIPE;
+      case PREAD64, PWRITE64, PREADV, PWRITEV, PREADV2, PWRITEV2 -> -Errno.ESPIPE;
+      case FSYNC, FDATASYNC, FTRUNCATE, SYNC_FILE_RANGE -> -Errno.EINVAL;
+      case FLOCK -> 0;
+      case STATX -> statx(call, file);
+      default -> -Errno.EINVAL;
+    };
+  }
+
+  /** Implements readv(2) and writev(2). */
+  private long readvOrWritev(Call call, OpenDescriptor file) throws BadAddressException {
+    int count = (int) call.argument(2);
+    if (count < 0 || count > UIO_MAXIOV) {
+      return -Errno.EINVAL;
+    }
+    IoVector parts = IoVector.read(call, call.argument(1), count);
+    return call.syscall() == READV
+        ? transfers.read(call, file, parts, 0)
+        : transfers.write(call, file, parts, 0);
+  }
+
+  /** Implements statx(2). Only the block size, link count and mode are filled in. */
+  private static long statx(Call call, OpenDescriptor file) throws BadAddressException {
+    ByteBuffer stat = Structs.allocate(SIZEOF_STATX);
+    stat.putInt(STX_MASK, STATX_BASIC_STATS)
+        .putInt(STX_BLKSIZE, PAGE_SIZE)
+        .putInt(STX_NLINK, 1)
+        .putShort(STX_MODE, (short) mode(file));
+    Structs.write(call, call.argument(4), stat);
+    return 0;
+  }
+
+  /** Returns whether lseek(2) succeeds. It does so, without effect, except on pipes and sockets. */
+  private static boolean isSeekable(Descriptor descriptor) {
+    return !(descriptor instanceof PipeEnd || isSocket(descriptor));
+  }
+
+  static boolean isSocket(Descriptor descriptor) {
+    return descriptor instanceof NetworkSocket
+        || descriptor instanceof UnixSocket
+        || descriptor instanceof NetlinkSocket;
+  }
+
+  // Closing and duplicating descriptors.
+
+  /** Implements close(2). A low descriptor also has a placeholder that the kernel must close. */
+  private static long close(Call call, int fd) {
+    call.process().fds().close(fd);
+    return fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
+  }
+
+  /** Implements close_range(2). The kernel handles the real descriptors in the range. */
+  private static long closeRange(Call call) {
+    int first = (int) Math.min(call.argument(0) & 0xffffffffL, FdTable.LIMIT);
+    int last = (int) Math.min(call.argument(1) & 0xffffffffL, FdTable.LIMIT);
+    boolean isCloexec = (call.argument(2) & CLOSE_RANGE_CLOEXEC) != 0;
+    if (first > last) {
+      return -Errno.EINVAL;
+    }
+    FdTable files = call.process().fds();
+    for (int each : files.fds(first, last)) {
+      if (isCloexec) {
+        files.setCloseOnExec(each, true);
+      } else {
+        files.close(each);
+      }
+    }
+    return first >= FdTable.FIRST_EMULATED ? 0 : PASS_THROUGH;
+  }
+
+  /** Implements dup2(2) and dup3(2) of a real file, closing any emulated file at the target. */
+  private static long dup2RealFile(Call call) {
+    int newFd = (int) call.argument(1);
+    if (newFd >= FdTable.FIRST_EMULATED) {
+      call.process().node().reportUnsupported("dup2 of a regular file to descriptor " + newFd);
+      return -Errno.EBADF;
+    }
+    call.process().fds().close(newFd);
+    return PASS_THROUGH;
+  }
+
+  /**
+   * Implements dup2(2) and dup3(2) of an emulated file. If the target is in the kernel's range,
+   * {@code /dev/null} is opened there as a placeholder, so that the kernel does not reuse the
+   * number.
+   */
+  private static long dup2(Call call, OpenDescriptor file, int fd) throws BadAddressException {
+    int newFd = (int) call.argument(1);
+    long flags = call.syscall() == DUP3 ? call.argument(2) : 0;
+    if (newFd == fd) {
+      return call.syscall() == DUP2 ? newFd : -Errno.EINVAL;
+    }
+    if (newFd < 0 || newFd >= FdTable.LIMIT) {
+      return -Errno.EBADF;
+    }
+    if (newFd < FdTable.FIRST_EMULATED) {
+      long name = call.scratch(DEV_NULL.length);
+      call.write(name, DEV_NULL);
+      long devNullFd = call.inject(OPENAT, AT_FDCWD, name, O_RDWR, 0);
+      if (devNullFd < 0) {
+        return devNullFd;
+      }
+      if (devNullFd != newFd) {
+        call.inject(DUP3, devNullFd, newFd, flags & O_CLOEXEC);
+        call.inject(CLOSE, devNullFd);
+      }
+    }
+    call.process().fds().put(newFd, file, (flags & O_CLOEXEC) != 0);
+    return newFd;
+  }
+
+  // Flags and metadata.
+
+  /** Implements fcntl(2). Of the status flags, only O_NONBLOCK can be changed. */
+  private static long fcntl(Call call, OpenDescriptor file, int fd) {
+    FdTable files = call.process().fds();
+    long argument = call.argument(2);
+    int command = (int) call.argument(1);
+    return switch (command) {
+      case F_DUPFD, F_DUPFD_CLOEXEC ->
+          argument < 0 || argument >= FdTable.LIMIT
+              ? -Errno.EINVAL
+              : files.add(
+                  file,
+                  command == F_DUPFD_CLOEXEC,
+                  Math.max((int) argument, FdTable.FIRST_EMULATED));
+      case F_GETFD -> files.isCloseOnExec(fd) ? FD_CLOEXEC : 0;
+      case F_SETFD -> {
+        files.setCloseOnExec(fd, (argument & FD_CLOEXEC) != 0);
+        yield fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
+      }
+      case F_GETFL -> (file.isNonBlocking() ? O_NONBLOCK : 0) | accessMode(file.descriptor());
+      case F_SETFL -> {
+        file.setNonBlocking((argument & O_NONBLOCK) != 0);
+        yield 0;
+      }
+      case F_SETOWN -> 0;
+      case F_GETPIPE_SZ, F_SETPIPE_SZ ->
+          file.descriptor() instanceof PipeEnd ? PipeEnd.MAX_BYTES : -Errno.EBADF;
+      default -> -Errno.EINVAL;
+    };
+  }
+
+  private static int accessMode(Descriptor descriptor) {
+    return descriptor instanceof PipeEnd pipe ? (pipe.isToRead() ? O_RDONLY : O_WRONLY) : O_RDWR;
+  }
+
+  /** Implements ioctl(2). TIOCOUTQ always reports an empty send queue. */
+  private static long ioctl(Call call, OpenDescriptor file, int fd) throws BadAddressException {
+    long address = call.argument(2);
+    switch ((int) call.argument(1)) {
+      case FIONREAD -> Structs.writeInt(call, address, file.descriptor().available());
+      case TIOCOUTQ -> Structs.writeInt(call, address, 0);
+      case FIONBIO -> file.setNonBlocking(Structs.readInt(call, address) != 0);
+      case FIOCLEX -> call.process().fds().setCloseOnExec(fd, true);
+      case FIONCLEX -> call.process().fds().setCloseOnExec(fd, false);
+      default -> {
+        return isSocket(file.descriptor())
+            ? NetworkInterfaces.ioctl(call, (int) call.argument(1), address)
+            : -Errno.ENOTTY;
+      }
+    }
+    return 0;
+  }
+
+  private static int mode(OpenDescriptor file) {
+    if (file.descriptor() instanceof DevRandom) {
+      return DEVICE_MODE;
+    }
+    return isSocket(file.descriptor())
+        ? SOCKET_MODE
+        : file.descriptor() instanceof PipeEnd ? PIPE_MODE : OTHER_MODE;
+  }
+
+  /** Implements fstat(2). Only the link count, mode and block size are filled in. */
+  private static long fstat(Call call, OpenDescriptor file, long to) throws BadAddressException {
+    ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
+    stat.putLong(ST_NLINK, 1);
+    stat.putInt(ST_MODE, mode(file));
+    stat.putLong(ST_BLKSIZE, PAGE_SIZE);
+    Structs.write(call, to, stat);
+    return 0;
+  }
+}

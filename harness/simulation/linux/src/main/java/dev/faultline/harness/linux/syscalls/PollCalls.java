@@ -1,0 +1,320 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
+import static dev.faultline.harness.linux.abi.Poll.EPOLL_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Poll.EPOLL_CTL_DEL;
+import static dev.faultline.harness.linux.abi.Poll.POLLERR;
+import static dev.faultline.harness.linux.abi.Poll.POLLFD_EVENTS;
+import static dev.faultline.harness.linux.abi.Poll.POLLFD_REVENTS;
+import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLNVAL;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.linux.abi.Poll.POLLPRI;
+import static dev.faultline.harness.linux.abi.Poll.SIZEOF_EPOLL_EVENT;
+import static dev.faultline.harness.linux.abi.Poll.SIZEOF_POLLFD;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Epoll;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Handles epoll(7), poll(2) and select(2). The epoll instance itself, with its interest list and
+ * the EPOLLET and EPOLLONESHOT modes, is an {@link Epoll}.
+ */
+final class PollCalls implements SyscallHandler {
+
+  /**
+   * Added to the timeout of epoll_wait(2) and epoll_pwait(2). Programs round their timeout down to
+   * milliseconds, and would otherwise poll again for the remainder.
+   */
+  private static final long TIMER_SLACK_NANOS = 900_000;
+
+  private static final int MAX_EVENTS = 1 << 16;
+  private static final int MAX_SELECT_FDS = 1 << 16;
+
+  /** The poll events that correspond to {@code readfds}, {@code writefds} and {@code exceptfds}. */
+  private static final int[] SETS = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
+
+  private final LongSupplier now;
+
+  /** Creates the handler. {@code now} supplies the world time. */
+  PollCalls(LongSupplier now) {
+    this.now = now;
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
+      case EPOLL_CREATE -> (int) call.argument(0) <= 0 ? -Errno.EINVAL : epollCreate(call, 0);
+      case EPOLL_CREATE1 ->
+          (call.argument(0) & ~EPOLL_CLOEXEC) != 0
+              ? -Errno.EINVAL
+              : epollCreate(call, call.argument(0));
+      case EPOLL_CTL -> epollCtl(call);
+      case EPOLL_WAIT, EPOLL_PWAIT -> {
+        long timeoutNanos = millisTimeout((int) call.argument(3));
+        yield epollWait(call, timeoutNanos <= 0 ? timeoutNanos : timeoutNanos + TIMER_SLACK_NANOS);
+      }
+      case EPOLL_PWAIT2 -> epollWait(call, timespecTimeout(call, call.argument(3)));
+      case POLL -> poll(call, millisTimeout((int) call.argument(2)));
+      case PPOLL -> poll(call, timespecTimeout(call, call.argument(2)));
+      case SELECT ->
+          select(
+              call, call.argument(4) == 0 ? -1 : TimeStructs.readTimeval(call, call.argument(4)));
+      case PSELECT6 -> select(call, timespecTimeout(call, call.argument(4)));
+      default -> -Errno.ENOSYS;
+    };
+  }
+
+  private static long millisTimeout(int timeout) {
+    return timeout < 0 ? -1 : TimeUnit.MILLISECONDS.toNanos(timeout);
+  }
+
+  private static long timespecTimeout(Call call, long address) throws BadAddressException {
+    return address == 0 ? -1 : TimeStructs.readTimespec(call, address);
+  }
+
+  /** Returns the address of the signal mask that applies while the call blocks, or 0 for none. */
+  private static long sigmaskAddress(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
+      case PPOLL -> call.argument(3);
+      case EPOLL_PWAIT, EPOLL_PWAIT2 -> call.argument(4);
+      case PSELECT6 -> call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
+      default -> 0;
+    };
+  }
+
+  /** Delivers a pending signal that the call's own mask unblocks. Returns whether there was one. */
+  private static boolean isInterrupted(Call call) throws BadAddressException {
+    long maskAddress = sigmaskAddress(call);
+    return maskAddress != 0 && call.deliverUnmaskedSignal(Structs.readLong(call, maskAddress));
+  }
+
+  /**
+   * For a call that found nothing ready, returns true if it has timed out or must not block.
+   * Otherwise arms the timeout, unless that is negative, and returns false.
+   */
+  private static boolean expireOrArmTimeout(Call call, long timeoutNanos) {
+    if (call.isTimedOut() || timeoutNanos == 0) {
+      return true;
+    }
+    if (timeoutNanos > 0 && !call.isRetry()) {
+      call.setTimeout(timeoutNanos);
+    }
+    return false;
+  }
+
+  private static void watch(Call call, Descriptor target, int events) {
+    if (!call.isRetry()) {
+      Descriptor.Watcher watcher = OpenDescriptor.waker(call, events);
+      target.watch(watcher);
+      call.onCompletion(() -> target.leave(watcher));
+    }
+  }
+
+  // epoll(7).
+
+  /** Implements epoll_create(2) and epoll_create1(2), whose arguments the caller has checked. */
+  private static long epollCreate(Call call, long flags) {
+    return OpenDescriptor.open(call, new Epoll(call.process().node()), flags);
+  }
+
+  /**
+   * Implements epoll_ctl(2). Only emulated files can be watched. A real descriptor fails with
+   * EPERM, as a regular file does on Linux.
+   */
+  private static long epollCtl(Call call) throws BadAddressException {
+    OpenDescriptor file = OpenDescriptor.of(call);
+    int operation = (int) call.argument(1);
+    int fd = (int) call.argument(2);
+    OpenDescriptor target = OpenDescriptor.find(call, fd);
+    if (file == null) {
+      return -Errno.EBADF;
+    }
+    if (target == null) {
+      return fd < 0 || fd >= FdTable.FIRST_EMULATED ? -Errno.EBADF : -Errno.EPERM;
+    }
+    if (!(file.descriptor() instanceof Epoll epoll) || epoll.equals(target.descriptor())) {
+      return -Errno.EINVAL;
+    }
+    if (operation == EPOLL_CTL_DEL) {
+      return epoll.control(operation, fd, target.descriptor(), 0, 0);
+    }
+    ByteBuffer event = Structs.read(call, call.argument(3), SIZEOF_EPOLL_EVENT);
+    return epoll.control(operation, fd, target.descriptor(), event.getInt(), event.getLong());
+  }
+
+  /**
+   * Implements epoll_wait(2), epoll_pwait(2) and epoll_pwait2(2). A negative timeout is infinite.
+   */
+  private static long epollWait(Call call, long timeoutNanos) throws BadAddressException {
+    OpenDescriptor file = OpenDescriptor.of(call);
+    int maxEvents = (int) call.argument(2);
+    if (file == null) {
+      return -Errno.EBADF;
+    }
+    if (!(file.descriptor() instanceof Epoll epoll) || maxEvents <= 0) {
+      return -Errno.EINVAL;
+    }
+    call.process().setLastEpoll((int) call.argument(0), epoll);
+    int count = copyEvents(call, epoll, Math.min(maxEvents, MAX_EVENTS));
+    if (count == 0 && isInterrupted(call)) {
+      return -Errno.EINTR;
+    }
+    return count == 0 && !expireOrArmTimeout(call, timeoutNanos)
+        ? file.await(call, POLLIN, 0)
+        : count;
+  }
+
+  /**
+   * Writes the ready events to the caller's {@code struct epoll_event} array, and returns how many.
+   */
+  private static int copyEvents(Call call, Epoll epoll, int maxEvents) throws BadAddressException {
+    byte[] bytes = new byte[SIZEOF_EPOLL_EVENT * maxEvents];
+    ByteBuffer events = Structs.of(bytes);
+    int count =
+        epoll.list(
+            maxEvents,
+            (fd, data, ready) -> {
+              events.putInt(ready).putLong(data);
+              if (call.process().isGo()) {
+                call.process().goFastPath().use(fd);
+              }
+            });
+    call.write(call.argument(1), Arrays.copyOf(bytes, SIZEOF_EPOLL_EVENT * count));
+    return count;
+  }
+
+  // poll(2).
+
+  /** Implements poll(2) and ppoll(2). A negative timeout is infinite. */
+  private static long poll(Call call, long timeoutNanos) throws BadAddressException {
+    int count = (int) call.argument(1);
+    if (count < 0 || count > FdTable.LIMIT) {
+      return -Errno.EINVAL;
+    }
+    ByteBuffer pollfds = Structs.read(call, call.argument(0), SIZEOF_POLLFD * count);
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int fd = pollfds.getInt(SIZEOF_POLLFD * i);
+      int events = pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS);
+      int ready = fd < 0 ? 0 : readyEvents(call, fd, events);
+      pollfds.putShort(SIZEOF_POLLFD * i + POLLFD_REVENTS, (short) ready);
+      found += ready == 0 ? 0 : 1;
+    }
+    if (found == 0 && isInterrupted(call)) {
+      return -Errno.EINTR;
+    }
+    if (found == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
+      for (int i = 0; i < count; i++) {
+        OpenDescriptor file = OpenDescriptor.find(call, pollfds.getInt(SIZEOF_POLLFD * i));
+        if (file != null) {
+          watch(call, file.descriptor(), pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS));
+        }
+      }
+      return WAIT;
+    }
+    Structs.write(call, call.argument(0), pollfds);
+    return found;
+  }
+
+  /** Returns the poll events that a descriptor reports. An open real file is always ready. */
+  private static int readyEvents(Call call, int fd, int events) {
+    OpenDescriptor file = OpenDescriptor.find(call, fd);
+    if (file != null) {
+      return file.descriptor().ready(events);
+    }
+    boolean isOpen = fd < FdTable.FIRST_EMULATED && call.inject(FCNTL, fd, F_GETFL) >= 0;
+    return isOpen ? events & (POLLIN | POLLOUT) : POLLNVAL;
+  }
+
+  // select(2).
+
+  /** Implements select(2) and pselect(2). Like Linux, it writes the remaining time back. */
+  private long select(Call call, long timeoutNanos) throws BadAddressException {
+    long timeoutAddress = call.argument(4);
+    if (timeoutAddress != 0 && timeoutNanos < 0) {
+      return -Errno.EINVAL;
+    }
+    if (!call.isRetry()) {
+      call.saveState(now.getAsLong());
+    }
+    long passed = call.savedState() instanceof Long begin ? now.getAsLong() - begin : 0;
+    long result = scanFdSets(call, timeoutNanos);
+    if (result != WAIT && timeoutAddress != 0) {
+      long left = call.isTimedOut() ? 0 : Math.max(timeoutNanos - passed, 0);
+      call.write(
+          timeoutAddress,
+          call.syscall() == SELECT ? TimeStructs.timeval(left) : TimeStructs.timespec(left));
+    }
+    return result;
+  }
+
+  private static long scanFdSets(Call call, long timeoutNanos) throws BadAddressException {
+    int count = (int) call.argument(0);
+    if (count < 0 || count > MAX_SELECT_FDS) {
+      return -Errno.EINVAL;
+    }
+    int length = (count + Long.SIZE - 1) / Long.SIZE * Long.BYTES;
+    BitSet[] found = new BitSet[SETS.length];
+    int sum = 0;
+    for (int i = 0; i < SETS.length; i++) {
+      found[i] = new BitSet();
+      BitSet requested = readFdSet(call, i, length, count);
+      for (int fd : requested.stream().toArray()) {
+        int ready = readyEvents(call, fd, SETS[i]);
+        if (ready == POLLNVAL) {
+          return -Errno.EBADF;
+        }
+        if ((ready & SETS[i]) != 0) {
+          found[i].set(fd);
+          sum++;
+        }
+      }
+    }
+    if (sum == 0 && isInterrupted(call)) {
+      return -Errno.EINTR;
+    }
+    if (sum == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
+      for (int i = 0; i < SETS.length; i++) {
+        for (int fd : readFdSet(call, i, length, count).stream().toArray()) {
+          OpenDescriptor file = OpenDescriptor.find(call, fd);
+          if (file != null) {
+            watch(call, file.descriptor(), SETS[i]);
+          }
+        }
+      }
+      return WAIT;
+    }
+    for (int i = 0; i < SETS.length; i++) {
+      if (call.argument(1 + i) != 0) {
+        ByteBuffer bits = Structs.allocate(length);
+        bits.put(found[i].toByteArray());
+        Structs.write(call, call.argument(1 + i), bits);
+      }
+    }
+    return sum;
+  }
+
+  private static BitSet readFdSet(Call call, int set, int length, int count)
+      throws BadAddressException {
+    long address = call.argument(1 + set);
+    BitSet requested = address == 0 ? new BitSet() : BitSet.valueOf(call.read(address, length));
+    requested.clear(count, Math.max(count, requested.length()));
+    return requested;
+  }
+}

@@ -1,0 +1,229 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+import static dev.faultline.harness.linux.abi.Signal.SI_SIGNO;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.CloneArgs;
+import dev.faultline.harness.linux.task.LinuxProcess;
+import dev.faultline.harness.linux.task.LinuxThread;
+import dev.faultline.harness.linux.task.ProcessLifecycle;
+import dev.faultline.harness.linux.task.SignalInfo;
+import dev.faultline.harness.linux.task.Signals;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the calls for process creation, ids, groups and sessions, and for sending and awaiting
+ * signals.
+ */
+final class ProcessCalls implements SyscallHandler {
+
+  /** The parent pid reported for the main process and for orphans. */
+  private static final int INIT_PID = 1;
+
+  private final ProcessLifecycle lifecycle;
+
+  ProcessCalls(ProcessLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
+  }
+
+  void registerIn(SyscallTable table) {
+    // An untraced child would be neither scheduled nor killed with its node.
+    table.register(
+        call -> CloneArgs.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : PASS_THROUGH,
+        CLONE,
+        CLONE3);
+    table.register(call -> PASS_THROUGH, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
+    table.register(
+        this,
+        GETPID,
+        GETTID,
+        GETPPID,
+        GETPGRP,
+        GETPGID,
+        SETPGID,
+        GETSID,
+        SETSID,
+        SET_TID_ADDRESS,
+        KILL,
+        TKILL,
+        TGKILL,
+        RT_SIGQUEUEINFO,
+        RT_TGSIGQUEUEINFO,
+        RT_SIGSUSPEND,
+        RT_SIGTIMEDWAIT,
+        PAUSE);
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    LinuxThread thread = (LinuxThread) call;
+    LinuxProcess process = thread.process();
+    int first = (int) call.argument(0);
+    int second = (int) call.argument(1);
+    return switch (call.syscall()) {
+      case GETPID -> process.pid();
+      case GETTID -> thread.tid();
+      case GETPPID -> process.parent() == null ? INIT_PID : process.parent().pid();
+      case GETPGRP -> process.pgid();
+      case GETPGID, GETSID -> getpgidOrGetsid(call, process, first);
+      case SETPGID -> setpgid(process, first, second);
+      case SETSID -> setsid(process);
+      case SET_TID_ADDRESS -> setTidAddress(thread);
+      case KILL -> kill(process, first, SignalInfo.toProcess(second, process.pid()));
+      case TKILL ->
+          tgkill(process, process.node().thread(first), SignalInfo.toThread(second, process.pid()));
+      case TGKILL ->
+          tgkill(
+              process,
+              process.node().thread(second),
+              SignalInfo.toThread((int) call.argument(2), process.pid()));
+      case RT_SIGQUEUEINFO ->
+          kill(
+              process,
+              first,
+              SignalInfo.withValue(
+                  second, process.pid(), call.read(call.argument(2), SIZEOF_SIGINFO)));
+      case RT_TGSIGQUEUEINFO ->
+          tgkill(
+              process,
+              process.node().thread(second),
+              SignalInfo.withValue(
+                  (int) call.argument(2),
+                  process.pid(),
+                  call.read(call.argument(3), SIZEOF_SIGINFO)));
+      case RT_SIGSUSPEND -> rtSigsuspend(thread);
+      case RT_SIGTIMEDWAIT -> rtSigtimedwait(thread);
+      case PAUSE -> WAIT;
+      default -> -Errno.ENOSYS;
+    };
+  }
+
+  /** Implements getpgid(2) and getsid(2). */
+  private static long getpgidOrGetsid(Call call, LinuxProcess process, int pid) {
+    LinuxProcess target = pid == 0 ? process : process.node().process(pid);
+    return target == null ? -Errno.ESRCH : call.syscall() == GETSID ? target.sid() : target.pgid();
+  }
+
+  /** Implements setpgid(2), without its permission checks. */
+  private static long setpgid(LinuxProcess process, int pid, int pgid) {
+    LinuxProcess target = pid == 0 ? process : process.node().process(pid);
+    if (target == null) {
+      return -Errno.ESRCH;
+    }
+    target.setPgid(pgid == 0 ? target.pid() : pgid);
+    return 0;
+  }
+
+  /** Implements setsid(2). */
+  private static long setsid(LinuxProcess process) {
+    if (process.pgid() == process.pid()) {
+      return -Errno.EPERM;
+    }
+    process.startSession();
+    return process.pid();
+  }
+
+  /** Implements set_tid_address(2). */
+  private static long setTidAddress(LinuxThread thread) {
+    thread.setClearChildTid(thread.argument(0));
+    return thread.tid();
+  }
+
+  /**
+   * Implements sigsuspend(2). The kernel runs the call once a signal outside the mask is pending.
+   */
+  private static long rtSigsuspend(LinuxThread thread) throws BadAddressException {
+    long mask = readSigset(thread, thread.argument(0));
+    return (Signals.pending(thread) & ~mask) == 0 ? WAIT : PASS_THROUGH;
+  }
+
+  private static long readSigset(Call call, long address) throws BadAddressException {
+    return ByteBuffer.wrap(call.read(address, Long.BYTES)).order(ByteOrder.LITTLE_ENDIAN).getLong();
+  }
+
+  // Signals.
+
+  /** Implements kill(2) and rt_sigqueueinfo(2). Only processes of the same node are visible. */
+  private long kill(LinuxProcess sender, int pid, SignalInfo info) {
+    int signal = info.signal();
+    if (signal < 0 || signal > SIGRTMAX) {
+      return -Errno.EINVAL;
+    }
+    boolean isFound = false;
+    for (LinuxProcess each : List.copyOf(sender.node().processes())) {
+      boolean isTarget =
+          pid > 0
+              ? each.pid() == pid
+              : pid == -1
+                  ? each != sender && !sender.node().isMainProcess(each)
+                  : each.pgid() == (pid == 0 ? sender.pgid() : -pid);
+      if (isTarget && !each.isReaped()) {
+        isFound = true;
+        if (signal == SIGKILL) {
+          lifecycle.kill(each);
+        } else if (signal != 0 && !each.hasExited()) {
+          lifecycle.signals().send(each, info);
+        }
+      }
+    }
+    return isFound ? resultAfterSending(sender) : -Errno.ESRCH;
+  }
+
+  /** Implements tkill(2), tgkill(2) and rt_tgsigqueueinfo(2). */
+  private long tgkill(LinuxProcess sender, @Nullable LinuxThread thread, SignalInfo info) {
+    int signal = info.signal();
+    if (signal < 0 || signal > SIGRTMAX) {
+      return -Errno.EINVAL;
+    }
+    if (thread == null) {
+      return -Errno.ESRCH;
+    }
+    if (signal == SIGKILL) {
+      lifecycle.kill(thread.process());
+    } else if (signal != 0) {
+      lifecycle.signals().send(thread, info);
+    }
+    return resultAfterSending(sender);
+  }
+
+  /** Returns success, as a yield if the sender has just stopped itself. */
+  private static long resultAfterSending(LinuxProcess sender) {
+    return sender.groupStop().isStopped() ? YIELD : 0;
+  }
+
+  /** Implements sigtimedwait(2). */
+  private static long rtSigtimedwait(LinuxThread thread) throws BadAddressException {
+    ByteBuffer info = Signals.dequeue(thread, readSigset(thread, thread.argument(0)));
+    if (info != null) {
+      if (thread.argument(1) != 0) {
+        Structs.write(thread, thread.argument(1), info);
+      }
+      return info.getInt(SI_SIGNO);
+    }
+    if (thread.isTimedOut()) {
+      return -Errno.EAGAIN;
+    }
+    long timeoutAddress = thread.argument(2);
+    if (!thread.isRetry() && timeoutAddress != 0) {
+      long nanos = TimeStructs.readTimespec(thread, timeoutAddress);
+      if (nanos <= 0) {
+        return nanos == 0 ? -Errno.EAGAIN : -Errno.EINVAL;
+      }
+      thread.setTimeout(nanos);
+    }
+    return WAIT;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+
+import dev.faultline.harness.linux.fs.SharedMemory;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.trace.BadAddressException;
+
+/** Handles the System V shared memory calls. See {@link SharedMemory} and sysvipc(7). */
+final class SharedMemoryCalls implements SyscallHandler {
+
+  void registerIn(SyscallTable table) {
+    table.register(this, SHMGET, SHMAT, SHMCTL);
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    int first = (int) call.argument(0);
+    SharedMemory memory = call.process().node().disk().sharedMemory();
+    return switch (call.syscall()) {
+      case SHMGET -> memory.shmget(call, first, call.argument(1), (int) call.argument(2));
+      case SHMAT -> memory.shmat(call, first, call.argument(1), call.argument(2));
+      default -> memory.shmctl(call, first, (int) call.argument(1), call.argument(2));
+    };
+  }
+}

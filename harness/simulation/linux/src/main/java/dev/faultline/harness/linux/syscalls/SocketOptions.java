@@ -1,0 +1,237 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Socket.AF_INET;
+import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
+import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_IP;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_IPV6;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.linux.abi.Socket.IPPROTO_UDP;
+import static dev.faultline.harness.linux.abi.Socket.IPV6_ADD_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.IPV6_DROP_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.IP_ADD_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.IP_DROP_MEMBERSHIP;
+import static dev.faultline.harness.linux.abi.Socket.SIZEOF_TCP_INFO;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_SEQPACKET;
+import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
+import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
+import static dev.faultline.harness.linux.abi.Socket.SO_ACCEPTCONN;
+import static dev.faultline.harness.linux.abi.Socket.SO_DOMAIN;
+import static dev.faultline.harness.linux.abi.Socket.SO_ERROR;
+import static dev.faultline.harness.linux.abi.Socket.SO_LINGER;
+import static dev.faultline.harness.linux.abi.Socket.SO_PEERCRED;
+import static dev.faultline.harness.linux.abi.Socket.SO_PROTOCOL;
+import static dev.faultline.harness.linux.abi.Socket.SO_RCVBUF;
+import static dev.faultline.harness.linux.abi.Socket.SO_RCVTIMEO;
+import static dev.faultline.harness.linux.abi.Socket.SO_SNDBUF;
+import static dev.faultline.harness.linux.abi.Socket.SO_SNDTIMEO;
+import static dev.faultline.harness.linux.abi.Socket.SO_TYPE;
+import static dev.faultline.harness.linux.abi.Socket.SO_ZEROCOPY;
+import static dev.faultline.harness.linux.abi.Socket.TCP_CA_NAME_MAX;
+import static dev.faultline.harness.linux.abi.Socket.TCP_CLOSE;
+import static dev.faultline.harness.linux.abi.Socket.TCP_CONGESTION;
+import static dev.faultline.harness.linux.abi.Socket.TCP_ESTABLISHED;
+import static dev.faultline.harness.linux.abi.Socket.TCP_FASTOPEN_CONNECT;
+import static dev.faultline.harness.linux.abi.Socket.TCP_INFO;
+import static dev.faultline.harness.linux.abi.Socket.TCP_REPAIR;
+import static dev.faultline.harness.linux.abi.Socket.TCP_ULP;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.net.NetlinkSocket;
+import dev.faultline.harness.linux.net.UnixSocket;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.kernel.UdpSocket;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/** Handles getsockopt(2) and setsockopt(2). Most options are accepted but have no effect. */
+final class SocketOptions implements SyscallHandler {
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    OpenDescriptor file = OpenDescriptor.of(call);
+    if (file == null) {
+      return -Errno.EBADF;
+    }
+    int level = (int) call.argument(1);
+    int name = (int) call.argument(2);
+    if (file.descriptor() instanceof UnixSocket socket) {
+      return call.syscall() == SystemCall.SETSOCKOPT
+          ? 0
+          : writeOption(call, getsockopt(socket, level, name));
+    }
+    if (file.descriptor() instanceof NetlinkSocket) {
+      return call.syscall() == SystemCall.SETSOCKOPT ? 0 : writeOption(call, intValue(0));
+    }
+    if (!(file.descriptor() instanceof NetworkSocket socket)) {
+      return -Errno.ENOTSOCK;
+    }
+    if (call.syscall() == SystemCall.SETSOCKOPT) {
+      int length = (int) call.argument(4);
+      return length < 0
+          ? -Errno.EINVAL
+          : setsockopt(socket, level, name, call.read(call.argument(3), Math.min(length, 256)));
+    }
+    return level == IPPROTO_UDP
+        ? -Errno.ENOPROTOOPT
+        : writeOption(call, getsockopt(socket, level, name));
+  }
+
+  private static long writeOption(Call call, byte[] value) throws BadAddressException {
+    int capacity = Structs.readInt(call, call.argument(4));
+    if (capacity < 0) {
+      return -Errno.EINVAL;
+    }
+    int length = Math.min(capacity, value.length);
+    call.write(call.argument(3), Arrays.copyOf(value, length));
+    Structs.writeInt(call, call.argument(4), length);
+    return 0;
+  }
+
+  /**
+   * Returns whether an option must fail because it would change how the socket is used, such as
+   * kernel TLS or UDP segmentation offload. Programs fall back to working without it.
+   */
+  private static boolean isUnsupported(int level, int name) {
+    return switch (level) {
+      case SOL_SOCKET -> name == SO_ZEROCOPY;
+      case IPPROTO_TCP -> name == TCP_REPAIR || name == TCP_FASTOPEN_CONNECT || name == TCP_ULP;
+      case IPPROTO_UDP -> true;
+      default -> false;
+    };
+  }
+
+  private static byte[] intValue(int value) {
+    return Structs.allocate(Integer.BYTES).putInt(value).array();
+  }
+
+  private static byte[] getsockopt(UnixSocket socket, int level, int name) {
+    if (level != SOL_SOCKET) {
+      return intValue(0);
+    }
+    return switch (name) {
+      case SO_TYPE ->
+          intValue(
+              switch (socket.kind()) {
+                case STREAM -> SOCK_STREAM;
+                case DATAGRAMS -> SOCK_DGRAM;
+                case PACKETS -> SOCK_SEQPACKET;
+              });
+      case SO_ERROR -> intValue(socket.takeError());
+      case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);
+      case SO_DOMAIN -> intValue(AF_UNIX);
+      case SO_PEERCRED ->
+          Structs.allocate(3 * Integer.BYTES)
+              .putInt(socket.peerCredentials().process())
+              .putInt(socket.peerCredentials().user())
+              .putInt(socket.peerCredentials().group())
+              .array();
+      case SO_SNDBUF, SO_RCVBUF -> intValue(UnixSocket.BUFFER_BYTES);
+      default -> intValue(0);
+    };
+  }
+
+  private static byte[] getsockopt(NetworkSocket socket, int level, int name) {
+    boolean isStream = socket instanceof StreamSocket;
+    int value = socket.get(level, name);
+    if (level == SOL_SOCKET) {
+      return switch (name) {
+        case SO_TYPE -> intValue(isStream ? SOCK_STREAM : SOCK_DGRAM);
+        case SO_ERROR -> intValue(socket.takeError());
+        case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);
+        case SO_PROTOCOL -> intValue(isStream ? IPPROTO_TCP : IPPROTO_UDP);
+        case SO_DOMAIN -> intValue(socket.isIpv6() ? AF_INET6 : AF_INET);
+        case SO_RCVTIMEO, SO_SNDTIMEO -> TimeStructs.timeval(TimeUnit.MICROSECONDS.toNanos(value));
+        case SO_SNDBUF, SO_RCVBUF -> intValue(2 * value);
+        case SO_LINGER ->
+            Structs.allocate(2 * Integer.BYTES)
+                .putInt(value < 0 ? 0 : 1)
+                .putInt(Math.max(value, 0))
+                .array();
+        default -> intValue(value);
+      };
+    }
+    if (level == IPPROTO_TCP && name == TCP_INFO) {
+      boolean isConnected = socket instanceof StreamSocket stream && stream.isConnected();
+      return Structs.allocate(SIZEOF_TCP_INFO)
+          .put((byte) (isConnected ? TCP_ESTABLISHED : TCP_CLOSE))
+          .array();
+    }
+    if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
+      return Arrays.copyOf("cubic".getBytes(StandardCharsets.US_ASCII), TCP_CA_NAME_MAX);
+    }
+    return intValue(value);
+  }
+
+  /** Implements setsockopt(2) for TCP and UDP. Timeouts are stored in microseconds. */
+  private static long setsockopt(NetworkSocket socket, int level, int name, byte[] data) {
+    if (socket instanceof UdpSocket datagrams) {
+      boolean isIpv4 =
+          level == IPPROTO_IP && (name == IP_ADD_MEMBERSHIP || name == IP_DROP_MEMBERSHIP);
+      boolean isIpv6 =
+          level == IPPROTO_IPV6 && (name == IPV6_ADD_MEMBERSHIP || name == IPV6_DROP_MEMBERSHIP);
+      if (isIpv4 || isIpv6) {
+        boolean joins = name == (isIpv4 ? IP_ADD_MEMBERSHIP : IPV6_ADD_MEMBERSHIP);
+        int length = isIpv4 ? 4 : 16;
+        return data.length < length
+            ? -Errno.EINVAL
+            : datagrams.join(joins, host(Arrays.copyOf(data, length)), null);
+      }
+    }
+    if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
+      return 0;
+    }
+    if (isUnsupported(level, name)) {
+      return -Errno.ENOPROTOOPT;
+    }
+    if (data.length < Integer.BYTES) {
+      return level == SOL_SOCKET || data.length == 0
+          ? -Errno.EINVAL
+          : setsockopt(socket, level, name, intValue(data[0]));
+    }
+    ByteBuffer value = Structs.of(data);
+    if (level == SOL_SOCKET) {
+      switch (name) {
+        case SO_LINGER -> {
+          if (data.length < 2 * Integer.BYTES) {
+            return -Errno.EINVAL;
+          }
+          socket.set(level, name, value.getInt() == 0 ? -1 : value.getInt());
+          return 0;
+        }
+        case SO_RCVTIMEO, SO_SNDTIMEO -> {
+          if (data.length < 2 * Long.BYTES) {
+            return -Errno.EINVAL;
+          }
+          long micros = TimeUnit.SECONDS.toMicros(value.getLong()) + value.getLong();
+          socket.set(level, name, (int) Math.min(micros, Integer.MAX_VALUE));
+          return 0;
+        }
+        default -> {}
+      }
+    }
+    socket.set(level, name, value.getInt());
+    return 0;
+  }
+
+  private static InetAddress host(byte[] address) {
+    try {
+      return InetAddress.getByAddress(address);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Fcntl.AT_EMPTY_PATH;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_SYMLINK_NOFOLLOW;
+import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
+import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
+import static dev.faultline.harness.linux.abi.Stat.STATX_ALL;
+import static dev.faultline.harness.linux.abi.Stat.UTIME_NOW;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+
+import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.TimeStructs;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
+
+/** Handles the stat(2) family and utimensat(2) for real files. See {@link FileMetadata}. */
+final class StatCalls implements SyscallHandler {
+
+  private final LongSupplier now;
+
+  /** Creates the handler. {@code now} supplies the world time. */
+  StatCalls(LongSupplier now) {
+    this.now = now;
+  }
+
+  void registerIn(SyscallTable table) {
+    table.register(this, STAT, LSTAT, FSTAT, NEWFSTATAT, STATX, UTIMENSAT);
+  }
+
+  /** A file as the *at calls name it: a directory descriptor, a path's address and AT_* flags. */
+  private record Target(long dirfd, long path, long flags) {
+
+    static Target ofFd(long fd) {
+      return new Target(fd, SharedPage.EMPTY_STRING, AT_EMPTY_PATH);
+    }
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    long first = call.argument(0);
+    long second = call.argument(1);
+    return switch (call.syscall()) {
+      case STAT -> stat(call, new Target(AT_FDCWD, first, 0), second);
+      case LSTAT -> stat(call, new Target(AT_FDCWD, first, AT_SYMLINK_NOFOLLOW), second);
+      case FSTAT -> stat(call, Target.ofFd(first), second);
+      case NEWFSTATAT -> stat(call, new Target(first, second, call.argument(3)), call.argument(2));
+      case STATX -> stat(call, new Target(first, second, call.argument(2)), call.argument(4));
+      default -> utimensat(call, first, second);
+    };
+  }
+
+  private long nowNanos(Call call) {
+    return call.process().clock().realtime(now.getAsLong());
+  }
+
+  /** Implements stat(2), lstat(2), fstat(2), fstatat(2) and statx(2) with an injected statx. */
+  private long stat(Call call, Target file, long to) throws BadAddressException {
+    long scratch = call.scratch(SIZEOF_STATX + PATH_MAX);
+    long path = file.path;
+    if (path != SharedPage.EMPTY_STRING) {
+      String named = call.readString(path);
+      String hostPath = SystemInfoFiles.toHostPath(call, named);
+      if (!named.equals(hostPath)) {
+        path = scratch + SIZEOF_STATX;
+        call.write(path, (hostPath + '\0').getBytes(StandardCharsets.ISO_8859_1));
+      }
+    }
+    long error = call.inject(STATX, file.dirfd, path, file.flags, STATX_ALL, scratch);
+    if (error < 0) {
+      return error;
+    }
+    ByteBuffer statx = Structs.read(call, scratch, SIZEOF_STATX);
+    if (call.process().node().view().confinement() == Confinement.NAMESPACES) {
+      FileMetadata.translateOwner(statx);
+    }
+    FileMetadata metadata = call.process().node().disk().metadata();
+    long nanos = nowNanos(call);
+    if (metadata.hasHostMtime(statx)) {
+      byte[] time = TimeStructs.timespec(nanos);
+      call.write(scratch, time);
+      call.write(scratch + time.length, time);
+      boolean isByFd = (file.flags & AT_EMPTY_PATH) != 0;
+      call.inject(
+          UTIMENSAT,
+          file.dirfd,
+          isByFd ? 0 : file.path,
+          scratch,
+          isByFd ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
+    }
+    metadata.virtualize(statx, nanos);
+    Structs.write(call, to, call.syscall() == STATX ? statx : FileMetadata.toStat(statx));
+    return 0;
+  }
+
+  /**
+   * Implements utimensat(2). An explicit mtime is recorded so that it is not mistaken for host
+   * time.
+   */
+  private static long utimensat(Call call, long dirfd, long path) throws BadAddressException {
+    long times = call.argument(2);
+    long flags = call.argument(3);
+    if (times == 0 || Structs.readLong(call, times + 3L * Long.BYTES) == UTIME_NOW) {
+      return PASS_THROUGH;
+    }
+    long result = call.inject(UTIMENSAT, dirfd, path, times, flags);
+    if (result == 0) {
+      Target file = path == 0 ? Target.ofFd(dirfd) : new Target(dirfd, path, flags);
+      long scratch = call.scratch(SIZEOF_STATX);
+      if (call.inject(STATX, file.dirfd, file.path, file.flags, STATX_ALL, scratch) == 0) {
+        call.process()
+            .node()
+            .disk()
+            .metadata()
+            .recordExplicitMtime(Structs.read(call, scratch, SIZEOF_STATX));
+      }
+    }
+    return result;
+  }
+}

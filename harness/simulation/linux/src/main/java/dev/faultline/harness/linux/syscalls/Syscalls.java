@@ -1,0 +1,49 @@
+package dev.faultline.harness.linux.syscalls;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.task.LinuxWorld;
+import dev.faultline.harness.linux.task.SignalTimers;
+import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.NodeWatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.random.RandomGenerator;
+
+/** Connects every emulated system call to its handler. */
+public final class Syscalls {
+
+  private Syscalls() {}
+
+  /**
+   * Creates a world whose programs use {@code network}. The other parameters are those of {@link
+   * LinuxWorld}.
+   */
+  public static LinuxWorld createWorld(
+      VirtualScheduler scheduler,
+      LoopbackNetwork network,
+      RandomGenerator random,
+      NodeWatch watch,
+      Path folder)
+      throws IOException {
+    EmulatedFds files = new EmulatedFds(network);
+    SyscallTable calls = new SyscallTable(files);
+    files.registerIn(calls);
+    LinuxWorld world = new LinuxWorld(scheduler, random, watch, calls, folder);
+    calls.register(world.futexes(), SystemCall.FUTEX);
+    new ClockCalls(scheduler::nowNanos).registerIn(calls);
+    new SignalTimers(scheduler, world.lifecycle().signals()).registerIn(calls);
+    new SystemInfoCalls(scheduler::nowNanos).registerIn(calls);
+    new SystemInfoFiles(scheduler::nowNanos).registerIn(calls);
+    new StatCalls(scheduler::nowNanos).registerIn(calls);
+    new UserCalls().registerIn(calls);
+    new SharedMemoryCalls().registerIn(calls);
+    calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
+    new ProcessCalls(world.lifecycle()).registerIn(calls);
+    calls.register(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
+    new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
+    new DirectoryEntryCalls().registerIn(calls);
+    return world;
+  }
+}

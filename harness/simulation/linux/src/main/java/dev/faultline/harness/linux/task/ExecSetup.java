@@ -1,0 +1,344 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Elf.AT_EGID;
+import static dev.faultline.harness.linux.abi.Elf.AT_ENTRY;
+import static dev.faultline.harness.linux.abi.Elf.AT_NULL;
+import static dev.faultline.harness.linux.abi.Elf.AT_RANDOM;
+import static dev.faultline.harness.linux.abi.Elf.AT_SYSINFO_EHDR;
+import static dev.faultline.harness.linux.abi.Elf.AT_UID;
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
+import static dev.faultline.harness.linux.abi.Mman.MAP_ANONYMOUS;
+import static dev.faultline.harness.linux.abi.Mman.MAP_FIXED;
+import static dev.faultline.harness.linux.abi.Mman.MAP_PRIVATE;
+import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Mman.PROT_EXEC;
+import static dev.faultline.harness.linux.abi.Mman.PROT_READ;
+import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
+import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Ptrace.RSP;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_FILTER_FLAG_TSYNC;
+import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_SET_MODE_FILTER;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.CodePatches;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.linux.trace.Vdso;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a program's clocks and randomness deterministic. It runs after each execve(2), before the
+ * program's first instruction.
+ */
+final class ExecSetup {
+
+  private static final int AT_RANDOM_BYTES = 16;
+
+  /** The number of standard streams, which are the usual targets of dup2(2). */
+  private static final int STANDARD_FDS = 3;
+
+  private static final int MAX_VDSO_PAGES = 8;
+
+  /** How far below the initial stack pointer the arguments of injected calls are placed. */
+  private static final int SCRATCH_OFFSET = 16 * PAGE_SIZE;
+
+  private final SharedPage page;
+  private @Nullable Vdso vdso;
+
+  /** The patches of each executable started so far, by its host path. */
+  private final Map<Path, CodePatches> patchCache = new LinkedHashMap<>();
+
+  ExecSetup(SharedPage page) {
+    this.page = page;
+  }
+
+  /**
+   * Rewrites the auxiliary vector, maps the shared page, and patches the vDSO and the executable.
+   * For a node's main process it also installs the seccomp filters.
+   *
+   * @param directory the working directory for a node's main process, or null for a descendant
+   */
+  void prepare(LinuxThread thread, @Nullable Path directory) {
+    try {
+      Tracee tracee = thread.tracee;
+      tracee.resume(Tracee.Until.SYSCALL, 0); // Let execve return.
+      tracee.readRegisters();
+      long[] addresses = rewriteAuxv(tracee, thread.process().node().random());
+      long vdsoBase = addresses[0];
+      Vdso functions = vdso(tracee, vdsoBase);
+      Calls calls = new Calls(tracee, vdsoBase + functions.syscallOffset());
+      if (directory != null) {
+        calls.inject(SystemCall.CHDIR, calls.copyString(directory.toString()));
+        closeInheritedFds(tracee, calls);
+      }
+      mapSharedPage(tracee, calls, thread.process().node().slot());
+      patchVdso(tracee, vdsoBase, functions);
+      patchProgram(thread, addresses[1]);
+      if (directory != null) {
+        long scratch = calls.scratch();
+        tracee.write(
+            scratch, SeccompFilter.base(scratch, thread.process().node().view().confinement()));
+        calls.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
+        if (thread.process().node().disk().tracksWrites()) {
+          tracee.write(scratch, SeccompFilter.forDiskWrites(scratch));
+          calls.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
+        }
+      }
+      calls.finish();
+    } catch (BadAddressException e) {
+      throw new IllegalStateException("cannot access the initial stack of a new program", e);
+    }
+  }
+
+  /** Closes the descriptors inherited from this JVM, except the standard streams. */
+  private static void closeInheritedFds(Tracee tracee, Calls calls) {
+    try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.tid(), "fd"))) {
+      open.mapToInt(file -> Integer.parseInt(file.getFileName().toString()))
+          .filter(fd -> fd >= STANDARD_FDS)
+          .forEach(fd -> calls.inject(SystemCall.CLOSE, fd));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Adds a seccomp filter that traces calls on low descriptors, after one of them has become
+   * emulated.
+   */
+  static void traceLowFds(LinuxThread thread) {
+    boolean isStandard = thread.process().fds().lowFdLimit() <= STANDARD_FDS;
+    int end = isStandard ? STANDARD_FDS : FdTable.FIRST_EMULATED;
+    byte[] filter = SeccompFilter.forFdsBelow(end, thread.scratch(0));
+    try {
+      thread.write(thread.scratch(filter.length), filter);
+    } catch (BadAddressException e) {
+      throw new IllegalStateException(e);
+    }
+    long error =
+        thread.inject(
+            SystemCall.SECCOMP,
+            SECCOMP_SET_MODE_FILTER,
+            SECCOMP_FILTER_FLAG_TSYNC,
+            thread.scratch(filter.length));
+    if (error != 0) {
+      throw new IllegalStateException("cannot add a seccomp filter: errno " + -error);
+    }
+    thread.process().setTracedFdLimit(end);
+  }
+
+  /**
+   * Replaces the AT_RANDOM bytes and the user and group ids in the auxiliary vector. Returns the
+   * vDSO's address and the program's entry point. See getauxval(3).
+   */
+  private static long[] rewriteAuxv(Tracee tracee, RandomGenerator random)
+      throws BadAddressException {
+    long at = tracee.get(RSP);
+    at += Long.BYTES * (readLong(tracee, at) + 2); // Skip argc, argv and its terminator.
+    while (readLong(tracee, at) != 0) {
+      at += Long.BYTES; // Skip envp.
+    }
+    at += Long.BYTES;
+    long vdsoBase = 0;
+    long entry = 0;
+    for (long type = readLong(tracee, at); type != AT_NULL; type = readLong(tracee, at)) {
+      long value = readLong(tracee, at + Long.BYTES);
+      if (type == AT_RANDOM) {
+        byte[] bytes = new byte[AT_RANDOM_BYTES];
+        random.nextBytes(bytes);
+        tracee.write(value, bytes);
+      } else if (type >= AT_UID && type <= AT_EGID) {
+        tracee.write(
+            at + Long.BYTES, Structs.allocate(Long.BYTES).putLong(FileMetadata.UID).array());
+      } else if (type == AT_SYSINFO_EHDR) {
+        vdsoBase = value;
+      } else if (type == AT_ENTRY) {
+        entry = value;
+      }
+      at += 2 * Long.BYTES;
+    }
+    return new long[] {vdsoBase, entry};
+  }
+
+  private static long readLong(Tracee tracee, long address) throws BadAddressException {
+    return ByteBuffer.wrap(tracee.read(address, Long.BYTES))
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .getLong();
+  }
+
+  private Vdso vdso(Tracee tracee, long address) {
+    Vdso known = vdso;
+    if (known == null) {
+      byte[] image = new byte[MAX_VDSO_PAGES * PAGE_SIZE];
+      int length = 0;
+      for (byte[] part = new byte[PAGE_SIZE];
+          length < image.length && tracee.readSome(address + length, part) == part.length;
+          length += part.length) {
+        System.arraycopy(part, 0, image, length, part.length);
+      }
+      known = Vdso.of(Arrays.copyOf(image, length));
+      vdso = known;
+    }
+    return known;
+  }
+
+  /** Maps the code of the {@link SharedPage} and the node's data area into the program. */
+  private void mapSharedPage(Tracee tracee, Calls calls, int slot) throws BadAddressException {
+    calls.inject(
+        SystemCall.MMAP,
+        SharedPage.CODE,
+        SharedPage.CODE_BYTES,
+        PROT_READ | PROT_EXEC,
+        MAP_PRIVATE | MAP_FIXED | MAP_ANONYMOUS,
+        -1,
+        0);
+    tracee.patch(SharedPage.CODE, SharedPage.functions());
+    long file =
+        calls.inject(SystemCall.OPENAT, AT_FDCWD, calls.copyString(page.file().toString()), O_RDWR);
+    calls.inject(
+        SystemCall.MMAP,
+        SharedPage.DATA,
+        SharedPage.DATA_BYTES,
+        PROT_READ | PROT_WRITE,
+        MAP_SHARED | MAP_FIXED,
+        file,
+        SharedPage.offsetOf(slot));
+    calls.inject(SystemCall.CLOSE, file);
+  }
+
+  /** Applies the executable's {@link CodePatches}, relocated to the actual entry point. */
+  private void patchProgram(LinuxThread thread, long entry) {
+    Tracee tracee = thread.tracee;
+    Path file = Path.of("/proc", "" + tracee.tid(), "exe");
+    Map<Long, Integer> lengths = new LinkedHashMap<>();
+    try {
+      CodePatches code =
+          patchCache.computeIfAbsent(
+              thread.process().node().view().onHost(Files.readSymbolicLink(file)),
+              _ -> CodePatches.of(file));
+      for (CodePatches.Patch each : code.patches()) {
+        long address = each.address() + entry - code.entry();
+        tracee.patch(address, each.replacement(address));
+        if (each.isRdtsc()) {
+          lengths.put(address, each.length());
+        }
+      }
+      thread.process().setProgram(lengths, code.isGo());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Overwrites each vDSO function with a jump to the shared page, a real system call, or a stub
+   * that returns ENOSYS.
+   */
+  private static void patchVdso(Tracee tracee, long vdsoBase, Vdso functions) {
+    functions
+        .functions()
+        .forEach((name, place) -> {
+          byte[] code =
+              switch (name) {
+                case "__vdso_clock_gettime" -> jump(SharedPage.CLOCK_GETTIME);
+                case "__vdso_gettimeofday" -> jump(SharedPage.GETTIMEOFDAY);
+                case "__vdso_time" -> jump(SharedPage.TIME);
+                case "__vdso_clock_getres" -> call(SystemCall.CLOCK_GETRES);
+                case "__vdso_getcpu" -> call(SystemCall.GETCPU);
+                case "__vdso_getrandom" -> returnEnosys();
+                default -> new byte[0];
+              };
+          tracee.patch(vdsoBase + place, code);
+        });
+  }
+
+  private static ByteBuffer code(int length) {
+    return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Assembles {@code movabs rax, function; jmp rax}. */
+  private static byte[] jump(int function) {
+    return code(12)
+        .putShort((short) 0xb848)
+        .putLong(SharedPage.CODE + function)
+        .putShort((short) 0xe0ff)
+        .array();
+  }
+
+  /** Assembles {@code mov eax, number; syscall; ret}. */
+  private static byte[] call(SystemCall call) {
+    return code(8)
+        .put((byte) 0xb8)
+        .putInt(call.number())
+        .putShort((short) 0x050f)
+        .put((byte) 0xc3)
+        .array();
+  }
+
+  /** Assembles {@code mov rax, -ENOSYS; ret}. */
+  private static byte[] returnEnosys() {
+    return code(8)
+        .put((byte) 0x48)
+        .putShort((short) 0xc0c7)
+        .putInt(-Errno.ENOSYS)
+        .put((byte) 0xc3)
+        .array();
+  }
+
+  /** Injects system calls before the program starts, using a syscall instruction in the vDSO. */
+  private static final class Calls {
+
+    private final Tracee tracee;
+    private final long entryPoint;
+
+    Calls(Tracee tracee, long place) {
+      this.tracee = tracee;
+      this.entryPoint = tracee.get(RIP);
+      tracee.set(RIP, place + Tracee.SYSCALL_BYTES);
+    }
+
+    long inject(SystemCall call, long... arguments) {
+      long result = tracee.inject(/* isBeforeCall= */ false, call, arguments);
+      if (result < 0) {
+        throw new IllegalStateException(
+            call + " failed while setting up a program: errno " + -result);
+      }
+      return result;
+    }
+
+    long scratch() {
+      return tracee.get(RSP) - SCRATCH_OFFSET;
+    }
+
+    long copyString(String text) throws BadAddressException {
+      tracee.write(scratch(), (text + '\0').getBytes(StandardCharsets.UTF_8));
+      return scratch();
+    }
+
+    void finish() {
+      tracee.set(RIP, entryPoint);
+      tracee.set(RAX, 0);
+      tracee.set(ORIG_RAX, -1);
+      tracee.writeRegisters();
+    }
+  }
+}

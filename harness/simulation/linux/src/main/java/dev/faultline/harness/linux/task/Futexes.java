@@ -1,0 +1,291 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_BITSET_MATCH_ANY;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_CLOCK_REALTIME;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_CMP_REQUEUE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_ADD;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_ANDN;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_EQ;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_GE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_GT;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_LE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_LT;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_NE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_OR;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_SET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_XOR;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_PRIVATE_FLAG;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_REQUEUE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT_BITSET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_BITSET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_OP;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
+
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements futex(2) entirely in the simulator. Waiters are woken in FIFO order.
+ *
+ * <p>The arguments are {@code (uaddr, futex_op, val, timeout or val2, uaddr2, val3)}.
+ * Priority-inheritance operations such as FUTEX_LOCK_PI fail with ENOSYS, as on a kernel built
+ * without them.
+ */
+final class Futexes implements SyscallHandler {
+
+  /**
+   * How much a timeout of Go's idle sysmon thread may be extended. See {@link
+   * LinuxThread#withSlack}.
+   */
+  private static final long TIMER_SLACK_NANOS = Duration.ofMillis(50).toNanos();
+
+  /**
+   * Identifies a futex word. A private futex belongs to one address space. A shared futex has
+   * address space 0 and is matched by virtual address across all processes of the node.
+   */
+  private record Key(LinuxNode node, int addressSpace, long address) {
+
+    /** Written by hand, because the generated method is slow under C1 and runs on every call. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Key key
+          && address == key.address
+          && addressSpace == key.addressSpace
+          && node == key.node; // Test commands have different nodes but share a slot.
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * (31 * node.slot() + addressSpace) + Long.hashCode(address);
+    }
+  }
+
+  private static final class Waiter {
+
+    final Call call;
+    final int bitset;
+    Key key;
+    boolean isWoken;
+
+    Waiter(Call call, int bitset, Key key) {
+      this.call = call;
+      this.bitset = bitset;
+      this.key = key;
+    }
+  }
+
+  private final LongSupplier now;
+
+  /** The wait queue of each futex, oldest waiter first. */
+  private final Map<Key, List<Waiter>> waiters = new LinkedHashMap<>();
+
+  /** Creates the handler. {@code now} supplies the world time. */
+  Futexes(LongSupplier now) {
+    this.now = now;
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    int operation = (int) call.argument(1);
+    boolean isPrivate = (operation & FUTEX_PRIVATE_FLAG) != 0;
+    Key key = key(call.process(), call.argument(0), isPrivate);
+    int maxWoken = (int) call.argument(2);
+    if ((call.argument(0) & 3) != 0) {
+      return -Errno.EINVAL;
+    }
+    return switch (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) {
+      case FUTEX_WAIT -> futexWait(call, key, FUTEX_BITSET_MATCH_ANY, operation);
+      case FUTEX_WAIT_BITSET -> futexWait(call, key, (int) call.argument(5), operation);
+      case FUTEX_WAKE -> futexWake(key, maxWoken, FUTEX_BITSET_MATCH_ANY);
+      case FUTEX_WAKE_BITSET -> {
+        int bitset = (int) call.argument(5);
+        yield bitset == 0 ? -Errno.EINVAL : futexWake(key, maxWoken, bitset);
+      }
+      case FUTEX_REQUEUE -> futexRequeue(call, key, isPrivate);
+      case FUTEX_CMP_REQUEUE ->
+          readWord(call, call.argument(0)) == (int) call.argument(5)
+              ? futexRequeue(call, key, isPrivate)
+              : -Errno.EAGAIN;
+      case FUTEX_WAKE_OP -> futexWakeOp(call, key, isPrivate);
+      default -> -Errno.ENOSYS;
+    };
+  }
+
+  private static Key key(LinuxProcess process, long address, boolean isPrivate) {
+    return new Key(process.node(), isPrivate ? process.addressSpace() : 0, address);
+  }
+
+  private static int readWord(Call call, long address) throws BadAddressException {
+    return ByteBuffer.wrap(call.read(address, Integer.BYTES))
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .getInt();
+  }
+
+  /**
+   * Implements FUTEX_WAIT, whose timeout is relative, and FUTEX_WAIT_BITSET, whose timeout is
+   * absolute. Fails with EAGAIN unless the futex word equals {@code val}.
+   */
+  private long futexWait(Call call, Key key, int bitset, int operation) throws BadAddressException {
+    if (call.savedState() instanceof Waiter waiter) {
+      return waiter.isWoken ? 0 : call.isTimedOut() ? -Errno.ETIMEDOUT : WAIT;
+    }
+    if (bitset == 0) {
+      return -Errno.EINVAL;
+    }
+    long timeoutAddress = call.argument(3);
+    if (timeoutAddress != 0) {
+      long nanos = TimeStructs.readTimespec(call, timeoutAddress);
+      if (nanos < 0) {
+        return -Errno.EINVAL;
+      }
+      LinuxClock clock = call.process().clock();
+      boolean isAbsolute =
+          (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) == FUTEX_WAIT_BITSET;
+      int clockId = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+      long time = now.getAsLong();
+      if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
+        return -Errno.EAGAIN;
+      }
+      long end =
+          isAbsolute ? clock.deadlineAt(clockId, nanos, time) : clock.deadlineAfter(nanos, time);
+      call.setDeadline(((LinuxThread) call).withSlack(end, TIMER_SLACK_NANOS));
+    } else if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
+      return -Errno.EAGAIN;
+    }
+    Waiter waiter = new Waiter(call, bitset, key);
+    waiters.computeIfAbsent(key, _ -> new ArrayList<>()).add(waiter);
+    call.saveState(waiter);
+    call.onCompletion(() -> dequeue(waiter));
+    return WAIT;
+  }
+
+  private void dequeue(Waiter waiter) {
+    List<Waiter> queue = waiters.get(waiter.key);
+    if (queue != null) {
+      queue.remove(waiter);
+      if (queue.isEmpty()) {
+        waiters.remove(waiter.key);
+      }
+    }
+  }
+
+  /** Implements FUTEX_WAKE and FUTEX_WAKE_BITSET. Returns the number of waiters woken. */
+  private int futexWake(Key key, int maxWoken, int bitset) {
+    int woken = 0;
+    for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
+      if (woken >= Math.max(maxWoken, 1)) { // Like Linux, wake one waiter even if val is 0.
+        break;
+      }
+      if ((each.bitset & bitset) != 0) {
+        dequeue(each);
+        each.isWoken = true;
+        each.call.wake();
+        woken++;
+      }
+    }
+    return woken;
+  }
+
+  /** Wakes all private and shared waiters at {@code address}, for CLONE_CHILD_CLEARTID. */
+  void wakeAll(LinuxProcess process, long address) {
+    futexWake(
+        key(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
+    futexWake(
+        key(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
+  }
+
+  /** Performs a FUTEX_WAKE_PRIVATE that a Go program queued in the shared page. */
+  void wakePrivate(LinuxProcess process, long address, int maxWoken) {
+    futexWake(key(process, address, /* isPrivate= */ true), maxWoken, FUTEX_BITSET_MATCH_ANY);
+  }
+
+  /**
+   * Implements FUTEX_REQUEUE, and FUTEX_CMP_REQUEUE after its comparison. Wakes up to {@code val}
+   * waiters, moves up to {@code val2} others to {@code uaddr2}, and returns the sum.
+   */
+  private long futexRequeue(Call call, Key key, boolean isPrivate) {
+    int maxWoken = (int) call.argument(2);
+    int maxRequeued = (int) call.argument(3);
+    if (maxWoken < 0 || maxRequeued < 0) {
+      return -Errno.EINVAL;
+    }
+    int woken = maxWoken == 0 ? 0 : futexWake(key, maxWoken, FUTEX_BITSET_MATCH_ANY);
+    Key to = key(call.process(), call.argument(4), isPrivate);
+    int requeued = 0;
+    for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
+      if (requeued == maxRequeued) {
+        break;
+      }
+      dequeue(each);
+      each.key = to;
+      waiters.computeIfAbsent(to, _ -> new ArrayList<>()).add(each);
+      requeued++;
+    }
+    return (long) woken + requeued;
+  }
+
+  /**
+   * Implements FUTEX_WAKE_OP. Updates the word at {@code uaddr2} and wakes up to {@code val}
+   * waiters at {@code uaddr}. If the old value passes the comparison, also wakes up to {@code val2}
+   * waiters at {@code uaddr2}.
+   *
+   * <p>From the top, {@code val3} holds FUTEX_OP_OPARG_SHIFT (1 bit), op (3), cmp (4), oparg (12)
+   * and cmparg (12).
+   */
+  private long futexWakeOp(Call call, Key key, boolean isPrivate) throws BadAddressException {
+    int encoded = (int) call.argument(5);
+    int oparg = encoded << 8 >> 20;
+    int cmparg = encoded << 20 >> 20;
+    int op = encoded >>> 28 & 7;
+    if (encoded < 0) {
+      oparg = 1 << (oparg & 31);
+    }
+    int old = readWord(call, call.argument(4));
+    int updated =
+        switch (op) {
+          case FUTEX_OP_SET -> oparg;
+          case FUTEX_OP_ADD -> old + oparg;
+          case FUTEX_OP_OR -> old | oparg;
+          case FUTEX_OP_ANDN -> old & ~oparg;
+          case FUTEX_OP_XOR -> old ^ oparg;
+          default -> old;
+        };
+    if (op > FUTEX_OP_XOR) {
+      return -Errno.ENOSYS;
+    }
+    call.write(
+        call.argument(4),
+        ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(updated).array());
+    boolean holds =
+        switch (encoded >>> 24 & 15) {
+          case FUTEX_OP_CMP_EQ -> old == cmparg;
+          case FUTEX_OP_CMP_NE -> old != cmparg;
+          case FUTEX_OP_CMP_LT -> old < cmparg;
+          case FUTEX_OP_CMP_LE -> old <= cmparg;
+          case FUTEX_OP_CMP_GT -> old > cmparg;
+          case FUTEX_OP_CMP_GE -> old >= cmparg;
+          default -> false;
+        };
+    int woken = futexWake(key, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
+    return holds
+        ? (long) woken
+            + futexWake(
+                key(call.process(), call.argument(4), isPrivate),
+                (int) call.argument(3),
+                FUTEX_BITSET_MATCH_ANY)
+        : woken;
+  }
+}

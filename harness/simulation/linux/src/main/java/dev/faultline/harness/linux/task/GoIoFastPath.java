@@ -1,0 +1,182 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Poll.POLLERR;
+import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.PipeEnd;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Lets a Go program read and write its most recently used non-blocking descriptors without a ptrace
+ * stop.
+ *
+ * <p>Before a thread runs, the readable data is copied to the {@link SharedPage}. The code there
+ * serves reads from that copy and queues writes. Both take effect at the thread's next stop. No
+ * other thread runs in between, so the delay cannot be observed.
+ */
+public final class GoIoFastPath {
+
+  private static final int MAX_FDS = 16;
+
+  // Offsets and sizes in the node's data area. They must match page.s.
+  private static final int QUEUED = 96;
+  private static final int FILES = 3072;
+  private static final int QUEUE = 1 << 15;
+  private static final int QUEUE_BYTES = 1 << 15;
+  private static final int INPUT = 1 << 16;
+  private static final int INPUT_BYTES = 1 << 12;
+
+  // A table entry has four ints: the descriptor, readable bytes, read state and writability.
+  private static final int LENGTH = 1;
+  private static final int STATE = 2;
+  private static final int ACCEPTS_WRITES = 3;
+  private static final int ENTRY = 4;
+  private static final int HAS_DATA = 0;
+  private static final int IS_EMPTY = 1;
+  private static final int WAS_READ = 2;
+  private static final int IS_UNKNOWN = 3;
+
+  private static final int NONE = -1;
+  private static final int[] NO_FILES = new int[MAX_FDS * ENTRY];
+  private static final int CLOSED_EVENTS = POLLRDHUP | POLLHUP | POLLERR;
+
+  static {
+    Arrays.fill(NO_FILES, NONE);
+  }
+
+  /** Receives each queued write after it has been applied. */
+  interface Writes {
+    void written(int fd, byte[] data);
+  }
+
+  /** A cached descriptor and the file that it referred to. */
+  private record Used(int number, OpenDescriptor file) {}
+
+  private final FdTable files;
+
+  /** The cached descriptors, least recently used first. */
+  private final List<Used> used = new ArrayList<>(MAX_FDS + 1);
+
+  /** The version of {@link #files} against which the cache was last validated. */
+  private int seenVersion;
+
+  /**
+   * A heap copy of the page's descriptor table. It is copied in bulk, which costs about as much as
+   * a single off-heap access.
+   */
+  private final int[] table = new int[MAX_FDS * ENTRY];
+
+  GoIoFastPath(FdTable files) {
+    this.files = files;
+  }
+
+  /** Marks {@code fd} as most recently used. Only non-blocking emulated files are cached. */
+  public void use(int fd) {
+    int last = used.size() - 1;
+    if (last >= 0 && used.get(last).number == fd && seenVersion == files.version()) {
+      return;
+    }
+    for (int i = 0; i <= last; i++) {
+      if (used.get(i).number == fd) {
+        used.remove(i);
+        break;
+      }
+    }
+    if (files.get(fd) instanceof OpenDescriptor file && file.isNonBlocking()) {
+      used.add(new Used(fd, file));
+      if (used.size() > MAX_FDS) {
+        used.removeFirst();
+      }
+    }
+  }
+
+  /** Writes the state and readable data of the cached descriptors to {@code page}. */
+  void publish(MemorySegment page) {
+    if (seenVersion != files.version()) {
+      seenVersion = files.version();
+      used.removeIf(each -> files.get(each.number) != each.file);
+    }
+    System.arraycopy(NO_FILES, 0, table, 0, table.length);
+    for (int index = 0; index < used.size(); ) {
+      Used each = used.get(index);
+      if (each.file.isNonBlocking()) {
+        Descriptor file = each.file.descriptor();
+        int entry = index * ENTRY;
+        table[entry] = each.number;
+        table[entry + STATE] = state(page, index, file);
+        boolean acceptsWrites = file instanceof StreamSocket socket && socket.takes(QUEUE_BYTES);
+        table[entry + ACCEPTS_WRITES] = acceptsWrites ? 1 : 0;
+        index++;
+      } else {
+        used.remove(index);
+      }
+    }
+    MemorySegment.copy(table, 0, page, JAVA_INT, FILES, table.length);
+  }
+
+  private int state(MemorySegment page, int index, Descriptor file) {
+    int ready = file.ready();
+    if ((ready & (POLLIN | CLOSED_EVENTS)) == 0) {
+      return IS_EMPTY;
+    }
+    int length = file.available();
+    boolean isKnown = file instanceof StreamSocket || file instanceof PipeEnd;
+    if (!isKnown || (ready & CLOSED_EVENTS) != 0 || length == 0 || length > INPUT_BYTES) {
+      return IS_UNKNOWN;
+    }
+    file.peek(page.asSlice(INPUT + (long) index * INPUT_BYTES, length).asByteBuffer());
+    table[index * ENTRY + LENGTH] = length;
+    return HAS_DATA;
+  }
+
+  /** Empties the descriptor table in {@code page}, so that every read and write stops. */
+  static void clear(MemorySegment page) {
+    MemorySegment.copy(NO_FILES, 0, page, JAVA_INT, FILES, NO_FILES.length);
+  }
+
+  /** Applies the reads and writes that the program made through {@code page} to the files. */
+  void apply(MemorySegment page, Writes writes) {
+    MemorySegment.copy(page, JAVA_INT, FILES, table, 0, table.length);
+    for (int entry = 0; entry < table.length; entry += ENTRY) {
+      if (table[entry] != NONE && table[entry + STATE] == WAS_READ) {
+        page.set(JAVA_INT, FILES + (long) (entry + STATE) * Integer.BYTES, IS_EMPTY);
+        file(table[entry]).read(ByteBuffer.allocate(table[entry + LENGTH]));
+      }
+    }
+    int end = page.get(JAVA_INT, QUEUED);
+    if (end == 0) {
+      return;
+    }
+    page.set(JAVA_INT, QUEUED, 0);
+    for (int at = 0; at < end; ) {
+      int fd = page.get(JAVA_INT, QUEUE + at);
+      int length = page.get(JAVA_INT, QUEUE + at + Integer.BYTES);
+      byte[] data = page.asSlice(QUEUE + at + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
+      file(fd).write(ByteBuffer.wrap(data));
+      writes.written(fd, data);
+      at += (2 * Integer.BYTES + length + Long.BYTES - 1) & -Long.BYTES;
+    }
+  }
+
+  private Descriptor file(int fd) {
+    for (Used each : used) {
+      if (each.number == fd) {
+        return each.file.descriptor();
+      }
+    }
+    throw new IllegalStateException(
+        "file descriptor " + fd + " is not among the cached ones: " + used);
+  }
+}

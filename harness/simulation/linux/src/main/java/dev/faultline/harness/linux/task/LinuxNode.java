@@ -1,0 +1,245 @@
+package dev.faultline.harness.linux.task;
+
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.fs.LinuxDisk;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.simulation.kernel.Owner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One incarnation of a node, from start to exit: its main process and all descendants. */
+public final class LinuxNode implements Owner {
+
+  /** Virtual pids start above this, because programs take low pids for system processes. */
+  private static final int FIRST_PID = 100;
+
+  private final String name;
+  private final int slot;
+  private final LinuxClock clock;
+  private final RandomGenerator random;
+  private final LinuxDisk disk;
+  private final FileSystemView view;
+  private final WriteMonitor writeMonitor;
+  private final Path log;
+  private final IntConsumer exited;
+  private final List<LinuxProcess> processes = new ArrayList<>();
+  private final List<LinuxThread> parked = new ArrayList<>();
+  private final Set<String> unsupported = new LinkedHashSet<>();
+  private int lastPid;
+  private int lastAddressSpace;
+  private boolean hasBusyLoops;
+  private boolean isPaused;
+  private boolean isTerminating;
+
+  /**
+   * Creates a node without processes.
+   *
+   * @param slot its slot in the {@link SharedPage}
+   * @param incarnation which start of the node this is, from 1; each gets a different range of pids
+   * @param random the source of all randomness that its programs read
+   * @param nowNanos supplies the world time
+   * @param log the file that receives standard output and standard error
+   * @param exited receives the main process's wait status if it exits by itself
+   */
+  public LinuxNode(
+      String name,
+      int slot,
+      int incarnation,
+      LinuxClock clock,
+      RandomGenerator random,
+      LinuxDisk disk,
+      FileSystemView view,
+      LongSupplier nowNanos,
+      Path log,
+      IntConsumer exited) {
+    this.name = name;
+    this.slot = slot;
+    this.clock = clock;
+    this.random = random;
+    this.disk = disk;
+    this.view = view;
+    this.log = log;
+    this.writeMonitor = new WriteMonitor(view, nowNanos, this::appendToLog);
+    this.exited = exited;
+    this.lastPid = FIRST_PID + 1000 * (incarnation - 1);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  int slot() {
+    return slot;
+  }
+
+  LinuxClock clock() {
+    return clock;
+  }
+
+  public RandomGenerator random() {
+    return random;
+  }
+
+  public LinuxDisk disk() {
+    return disk;
+  }
+
+  public FileSystemView view() {
+    return view;
+  }
+
+  public WriteMonitor writeMonitor() {
+    return writeMonitor;
+  }
+
+  Path log() {
+    return log;
+  }
+
+  /** Allocates a virtual process or thread id. */
+  int newPid() {
+    return ++lastPid;
+  }
+
+  int newAddressSpace() {
+    return ++lastAddressSpace;
+  }
+
+  /** Returns all processes in order of creation, including those that have exited. */
+  public List<LinuxProcess> processes() {
+    return processes;
+  }
+
+  /** Returns the running process with this virtual pid, or null. */
+  public @Nullable LinuxProcess process(int id) {
+    for (LinuxProcess each : processes) {
+      if (each.pid() == id && !each.hasExited()) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the running thread with this virtual thread id, or null. */
+  public @Nullable LinuxThread thread(int id) {
+    for (LinuxProcess process : processes) {
+      for (LinuxThread each : process.threads()) {
+        if (each.tid() == id) {
+          return each;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether the node was started with this process. */
+  public boolean isMainProcess(LinuxProcess process) {
+    return processes.getFirst() == process;
+  }
+
+  /** Translates a host pid to a virtual pid. Returns 0 if the process is not on this node. */
+  public int virtualPid(int hostPid) {
+    for (LinuxProcess each : processes) {
+      if (each.hostPid() == hostPid) {
+        return each.pid();
+      }
+    }
+    return 0;
+  }
+
+  /** Returns whether all processes are being killed. Parents are then not notified of exits. */
+  boolean isTerminating() {
+    return isTerminating;
+  }
+
+  void markTerminating() {
+    isTerminating = true;
+  }
+
+  void exited(int code) {
+    exited.accept(code);
+  }
+
+  // Pauses.
+
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  /** Holds a runnable thread until the node is resumed. */
+  void park(LinuxThread thread) {
+    parked.add(thread);
+  }
+
+  public void pause() {
+    isPaused = true;
+  }
+
+  /** Ends the pause, and returns the threads that were parked. */
+  List<LinuxThread> resume() {
+    isPaused = false;
+    List<LinuxThread> runnable = List.copyOf(parked);
+    parked.clear();
+    return runnable;
+  }
+
+  // Diagnostics.
+
+  /** Logs that a program used a feature that the simulator lacks, once per feature. */
+  public void reportUnsupported(String what) {
+    if (unsupported.add(what)) {
+      appendToLog("the simulator does not provide " + what);
+    }
+  }
+
+  private void appendToLog(String what) {
+    try {
+      Files.writeString(
+          log,
+          "[simulation: " + what + "]\n",
+          StandardCharsets.UTF_8,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns whether {@link BusyLoopWatchdog} has preempted a thread of this node. */
+  boolean hasBusyLoops() {
+    return hasBusyLoops;
+  }
+
+  /** Records a busy loop at a hexadecimal instruction address. Only the first is logged. */
+  void reportBusyLoop(String address) {
+    if (!hasBusyLoops) {
+      hasBusyLoops = true;
+      appendToLog(
+          "preempted a thread that was busy-waiting at address 0x"
+              + address
+              + "; this run may not be reproducible from its seed");
+    }
+  }
+
+  /**
+   * Describes a recently refused write, or else the last unsupported feature, as a possible cause
+   * of an exit. Returns null if there is neither.
+   */
+  public @Nullable String lastUnsupported() {
+    String refusal = writeMonitor.recentRefusal();
+    return refusal != null || unsupported.isEmpty() ? refusal : List.copyOf(unsupported).getLast();
+  }
+}

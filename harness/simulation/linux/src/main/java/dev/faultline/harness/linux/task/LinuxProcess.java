@@ -1,0 +1,314 @@
+package dev.faultline.harness.linux.task;
+
+import dev.faultline.harness.linux.fs.DirectoryEntry;
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.simulation.kernel.Epoll;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated process: the state that its threads share. */
+public final class LinuxProcess {
+
+  private final LinuxNode node;
+  private final int pid;
+  private final @Nullable LinuxProcess parent;
+  private final FdTable fds;
+
+  /** Identifies the address space within the node. After CLONE_VM it equals the parent's. */
+  private int addressSpace;
+
+  private final List<LinuxThread> threads = new ArrayList<>();
+  private final List<SignalFd> signalFds = new ArrayList<>();
+  private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
+  private final List<SignalInfo> sentSignals = new ArrayList<>();
+  private int pgid;
+  private int sid;
+  private @Nullable Tracee leader;
+  private Map<Long, Integer> rdtscLengths;
+  private @Nullable Epoll lastEpoll;
+  private int lastEpollFd;
+  private final GoIoFastPath goFastPath;
+  private boolean isGo;
+  private int hostPid;
+  private final ResourceLimits limits;
+  private final GroupStop groupStop = new GroupStop();
+  private final Map<Integer, List<DirectoryEntry>> listings = new LinkedHashMap<>();
+  private int tracedFdLimit;
+  private boolean hasExited;
+  private int status;
+  private boolean isReaped;
+
+  private LinuxProcess(
+      LinuxNode node, int pid, @Nullable LinuxProcess parent, FdTable fds, int addressSpace) {
+    this.node = node;
+    this.pid = pid;
+    this.parent = parent;
+    this.fds = fds;
+    this.goFastPath = new GoIoFastPath(fds);
+    this.addressSpace = addressSpace;
+    this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
+    this.isGo = parent != null && parent.isGo;
+    this.pgid = parent == null ? pid : parent.pgid;
+    this.sid = parent == null ? pid : parent.sid;
+    this.tracedFdLimit = parent == null ? 0 : parent.tracedFdLimit;
+    this.limits = parent == null ? new ResourceLimits() : new ResourceLimits(parent.limits);
+  }
+
+  /** Creates the main process of a node. */
+  static LinuxProcess createMain(LinuxNode node) {
+    return new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpace());
+  }
+
+  /** Creates a child process. The arguments correspond to CLONE_FILES and CLONE_VM. */
+  LinuxProcess child(boolean sharesFdTable, boolean sharesMemory) {
+    return new LinuxProcess(
+        node,
+        node.newPid(),
+        this,
+        sharesFdTable ? fds.share() : fds.fork(),
+        sharesMemory ? addressSpace : node.newAddressSpace());
+  }
+
+  public String nodeName() {
+    return node.name();
+  }
+
+  public LinuxNode node() {
+    return node;
+  }
+
+  /** Returns the virtual pid, which programs see. */
+  public int pid() {
+    return pid;
+  }
+
+  /** Returns the clocks of the process's node. */
+  public LinuxClock clock() {
+    return node.clock();
+  }
+
+  /** Returns the table of emulated file descriptors. */
+  public FdTable fds() {
+    return fds;
+  }
+
+  public ResourceLimits limits() {
+    return limits;
+  }
+
+  /** Returns the cached listings of the directories being read, by file descriptor. */
+  public Map<Integer, List<DirectoryEntry>> listings() {
+    return listings;
+  }
+
+  /** Returns the bound below which the seccomp filters also trace calls on real descriptors. */
+  int tracedFdLimit() {
+    return tracedFdLimit;
+  }
+
+  void setTracedFdLimit(int end) {
+    tracedFdLimit = end;
+  }
+
+  int addressSpace() {
+    return addressSpace;
+  }
+
+  /** Applies an execve(2): starts a new address space and closes the close-on-exec descriptors. */
+  void exec() {
+    addressSpace = node.newAddressSpace();
+    fds.exec();
+    listings.clear();
+  }
+
+  /** Returns the parent, or null if it has exited or this is the main process. */
+  public @Nullable LinuxProcess parent() {
+    return parent == null || parent.hasExited ? null : parent;
+  }
+
+  public boolean isChildOf(LinuxProcess other) {
+    return parent == other;
+  }
+
+  /** Returns the running threads in order of creation. */
+  public List<LinuxThread> threads() {
+    return threads;
+  }
+
+  /** Returns the signalfd(2) files that this process created. */
+  List<SignalFd> signalFds() {
+    return signalFds;
+  }
+
+  /** Returns the pid on the host, which is also the host id of the thread group leader. */
+  public int hostPid() {
+    return hostPid;
+  }
+
+  /** Sets the thread group leader, and with it the host pid. */
+  void setLeader(Tracee firstThread) {
+    leader = firstThread;
+    hostPid = firstThread.tid();
+  }
+
+  /** Returns the thread group leader, which the kernel keeps until the whole process has exited. */
+  Tracee leader() {
+    return Objects.requireNonNull(leader);
+  }
+
+  /**
+   * Remembers the details of a signal until its delivery. As in the kernel, only real-time signals
+   * are queued more than once.
+   */
+  void recordSent(SignalInfo signal) {
+    if (!signal.isRealTime()) {
+      takeSent(signal.signal());
+    }
+    sentSignals.add(signal);
+  }
+
+  /** Removes and returns the details of a signal that the simulator sent, or returns null. */
+  @Nullable SignalInfo takeSent(int signal) {
+    for (SignalInfo each : sentSignals) {
+      if (each.signal() == signal) {
+        sentSignals.remove(each);
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the POSIX timers and the ITIMER_REAL timer, by id. */
+  NavigableMap<Integer, SignalTimers.Timer> timers() {
+    return timers;
+  }
+
+  /** Remembers the epoll instance that the process most recently waited on. */
+  public void setLastEpoll(int fd, Epoll epoll) {
+    lastEpoll = epoll;
+    lastEpollFd = fd;
+  }
+
+  /** Returns the descriptor of the last epoll instance used if it has no ready events, else -1. */
+  int idleEpollFd() {
+    return lastEpoll == null || lastEpoll.isClosed() || lastEpoll.ready() != 0 ? -1 : lastEpollFd;
+  }
+
+  /** Returns the cache of descriptors that a Go program can use without a stop. */
+  public GoIoFastPath goFastPath() {
+    return goFastPath;
+  }
+
+  /**
+   * Records the properties of a newly loaded executable.
+   *
+   * @param lengths the length of each replaced RDTSC or RDTSCP instruction, by address
+   * @param isGo whether the executable was built by Go
+   */
+  void setProgram(Map<Long, Integer> lengths, boolean isGo) {
+    this.rdtscLengths = lengths;
+    this.isGo = isGo;
+  }
+
+  public boolean isGo() {
+    return isGo;
+  }
+
+  /**
+   * Returns the length of the replaced RDTSC or RDTSCP at {@code address}, or 0 if there is none.
+   */
+  int rdtscLengthAt(long address) {
+    return rdtscLengths.getOrDefault(address, 0);
+  }
+
+  // Stops and pauses.
+
+  /** Returns the job-control state. */
+  public GroupStop groupStop() {
+    return groupStop;
+  }
+
+  /**
+   * Parks a runnable thread if the process is stopped or its node paused. Returns whether it did.
+   */
+  boolean parkIfStopped(LinuxThread thread) {
+    if (groupStop.isStopped()) {
+      groupStop.park(thread);
+    } else if (node.isPaused()) {
+      node.park(thread);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  // Process groups and sessions.
+
+  public int pgid() {
+    return pgid;
+  }
+
+  public void setPgid(int pgid) {
+    this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
+    this.pgid = pgid;
+  }
+
+  public int sid() {
+    return sid;
+  }
+
+  public void startSession() {
+    sid = pid;
+    pgid = pid;
+  }
+
+  /**
+   * Returns whether the process group is orphaned: no member has a parent in another group of the
+   * same session. Terminal stop signals do not stop such a group. See setpgid(2).
+   */
+  boolean isInOrphanedGroup() {
+    for (LinuxProcess each : node.processes()) {
+      LinuxProcess itsParent = each.parent();
+      boolean hasParentInSession =
+          itsParent != null && itsParent.pgid != pgid && itsParent.sid == sid;
+      if (each.pgid == pgid && !each.hasExited && hasParentInSession) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  // Exit.
+
+  /** Returns whether the process has exited. It may still be a zombie. */
+  public boolean hasExited() {
+    return hasExited;
+  }
+
+  /** Stores the wait(2) status and closes the emulated descriptors. */
+  void markExited(int status) {
+    this.hasExited = true;
+    this.status = status;
+    fds.closeAll();
+  }
+
+  public int status() {
+    return status;
+  }
+
+  /** Returns whether the exited process has been waited for, or was reaped by the kernel. */
+  public boolean isReaped() {
+    return isReaped;
+  }
+
+  public void markReaped() {
+    isReaped = true;
+  }
+}

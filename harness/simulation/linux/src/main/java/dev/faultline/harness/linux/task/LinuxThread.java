@@ -1,0 +1,506 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.loop.Scheduler;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated thread, and the system call that it is stopped in. */
+public final class LinuxThread implements Call {
+
+  private static final Set<SystemCall> IDLE_CALLS =
+      EnumSet.of(
+          SystemCall.FUTEX,
+          SystemCall.EPOLL_WAIT,
+          SystemCall.EPOLL_PWAIT,
+          SystemCall.NANOSLEEP,
+          SystemCall.CLOCK_NANOSLEEP,
+          SystemCall.POLL,
+          SystemCall.PPOLL);
+
+  private static final int POLLS_BEFORE_BACKOFF = 8;
+  private static final int PROMPT_POLLS = 1;
+  private static final long SHORT_SLACK_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long LONG_SLACK_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** Where the tracee is stopped, relative to its current call. */
+  private enum StopPoint {
+    /** At the seccomp stop, before the kernel executes the call. */
+    BEFORE_CALL,
+    /**
+     * At the exit of an injected call. Passing the original call through requires restarting it.
+     */
+    AFTER_CALL
+  }
+
+  private final LinuxWorld world;
+  private final LinuxProcess process;
+  private final int tid;
+  public final Tracee tracee;
+
+  private StopPoint stopPoint = StopPoint.AFTER_CALL;
+  private @Nullable SystemCall syscall;
+  private boolean isInCall;
+  private boolean hasDeferredCall;
+  private boolean hasBlocked;
+  private boolean isReady;
+  private boolean isTimedOut;
+  private Scheduler.@Nullable Timer deadline;
+  private @Nullable Object savedState;
+
+  /** The bytes that the blocked call has transferred so far. */
+  private long partialResult;
+
+  private final List<Runnable> completionTasks = new ArrayList<>();
+
+  private long clearChildTid;
+
+  /** The child whose id the thread's clone, fork or vfork call has yet to return. */
+  private @Nullable LinuxThread child;
+
+  private int signal;
+  private boolean isSpinning;
+
+  /**
+   * The number of polling sleeps since the thread blocked in a call other than nanosleep or futex.
+   */
+  private int pollingSleeps;
+
+  private boolean isBackingOff;
+
+  /** How often Go's sysmon thread has checked on this thread since its call blocked. */
+  private int polls;
+
+  private boolean hasExited;
+
+  LinuxThread(LinuxWorld world, LinuxProcess process, int tid, Tracee tracee) {
+    this.world = world;
+    this.process = process;
+    this.tid = tid;
+    this.tracee = tracee;
+  }
+
+  /** Returns the virtual thread id, which programs see. */
+  public int tid() {
+    return tid;
+  }
+
+  // Lifecycle and scheduling.
+
+  /**
+   * Returns the address that the kernel zeroes when the thread exits, or 0. See set_tid_address(2).
+   */
+  long clearChildTid() {
+    return clearChildTid;
+  }
+
+  public void setClearChildTid(long address) {
+    clearChildTid = address;
+  }
+
+  /**
+   * Keeps the thread from being scheduled until its clone call returns the id of {@code created}.
+   */
+  void awaitChild(LinuxThread created) {
+    child = created;
+  }
+
+  LinuxThread awaitedChild() {
+    return Objects.requireNonNull(child);
+  }
+
+  /** Returns whether the thread is suspended in vfork(2) until {@code process} execs or exits. */
+  boolean awaits(LinuxProcess process) {
+    return child != null && child.process() == process;
+  }
+
+  /** Returns whether the thread is alive and not suspended in a clone or vfork call. */
+  boolean isSchedulable() {
+    return !hasExited && child == null;
+  }
+
+  void markExited() {
+    hasExited = true;
+    endCall();
+  }
+
+  /**
+   * At an exit stop, returns whether the whole process exits. Only exit(2) ends a single thread.
+   */
+  boolean exitsWholeProcess() {
+    return syscall != SystemCall.EXIT;
+  }
+
+  /** Returns whether the thread is entering an execve(2) that will kill its sibling threads. */
+  boolean isMultithreadedExec() {
+    return process.threads().size() > 1
+        && (syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT);
+  }
+
+  /**
+   * Remembers a signal that arrives while a retry is scheduled. If the retry blocks again, the
+   * signal interrupts the call.
+   */
+  void noteSignal(int signalNumber) {
+    signal = signalNumber;
+  }
+
+  /** Returns and clears the signal from {@link #noteSignal}, or returns 0. */
+  int takeSignal() {
+    int taken = signal;
+    signal = 0;
+    return taken;
+  }
+
+  /** Returns whether the thread is in a call whose handler returned {@link SyscallHandler#WAIT}. */
+  boolean isBlocked() {
+    return isInCall && hasBlocked;
+  }
+
+  boolean hasDeadline() {
+    return deadline != null;
+  }
+
+  /** Puts the thread on the run queue. */
+  void makeReady() {
+    world.makeReady(this);
+  }
+
+  boolean isReady() {
+    return isReady;
+  }
+
+  void setReady(boolean isReady) {
+    this.isReady = isReady;
+  }
+
+  /** Returns whether the thread is stopped in a system call that has not completed. */
+  boolean isInCall() {
+    return isInCall;
+  }
+
+  /** Returns whether the thread was preempted in a busy loop and has made no call since. */
+  boolean isSpinning() {
+    return isSpinning;
+  }
+
+  void markSpinning() {
+    isSpinning = true;
+    process.threads().forEach(LinuxThread::cutBackoffShort);
+  }
+
+  /** Reads the call's number and arguments at a seccomp stop. */
+  void beginCall() {
+    tracee.readRegisters();
+    syscall = SystemCall.of((int) tracee.get(ORIG_RAX));
+    stopPoint = StopPoint.BEFORE_CALL;
+    isInCall = true;
+    isSpinning = false;
+  }
+
+  /** Returns the raw system call number, which may be unknown to the simulator. */
+  int callNumber() {
+    return (int) tracee.get(ORIG_RAX);
+  }
+
+  /** Marks the call as blocked. Returns true unless it was blocked already. */
+  boolean markBlocked() {
+    boolean isNew = !hasBlocked;
+    hasBlocked = true;
+    if (syscall != SystemCall.NANOSLEEP && syscall != SystemCall.FUTEX) {
+      pollingSleeps = 0;
+    }
+    return isNew;
+  }
+
+  /** Makes the call return {@code result} without the kernel executing it. */
+  void complete(long result) {
+    child = null;
+    tracee.set(RAX, result);
+    tracee.set(ORIG_RAX, -1);
+    tracee.writeRegisters();
+    endCall();
+  }
+
+  /**
+   * Leaves the call to the kernel. Returns true if the thread must first re-enter it, because
+   * another call was injected in between.
+   */
+  boolean passThrough() {
+    hasDeferredCall = needsMonitor();
+    boolean isRepeated = stopPoint == StopPoint.AFTER_CALL;
+    if (isRepeated) {
+      restartCall();
+    }
+    endCall();
+    return isRepeated;
+  }
+
+  private boolean needsMonitor() {
+    if (process.node().view().confinement() == Confinement.LANDLOCK) {
+      return !PathArgument.of(syscall()).isEmpty();
+    }
+    try {
+      return PathArgument.writes(this);
+    } catch (BadAddressException _) {
+      return false; // The kernel returns EFAULT.
+    }
+  }
+
+  /**
+   * Returns, once, whether the call that was left to the kernel must go through the {@link
+   * WriteMonitor}. Like any call left to the kernel, it takes effect when the thread next runs.
+   */
+  boolean takeDeferredCall() {
+    boolean taken = hasDeferredCall;
+    hasDeferredCall = false;
+    return taken;
+  }
+
+  /** Rewinds the instruction pointer, so that the thread repeats the call when it resumes. */
+  void restartCall() {
+    tracee.set(RAX, Objects.requireNonNull(syscall).number());
+    tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_BYTES);
+    tracee.set(ORIG_RAX, -1);
+    tracee.writeRegisters();
+    endCall();
+  }
+
+  /** Runs the completion tasks and resets all per-call state. */
+  void endCall() {
+    if (!completionTasks.isEmpty()) {
+      List<Runnable> tasks = List.copyOf(completionTasks);
+      completionTasks.clear();
+      tasks.forEach(Runnable::run);
+    }
+    isInCall = false;
+    hasBlocked = false;
+    signal = 0;
+    isTimedOut = false;
+    isBackingOff = false;
+    polls = 0;
+    savedState = null;
+    partialResult = 0;
+    if (deadline != null) {
+      deadline.cancel();
+      deadline = null;
+    }
+  }
+
+  // The Call interface.
+
+  @Override
+  public SystemCall syscall() {
+    return Objects.requireNonNull(syscall);
+  }
+
+  boolean isKnown() {
+    return syscall != null;
+  }
+
+  @Override
+  public long argument(int index) {
+    return tracee.argument(index);
+  }
+
+  @Override
+  public LinuxProcess process() {
+    return process;
+  }
+
+  @Override
+  public byte[] read(long address, int length) throws BadAddressException {
+    return tracee.read(address, length);
+  }
+
+  @Override
+  public void write(long address, byte[] data) throws BadAddressException {
+    tracee.write(address, data);
+  }
+
+  @Override
+  public String readString(long address) throws BadAddressException {
+    StringBuilder text = new StringBuilder();
+    for (long from = address; ; ) {
+      byte[] part = tracee.read(from, (int) (PAGE_SIZE - from % PAGE_SIZE));
+      for (int i = 0; i < part.length; i++) {
+        if (part[i] == 0) {
+          return text.append(new String(part, 0, i, StandardCharsets.ISO_8859_1)).toString();
+        }
+      }
+      text.append(new String(part, StandardCharsets.ISO_8859_1));
+      from += part.length;
+    }
+  }
+
+  @Override
+  public boolean isRetry() {
+    return hasBlocked;
+  }
+
+  @Override
+  public void setDeadline(long worldNanos) {
+    if (!hasBlocked && deadline == null) {
+      deadline = scheduleTimeout(worldNanos);
+    }
+  }
+
+  private Scheduler.Timer scheduleTimeout(long worldNanos) {
+    return world
+        .scheduler()
+        .forAnyThread()
+        .at(
+            worldNanos,
+            () -> {
+              isTimedOut = true;
+              wake();
+            });
+  }
+
+  @Override
+  public void setTimeout(long nanos) {
+    setDeadline(process.clock().deadlineAfter(nanos, world.scheduler().nowNanos()));
+  }
+
+  /**
+   * Counts a very short sleep and returns its deadline, which may be late as on a busy machine.
+   * Go's sysmon thread sleeps for 20 microseconds in a loop, looking for threads that are blocked
+   * in the kernel, and each sleep costs a ptrace stop.
+   */
+  public long pollingSleepDeadline(long endNanos) {
+    pollingSleeps++;
+    return withSlack(endNanos, LONG_SLACK_NANOS);
+  }
+
+  /**
+   * Extends a deadline by {@code maxSlackNanos} if this thread behaves like Go's sysmon, or by only
+   * a millisecond if a sibling needs its attention. Other threads get {@code endNanos} unchanged.
+   */
+  long withSlack(long endNanos, long maxSlackNanos) {
+    isBackingOff = process.isGo() && pollingSleeps >= POLLS_BEFORE_BACKOFF;
+    if (!isBackingOff) {
+      return endNanos;
+    }
+    for (LinuxThread each : process.threads()) {
+      if (each.needsSysmon()) {
+        return endNanos + SHORT_SLACK_NANOS;
+      }
+    }
+    return endNanos + maxSlackNanos;
+  }
+
+  /**
+   * Returns whether this thread is spinning or blocked and sysmon has yet to react. Sysmon notices
+   * a blocked call at its second check. Each invocation counts as a check.
+   */
+  private boolean needsSysmon() {
+    return isSpinning || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
+  }
+
+  /** Ends an extended sleep within a millisecond, because a sibling has blocked or is spinning. */
+  void cutBackoffShort() {
+    if (isBackingOff && isBlocked() && deadline != null) {
+      deadline.cancel();
+      deadline = scheduleTimeout(world.scheduler().nowNanos() + SHORT_SLACK_NANOS);
+    }
+  }
+
+  /**
+   * Returns whether the call waits for an event or a timeout, rather than for I/O in the kernel.
+   */
+  boolean isIdleWait() {
+    return syscall != null && IDLE_CALLS.contains(syscall);
+  }
+
+  @Override
+  public boolean isTimedOut() {
+    return isTimedOut;
+  }
+
+  @Override
+  public void wake() {
+    if (isBlocked()) {
+      world.makeReady(this);
+    }
+  }
+
+  @Override
+  public @Nullable Object savedState() {
+    return savedState;
+  }
+
+  @Override
+  public void saveState(Object state) {
+    savedState = state;
+  }
+
+  @Override
+  public void setPartialResult(long partialResult) {
+    this.partialResult = partialResult;
+  }
+
+  long partialResult() {
+    return partialResult;
+  }
+
+  @Override
+  public boolean deliverUnmaskedSignal(long mask) {
+    return Signals.deliverUnmasked(this, mask);
+  }
+
+  @Override
+  public void raise(int signalNumber) {
+    world.lifecycle().signals().send(this, SignalInfo.toThread(signalNumber, /* sender= */ 0));
+  }
+
+  @Override
+  public void onCompletion(Runnable task) {
+    completionTasks.add(task);
+  }
+
+  @Override
+  public long inject(SystemCall other, long... arguments) {
+    boolean isEmulated =
+        process.node().view().confinement() == Confinement.LANDLOCK
+            && !PathArgument.of(other).isEmpty();
+    return isEmulated
+        ? MountEmulation.call(this, other, arguments)
+        : injectDirectly(other, arguments);
+  }
+
+  /** Like {@link #inject}, but without {@link MountEmulation}. */
+  long injectDirectly(SystemCall other, long... arguments) {
+    long result = tracee.inject(stopPoint == StopPoint.BEFORE_CALL, other, arguments);
+    stopPoint = StopPoint.AFTER_CALL;
+    return result;
+  }
+
+  @Override
+  public long scratch(int length) {
+    if (length > SharedPage.SCRATCH_BYTES) {
+      throw new IllegalArgumentException(
+          length + " bytes exceed the scratch memory for system calls");
+    }
+    return SharedPage.DATA + SharedPage.SCRATCH;
+  }
+
+  @Override
+  public String toString() {
+    return process.nodeName() + "/" + tid;
+  }
+}

@@ -1,0 +1,289 @@
+package dev.faultline.harness.linux.task;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.TracerThread;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.NodeWatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Schedules the threads of all Linux programs in a simulation, one at a time, as tasks of the
+ * virtual scheduler. It picks a runnable thread at random and gives it a <em>turn</em>, which lasts
+ * until the thread blocks, yields or is preempted at a system call.
+ */
+public final class LinuxWorld implements AutoCloseable {
+
+  /** The virtual time that one system call takes. */
+  private static final long CALL_NANOS = 200;
+
+  /** The mean number of non-blocking calls after which a thread is preempted. */
+  private static final int MEAN_CALLS_PER_TURN = 64;
+
+  /**
+   * The most tasks that the tracer thread runs before the scheduler can check for the end of the
+   * run.
+   */
+  private static final int MAX_BATCHED_TASKS = 256;
+
+  private final VirtualScheduler scheduler;
+  private final RandomGenerator random;
+  private final NodeWatch watch;
+  private final boolean emitsEvents;
+  private final SharedPage page;
+  private final BusyLoopWatchdog watchdog = new BusyLoopWatchdog();
+  private final TracerThread tracer = new TracerThread(watchdog::usedNanos);
+  private final SyscallTable calls;
+  private final ProcessLifecycle lifecycle;
+  private final Futexes futexes;
+  private final List<LinuxThread> ready = new ArrayList<>();
+  private boolean isTurnScheduled;
+  private boolean isInTurns;
+  private volatile boolean isClosed;
+
+  /**
+   * Creates a world without programs.
+   *
+   * @param random makes the scheduling decisions
+   * @param watch receives an event for each system call
+   * @param calls the handlers, which must be registered before a program starts
+   * @param folder where the file of the {@link SharedPage} is created
+   */
+  public LinuxWorld(
+      VirtualScheduler scheduler,
+      RandomGenerator random,
+      NodeWatch watch,
+      SyscallTable calls,
+      Path folder)
+      throws IOException {
+    this.scheduler = scheduler;
+    this.random = random;
+    this.watch = watch;
+    this.emitsEvents = !watch.equals(NodeWatch.NONE);
+    this.calls = calls;
+    this.page = SharedPage.create(folder);
+    this.lifecycle = new ProcessLifecycle(this, page);
+    tracer.run(lifecycle::pinToCurrentCpu);
+    this.futexes = new Futexes(scheduler::nowNanos);
+  }
+
+  VirtualScheduler scheduler() {
+    return scheduler;
+  }
+
+  public Futexes futexes() {
+    return futexes;
+  }
+
+  BusyLoopWatchdog watchdog() {
+    return watchdog;
+  }
+
+  public ProcessLifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  /** Runs {@code task} on the only thread that may use ptrace, and waits for it. */
+  public void onTracerThread(Runnable task) {
+    tracer.run(task);
+  }
+
+  // Scheduling.
+
+  /** Puts {@code thread} on the run queue, or parks it if it is stopped or paused. */
+  void makeReady(LinuxThread thread) {
+    if (!thread.isReady() && thread.isSchedulable()) {
+      thread.setReady(true);
+      if (!thread.process().parkIfStopped(thread)) {
+        ready.add(thread);
+        scheduleTurn();
+      }
+    }
+  }
+
+  /** Ends a node's pause and puts its parked threads on the run queue. */
+  public void resume(LinuxNode node) {
+    ready.addAll(node.resume());
+    scheduleTurn();
+  }
+
+  /** Removes an exited thread from the run queue and ends its call. */
+  void forget(LinuxThread thread) {
+    thread.markExited();
+    ready.remove(thread);
+  }
+
+  private void scheduleTurn() {
+    if (!isTurnScheduled && !ready.isEmpty()) {
+      isTurnScheduled = true;
+      var _ = scheduler.forAnyThread().at(scheduler.nowNanos(), this::takeTurns);
+    }
+  }
+
+  private void takeTurns() {
+    if (!isClosed) { // Another thread may close a cluster that fails to start.
+      tracer.run(this::turns);
+    }
+  }
+
+  /**
+   * Runs a turn, and then further scheduler tasks that may run on any thread. Batching pays off
+   * because each switch to the scheduler's thread and back costs as much as a system call.
+   */
+  private void turns() {
+    if (isInTurns) {
+      turn();
+      return;
+    }
+    isInTurns = true;
+    try {
+      turn();
+      for (int i = 0; i < MAX_BATCHED_TASKS && scheduler.runNextForAnyThread(); i++) {
+        // The condition runs one task.
+      }
+    } finally {
+      isInTurns = false;
+    }
+  }
+
+  /** Gives threads turns until a scheduler task is due or none is runnable. */
+  private void turn() {
+    isTurnScheduled = false;
+    do {
+      if (ready.isEmpty()) {
+        return;
+      }
+      int index = ready.size() == 1 ? 0 : random.nextInt(ready.size());
+      LinuxThread next = ready.get(index);
+      ready.set(index, ready.getLast());
+      ready.removeLast();
+      if (next.process().parkIfStopped(next)) {
+        continue;
+      }
+      next.setReady(false);
+      run(next);
+    } while (!scheduler.isTaskDue());
+    scheduleTurn();
+  }
+
+  private void run(LinuxThread thread) {
+    boolean keepsRunning = true;
+    while (keepsRunning) {
+      if (thread.isInCall()) {
+        scheduler.pass(CALL_NANOS);
+        long result = calls.dispatch(thread);
+        if (emitsEvents) {
+          emitEvent(thread, SyscallFormatter.of(thread, result));
+        }
+        if (!thread.isSchedulable()) {
+          return; // The call killed its own thread.
+        }
+        if (result == SyscallHandler.WAIT) {
+          if (thread.markBlocked() && !thread.isIdleWait()) {
+            thread.process().threads().forEach(LinuxThread::cutBackoffShort);
+          }
+          int signal = thread.takeSignal();
+          if (signal != 0) {
+            lifecycle.signals().interrupt(thread, signal);
+          }
+          return;
+        }
+        boolean isTransfer =
+            thread.syscall() == SystemCall.READ || thread.syscall() == SystemCall.WRITE;
+        if (isTransfer && result > 0 && thread.process().isGo()) {
+          thread.process().goFastPath().use((int) thread.argument(0));
+        }
+        if (thread.process().fds().lowFdLimit() > thread.process().tracedFdLimit()) {
+          ExecSetup.traceLowFds(thread);
+        }
+        keepsRunning = !deliverResult(thread, result) && random.nextInt(MEAN_CALLS_PER_TURN) != 0;
+      }
+      if (keepsRunning) {
+        if (!runToNextCall(thread)) {
+          return;
+        }
+        keepsRunning = !scheduler.isTaskDue();
+      }
+    }
+    makeReady(thread);
+  }
+
+  private void emitEvent(LinuxThread thread, String call) {
+    watch.happened(
+        new NodeEvent.Called(
+            scheduler.nowNanos(), thread.process().nodeName(), "" + thread.tid(), call));
+  }
+
+  /** Applies the reads, writes and futex wakes that a thread made through the shared page. */
+  void applyFastPathEffects(LinuxThread thread) {
+    LinuxProcess process = thread.process();
+    int slot = process.node().slot();
+    if (process.isGo()) {
+      process
+          .goFastPath()
+          .apply(
+              page.data(slot),
+              (fd, data) -> {
+                if (emitsEvents) {
+                  emitEvent(thread, SyscallFormatter.ofWrite(fd, data));
+                }
+              });
+    }
+    page.takeWakes(slot, (address, maxWoken) -> futexes.wakePrivate(process, address, maxWoken));
+  }
+
+  /** Makes all reads and writes stop until the next slice, since descriptors may have changed. */
+  void disableFastPath(LinuxThread thread) {
+    if (thread.process().isGo()) {
+      GoIoFastPath.clear(page.data(thread.process().node().slot()));
+    }
+  }
+
+  /**
+   * Publishes the clocks and runs a thread until its next system call. Returns false if the thread
+   * exited, was preempted or was suspended instead.
+   */
+  private boolean runToNextCall(LinuxThread thread) {
+    LinuxNode node = thread.process().node();
+    long wallNanos = node.clock().realtime(scheduler.nowNanos());
+    long monotonicNanos = node.clock().monotonic(scheduler.nowNanos());
+    page.beginSlice(node.slot(), wallNanos, monotonicNanos, thread.process().idleEpollFd());
+    if (thread.process().isGo()) {
+      thread.process().goFastPath().publish(page.data(node.slot()));
+    }
+    watchdog.begin(thread);
+    boolean keepsRunning = lifecycle.runToNextCall(thread);
+    watchdog.end();
+    long passedNanos = page.elapsedNanos(node.slot());
+    if (passedNanos > 0) {
+      node.clock().markObserved(monotonicNanos + passedNanos);
+      scheduler.pass(passedNanos);
+    }
+    return keepsRunning;
+  }
+
+  /** Completes a call with its handler's result. Returns true if the thread yields. */
+  private boolean deliverResult(LinuxThread thread, long result) {
+    if (result == SyscallHandler.PASS_THROUGH) {
+      if (thread.passThrough()) {
+        lifecycle.reenterCall(thread);
+      }
+      return false;
+    }
+    thread.complete(result == SyscallHandler.YIELD ? 0 : result);
+    return result == SyscallHandler.YIELD;
+  }
+
+  @Override
+  public void close() throws IOException {
+    isClosed = true;
+    watchdog.close();
+    tracer.close();
+    page.close();
+  }
+}

@@ -1,0 +1,160 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
+import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.fs.OpenFile;
+import dev.faultline.harness.simulation.kernel.Descriptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open file description of an emulated file: the state that duplicated descriptors share. See
+ * open(2).
+ */
+public final class OpenDescriptor extends OpenFile {
+
+  public static final int CREATION_FLAGS = O_NONBLOCK | O_CLOEXEC;
+
+  private final Descriptor descriptor;
+
+  /** The O_NONBLOCK status flag. */
+  private boolean isNonBlocking;
+
+  OpenDescriptor(Descriptor descriptor, boolean isNonBlocking) {
+    this.descriptor = descriptor;
+    this.isNonBlocking = isNonBlocking;
+  }
+
+  /**
+   * Allocates a descriptor for {@code created}, honoring O_NONBLOCK and O_CLOEXEC in {@code flags}.
+   * The SOCK_*, EFD_* and similar flags have the same values.
+   */
+  public static int open(Call call, Descriptor created, long flags) {
+    return call.process()
+        .fds()
+        .add(
+            new OpenDescriptor(created, (flags & O_NONBLOCK) != 0),
+            (flags & O_CLOEXEC) != 0,
+            FdTable.FIRST_EMULATED);
+  }
+
+  /** The saved state of a blocked call: its file and the bytes transferred so far. */
+  private static final class Pending {
+
+    final OpenDescriptor file;
+    long transferred;
+
+    Pending(OpenDescriptor file) {
+      this.file = file;
+    }
+  }
+
+  /**
+   * Returns the emulated file that the call's first argument refers to, or null. A blocked call
+   * keeps its original file, even if the descriptor has since been closed or reused.
+   */
+  public static @Nullable OpenDescriptor of(Call call) {
+    return call.savedState() instanceof Pending pending
+        ? pending.file
+        : find(call, (int) call.argument(0));
+  }
+
+  /** Returns the emulated file that {@code fd} refers to, or null. */
+  public static @Nullable OpenDescriptor find(Call call, int fd) {
+    return call.process().fds().get(fd) instanceof OpenDescriptor file ? file : null;
+  }
+
+  public Descriptor descriptor() {
+    return descriptor;
+  }
+
+  public boolean isNonBlocking() {
+    return isNonBlocking;
+  }
+
+  public void setNonBlocking(boolean isNonBlocking) {
+    this.isNonBlocking = isNonBlocking;
+  }
+
+  // Blocking.
+
+  /** Returns the bytes that the call transferred before it last blocked. */
+  public static long transferred(Call call) {
+    return call.savedState() instanceof Pending pending ? pending.transferred : 0;
+  }
+
+  /** Saves the call's progress, which becomes its result if a signal interrupts it. */
+  public void setTransferred(Call call, long transferred) {
+    if (transferred > 0) {
+      pending(call).transferred = transferred;
+      call.setPartialResult(transferred);
+    }
+  }
+
+  private Pending pending(Call call) {
+    if (call.savedState() instanceof Pending present) {
+      return present;
+    }
+    Pending created = new Pending(this);
+    call.saveState(created);
+    return created;
+  }
+
+  /**
+   * Blocks the call until this file reports one of the poll(2) {@code events}, and returns {@link
+   * SyscallHandler#WAIT}. The file stays open meanwhile, even if its descriptors are closed.
+   *
+   * @param timeoutNanos the timeout, or 0 for none
+   */
+  public long await(Call call, int events, long timeoutNanos) {
+    if (!call.isRetry()) {
+      pending(call);
+      retain();
+      Descriptor.Watcher watcher = waker(call, events);
+      descriptor.watch(watcher);
+      call.onCompletion(() -> {
+        descriptor.leave(watcher);
+        release();
+      });
+      if (timeoutNanos > 0) {
+        call.setTimeout(timeoutNanos);
+      }
+    }
+    return SyscallHandler.WAIT;
+  }
+
+  /** Like {@link #await}, until this file is readable or {@code other} is writable. */
+  public long awaitEither(Call call, Descriptor other) {
+    Descriptor.Watcher watcher = waker(call, POLLOUT);
+    other.watch(watcher);
+    call.onCompletion(() -> other.leave(watcher));
+    return await(call, POLLIN, 0);
+  }
+
+  /** Like {@link #await}, until {@code other} reports free buffer space with POLLOUT. */
+  public long awaitOther(Call call, Descriptor other) {
+    if (!call.isRetry()) {
+      Descriptor.Watcher watcher = waker(call, POLLOUT);
+      other.watch(watcher);
+      call.onCompletion(() -> other.leave(watcher));
+    }
+    return await(call, 0, 0);
+  }
+
+  /** Returns a watcher that wakes {@code call} on any of {@code events}, POLLERR or POLLHUP. */
+  public static Descriptor.Watcher waker(Call call, int events) {
+    return ready -> {
+      if ((ready & (events | Descriptor.ALWAYS_REPORTED)) != 0) {
+        call.wake();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    descriptor.close();
+  }
+}

@@ -1,0 +1,343 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.Tracee;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Resumes traced threads, and tracks the creation, exec and exit of processes and threads from
+ * ptrace events.
+ */
+public final class ProcessLifecycle {
+
+  /** The virtual time charged to a thread that was preempted in a busy loop. */
+  private static final long LOOP_NANOS = Duration.ofMillis(1).toNanos();
+
+  private final LinuxWorld world;
+  private final CLibrary library = new CLibrary();
+  private final ProgramLauncher launcher = new ProgramLauncher(library);
+  private final Signals signals;
+  private final ExecSetup execSetup;
+  private final SharedPage page;
+
+  ProcessLifecycle(LinuxWorld world, SharedPage page) {
+    this.world = world;
+    this.signals = new Signals(world, library);
+    this.page = page;
+    this.execSetup = new ExecSetup(page);
+  }
+
+  /**
+   * Pins the calling thread, and the programs that it starts later, to its current CPU. Only one of
+   * them runs at a time, and a context switch on one CPU is cheaper than a wakeup across two.
+   */
+  void pinToCurrentCpu() {
+    MemorySegment buffer = library.arena().allocate(Long.BYTES);
+    library.call(SystemCall.GETCPU, buffer.address(), 0, 0);
+    int cpu = buffer.get(JAVA_INT, 0);
+    if (cpu < Long.SIZE) {
+      buffer.set(JAVA_LONG, 0, 1L << cpu);
+      library.call(SystemCall.SCHED_SETAFFINITY, 0, Long.BYTES, buffer.address());
+    }
+  }
+
+  public Signals signals() {
+    return signals;
+  }
+
+  /** Starts the main process of {@code node} in directory {@code folder}, and makes it runnable. */
+  public void start(LinuxNode node, List<String> command, List<String> environment, Path folder)
+      throws IOException {
+    Tracee tracee =
+        launcher.start(command, environment, node.log(), node.view(), List.of(page.file()));
+    LinuxThread first = add(LinuxProcess.createMain(node), tracee);
+    execSetup.prepare(first, folder);
+    world.makeReady(first);
+  }
+
+  private LinuxThread add(LinuxProcess process, Tracee tracee) {
+    boolean isFirst = process.threads().isEmpty();
+    LinuxThread thread =
+        new LinuxThread(world, process, isFirst ? process.pid() : process.node().newPid(), tracee);
+    process.threads().add(thread);
+    if (isFirst) {
+      process.setLeader(tracee);
+      process.node().processes().add(process);
+    }
+    return thread;
+  }
+
+  // Running a thread.
+
+  /**
+   * Runs a thread until its next scheduled system call, handling other ptrace stops on the way.
+   * Returns false if the thread exited, was preempted or was suspended instead.
+   */
+  boolean runToNextCall(LinuxThread thread) {
+    LinuxNode node = thread.process().node();
+    if (thread.takeDeferredCall()) {
+      thread.beginCall();
+      node.writeMonitor().run(thread);
+    }
+    int signal = 0;
+    while (true) {
+      int stop =
+          thread.isMultithreadedExec()
+              ? resumeIntoExec(thread)
+              : thread.tracee.resume(Tracee.Until.SECCOMP, signal);
+      signal = 0;
+      if (stop == Tracee.SECCOMP_STOP) {
+        thread.beginCall();
+        if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
+          node.writeMonitor().run(thread);
+          continue;
+        }
+      }
+      world.applyFastPathEffects(thread);
+      if (stop != Tracee.SECCOMP_STOP) {
+        world.disableFastPath(thread);
+      }
+      switch (stop) {
+        case Tracee.SECCOMP_STOP -> {
+          return true;
+        }
+        case Tracee.CLONE_STOP, Tracee.FORK_STOP, Tracee.VFORK_STOP -> {
+          if (!onClone(thread)) {
+            return false;
+          }
+        }
+        case Tracee.EXEC_STOP -> onExec(thread);
+        case Tracee.EXIT_STOP -> {
+          onExit(thread);
+          return false;
+        }
+        default -> {
+          if (stop < 0) {
+            terminate(thread.process(), SIGKILL);
+            return false;
+          }
+          if (stop == SIGSTOP && world.watchdog().hasInterrupted(thread)) {
+            world.scheduler().pass(LOOP_NANOS);
+            world.makeReady(thread);
+            return false;
+          }
+          if (stop <= SIGRTMAX) { // Higher values are ptrace events, such as a group-stop.
+            signal = signals.onDeliveryStop(thread, stop);
+            if (thread.process().groupStop().isStopped()) {
+              world.makeReady(thread);
+              return false;
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Resumes a thread into an execve(2), and returns the next stop. The kernel first kills the
+   * sibling threads, which must be resumed so that they can exit.
+   */
+  private static int resumeIntoExec(LinuxThread thread) {
+    thread.tracee.resumeWithoutWaiting();
+    while (true) {
+      int stop = thread.tracee.poll();
+      if (stop > 0) {
+        return stop;
+      }
+      for (LinuxThread each : thread.process().threads()) {
+        int other = each.equals(thread) ? 0 : each.tracee.poll();
+        if (other == Tracee.EXEC_STOP) { // The thread has taken over the leader's id.
+          return other;
+        }
+        if (other > 0) {
+          each.tracee.resumeWithoutWaiting();
+        }
+      }
+      Thread.onSpinWait();
+    }
+  }
+
+  /** Runs a restarted call up to its seccomp stop, so that it can be passed to the kernel. */
+  void reenterCall(LinuxThread thread) {
+    int stop = thread.tracee.resume(Tracee.Until.SECCOMP, 0);
+    if (stop != Tracee.SECCOMP_STOP) {
+      throw new IllegalStateException(
+          "expected a seccomp stop after restarting a call, but got stop " + stop);
+    }
+  }
+
+  // Creation and exec.
+
+  /** Registers a new thread or process. Returns false if the parent is suspended by vfork(2). */
+  private boolean onClone(LinuxThread parent) {
+    try {
+      Tracee tracee = new Tracee(library, (int) parent.tracee.eventMessage());
+      tracee.await();
+      CloneArgs args = CloneArgs.of(parent);
+      LinuxProcess process = parent.process();
+      LinuxThread child =
+          add(
+              args.isThread() ? process : process.child(args.sharesFdTable(), args.sharesMemory()),
+              tracee);
+      if (args.clearsChildTid()) {
+        child.setClearChildTid(args.childTidAddress());
+      }
+      if (args.setsParentTid()) {
+        Structs.writeInt(parent, args.parentTidAddress(), child.tid());
+      }
+      if (args.setsChildTid()) {
+        Structs.writeInt(child, args.childTidAddress(), child.tid());
+      }
+      parent.awaitChild(child);
+      world.makeReady(child);
+      if (args.isVfork()) {
+        return false;
+      }
+      finishClone(parent);
+      return true;
+    } catch (BadAddressException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Lets the parent's clone call return, with the child's virtual id as its result. */
+  private static void finishClone(LinuxThread parent) {
+    int stop = parent.tracee.resume(Tracee.Until.SYSCALL, 0);
+    if (stop != Tracee.SYSCALL_STOP) {
+      throw new IllegalStateException("expected clone to return, but got stop " + stop);
+    }
+    parent.tracee.readRegisters();
+    parent.complete(parent.awaitedChild().tid());
+  }
+
+  /** Resumes the thread that vfork(2) suspended until {@code child} execs or exits. */
+  private void releaseVforkParent(LinuxProcess child) {
+    LinuxProcess parent = child.parent();
+    if (parent != null) {
+      for (LinuxThread each : parent.threads()) {
+        if (each.awaits(child)) {
+          finishClone(each);
+          world.makeReady(each);
+        }
+      }
+    }
+  }
+
+  private void onExec(LinuxThread thread) {
+    LinuxProcess process = thread.process();
+    for (LinuxThread each : List.copyOf(process.threads())) {
+      if (!each.equals(thread)) {
+        forget(each);
+      }
+    }
+    thread.tracee.setId(process.hostPid());
+    thread.setClearChildTid(0);
+    process.exec();
+    execSetup.prepare(thread, null);
+    releaseVforkParent(process);
+  }
+
+  // Exit.
+
+  /** Handles PTRACE_EVENT_EXIT, for a single thread or its whole process. */
+  private void onExit(LinuxThread thread) {
+    LinuxProcess process = thread.process();
+    int status = (int) thread.tracee.eventMessage();
+    if (process.threads().size() == 1 || thread.exitsWholeProcess()) {
+      terminate(process, status);
+      return;
+    }
+    if (thread.tracee.tid() == process.hostPid()) {
+      thread.tracee.resumeWithoutWaiting();
+      awaitZombieLeader(thread.tracee.tid());
+    } else {
+      thread.tracee.runToExit();
+    }
+    forget(thread);
+    if (thread.clearChildTid() != 0) { // The kernel's own futex wake misses the emulated waiters.
+      world.futexes().wakeAll(process, thread.clearChildTid());
+    }
+  }
+
+  /**
+   * Spins until a thread group leader is a zombie. wait4(2) does not report its exit while other
+   * threads are alive.
+   */
+  private static void awaitZombieLeader(int id) {
+    Path status = Path.of("/proc", "" + id, "task", "" + id, "stat");
+    try {
+      while (!Files.readString(status, StandardCharsets.ISO_8859_1).contains(") Z ")) {
+        Thread.onSpinWait();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void forget(LinuxThread thread) {
+    thread.process().threads().remove(thread);
+    world.forget(thread);
+  }
+
+  /**
+   * Lets all threads of a dying process exit, then notifies the parent. If it was the main process,
+   * kills the rest of the node.
+   */
+  private void terminate(LinuxProcess process, int status) {
+    for (LinuxThread each : List.copyOf(process.threads())) {
+      forget(each);
+      if (each.tracee.tid() != process.hostPid()) {
+        each.tracee.runToExit();
+      }
+    }
+    process.leader().runToExit(); // The kernel reports the leader's exit last.
+    process.markExited(status);
+    LinuxNode node = process.node();
+    if (node.isTerminating()) {
+      return;
+    }
+    releaseVforkParent(process);
+    LinuxProcess parent = process.parent();
+    if (parent != null) { // The kernel has already sent it SIGCHLD.
+      signals.onChildExit(parent);
+      return;
+    }
+    if (node.isMainProcess(process)) {
+      killAll(node);
+      node.exited(status);
+    }
+  }
+
+  /** Kills a process with SIGKILL and waits for it to exit. */
+  public void kill(LinuxProcess process) {
+    if (!process.hasExited()) {
+      library.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
+      terminate(process, SIGKILL);
+    }
+  }
+
+  /** Kills all processes of a node, youngest first, without letting any of them react. */
+  public void killAll(LinuxNode node) {
+    node.markTerminating();
+    for (LinuxProcess each : List.copyOf(node.processes()).reversed()) {
+      kill(each);
+    }
+  }
+}

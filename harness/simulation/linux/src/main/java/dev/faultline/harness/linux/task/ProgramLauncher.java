@@ -1,0 +1,136 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Sched.ADDR_NO_RANDOMIZE;
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGUSR1;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.InjectedCalls;
+import dev.faultline.harness.linux.trace.Tracee;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Starts a traced and confined program, by way of a shell:
+ *
+ * <ol>
+ *   <li>The shell waits for a line on its standard input, while the tracer attaches to it.
+ *   <li>It opens the log and sends itself SIGUSR1. The tracer intercepts the signal and applies the
+ *       {@link Confinement}. If the tracer has died, the signal kills the shell.
+ *   <li>It executes the program. The program's file and standard input are therefore opened inside
+ *       the confinement, and their links in {@code /proc/self} give no write access to the host.
+ * </ol>
+ */
+public final class ProgramLauncher {
+
+  /** Thrown if the host does not allow programs to be traced deterministically. */
+  public static final class TracingException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    TracingException(String message) {
+      super(message);
+    }
+  }
+
+  /** The limit on open files keeps the kernel's descriptors below the emulated ones. */
+  private static final String SCRIPT =
+      "read go; ulimit -c 0; ulimit -s 8192; ulimit -n "
+          + FdTable.FIRST_EMULATED
+          + "; umask 022; exec >>\"$1\" 2>&1; shift; unset PWD OLDPWD SHLVL;"
+          + " kill -s USR1 $$ && exec \"$@\" </dev/null";
+
+  private final CLibrary library;
+
+  public ProgramLauncher(CLibrary library) {
+    this.library = library;
+  }
+
+  /**
+   * Starts a program and stops it before its first instruction.
+   *
+   * @param command the executable, followed by its arguments
+   * @param log the file to which standard output and standard error are appended
+   * @param writableFiles single files that it may write to, besides what {@code view} allows
+   */
+  public Tracee start(
+      List<String> command,
+      List<String> environment,
+      Path log,
+      FileSystemView view,
+      List<Path> writableFiles)
+      throws IOException {
+    long persona = library.call(SystemCall.PERSONALITY, ADDR_NO_RANDOMIZE, 0, 0);
+    if (persona < 0) {
+      throw new TracingException(
+          "cannot disable address space randomization: personality failed with errno " + -persona);
+    }
+    MemorySegment pipe = library.arena().allocate(2L * Integer.BYTES);
+    require(library.call(SystemCall.PIPE2, pipe.address(), O_CLOEXEC, 0), "create a pipe");
+    int input = pipe.get(JAVA_INT, 0);
+    int output = pipe.get(JAVA_INT, Integer.BYTES);
+    try {
+      List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh", log.toString()));
+      all.addAll(command);
+      int pid =
+          library.spawn(all.toArray(String[]::new), environment.toArray(String[]::new), input);
+      require(pid, "start " + command.getFirst());
+      Tracee tracee = new Tracee(library, pid);
+      long error = tracee.seize();
+      if (error < 0) {
+        library.call(SystemCall.KILL, pid, SIGKILL, 0);
+        tracee.await();
+        throw new TracingException("cannot trace programs: ptrace failed with errno " + -error);
+      }
+      MemorySegment line = library.buffer(1);
+      line.set(JAVA_BYTE, 0, (byte) '\n');
+      require(library.call(SystemCall.WRITE, output, line.address(), 1), "start a program");
+      String failure = "cannot start " + command.getFirst() + "; see " + log + " for the reason";
+      runUntil(SIGUSR1, tracee, tracee.await(), failure);
+      confine(tracee, view, writableFiles);
+      runUntil(Tracee.EXEC_STOP, tracee, tracee.resume(Tracee.Until.SECCOMP, 0), failure);
+      return tracee;
+    } finally {
+      library.call(SystemCall.CLOSE, input, 0, 0);
+      library.call(SystemCall.CLOSE, output, 0, 0);
+    }
+  }
+
+  private static void runUntil(int wanted, Tracee shell, int firstStop, String failure)
+      throws IOException {
+    for (int stop = firstStop; stop != wanted; ) {
+      if (stop < 0) {
+        throw new IOException(failure);
+      }
+      stop = shell.resume(Tracee.Until.SECCOMP, stop >> Byte.SIZE == 0 ? stop : 0);
+    }
+  }
+
+  private void confine(Tracee shell, FileSystemView view, List<Path> writableFiles)
+      throws IOException {
+    try {
+      InjectedCalls calls = new InjectedCalls(shell);
+      view.confinement().apply(calls, view, writableFiles);
+      calls.finish();
+    } catch (IOException | RuntimeException e) {
+      library.call(SystemCall.KILL, shell.tid(), SIGKILL, 0);
+      shell.runToExit();
+      throw e;
+    }
+  }
+
+  private static void require(long result, String what) throws IOException {
+    if (result < 0) {
+      throw new IOException("cannot " + what + ": errno " + -result);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_CORE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NICE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NOFILE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NPROC;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_RTPRIO;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_STACK;
+import static dev.faultline.harness.linux.abi.Resource.RLIM_INFINITY;
+import static dev.faultline.harness.linux.abi.Resource.RLIM_NLIMITS;
+import static dev.faultline.harness.linux.abi.Resource.SIZEOF_RLIMIT;
+
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The resource limits that a process sees, which are the same on every host. They are not enforced.
+ * The kernel applies its own, including a lower RLIMIT_NOFILE. See getrlimit(2).
+ */
+public final class ResourceLimits {
+
+  private final long[] softLimits = new long[RLIM_NLIMITS];
+  private final long[] hardLimits = new long[RLIM_NLIMITS];
+
+  /** Creates the limits of a node's main process. */
+  ResourceLimits() {
+    Arrays.fill(softLimits, RLIM_INFINITY);
+    Arrays.fill(hardLimits, RLIM_INFINITY);
+    softLimits[RLIMIT_STACK] = 8 << 20;
+    softLimits[RLIMIT_CORE] = 0;
+    set(RLIMIT_NPROC, 1 << 14);
+    set(RLIMIT_NOFILE, 1 << 16);
+    set(RLIMIT_NICE, 0);
+    set(RLIMIT_RTPRIO, 0);
+  }
+
+  /** Copies the parent's limits for a child. */
+  ResourceLimits(ResourceLimits parent) {
+    System.arraycopy(parent.softLimits, 0, softLimits, 0, RLIM_NLIMITS);
+    System.arraycopy(parent.hardLimits, 0, hardLimits, 0, RLIM_NLIMITS);
+  }
+
+  private void set(int resource, long value) {
+    softLimits[resource] = value;
+    hardLimits[resource] = value;
+  }
+
+  /** Implements prlimit(2), getrlimit(2) and setrlimit(2). Either address may be 0. */
+  public long prlimit(Call call, int resource, long newAddress, long oldAddress)
+      throws BadAddressException {
+    if (resource < 0 || resource >= RLIM_NLIMITS) {
+      return -Errno.EINVAL;
+    }
+    ByteBuffer old =
+        Structs.allocate(SIZEOF_RLIMIT).putLong(softLimits[resource]).putLong(hardLimits[resource]);
+    if (newAddress != 0) {
+      ByteBuffer wanted = Structs.read(call, newAddress, SIZEOF_RLIMIT);
+      long soft = wanted.getLong();
+      long hard = wanted.getLong();
+      if (Long.compareUnsigned(soft, hard) > 0) {
+        return -Errno.EINVAL;
+      }
+      if (Long.compareUnsigned(hard, hardLimits[resource]) > 0) {
+        return -Errno.EPERM;
+      }
+      softLimits[resource] = soft;
+      hardLimits[resource] = hard;
+    }
+    if (oldAddress != 0) {
+      Structs.write(call, oldAddress, old);
+    }
+    return 0;
+  }
+}

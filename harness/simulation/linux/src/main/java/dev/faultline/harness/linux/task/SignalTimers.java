@@ -1,0 +1,240 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Signal.SIGALRM;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_NONE;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_NOTIFY;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_NOTIFY_THREAD_ID;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_SIGNO;
+import static dev.faultline.harness.linux.abi.Signal.SIGEV_THREAD_ID;
+import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGEVENT;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
+import static dev.faultline.harness.linux.abi.Time.ITIMER_PROF;
+import static dev.faultline.harness.linux.abi.Time.ITIMER_REAL;
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEVAL;
+import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
+
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the timers that expire with a signal: alarm(2), setitimer(2) and timer_create(2). */
+public final class SignalTimers implements SyscallHandler {
+
+  /** The key of the ITIMER_REAL timer among a process's timers. */
+  private static final int REAL_TIMER_ID = -1;
+
+  private final Scheduler scheduler;
+  private final Signals signals;
+
+  public SignalTimers(Scheduler scheduler, Signals signals) {
+    this.scheduler = scheduler;
+    this.signals = signals;
+  }
+
+  public void registerIn(SyscallTable table) {
+    table.register(
+        this,
+        ALARM,
+        SETITIMER,
+        GETITIMER,
+        TIMER_CREATE,
+        TIMER_SETTIME,
+        TIMER_GETTIME,
+        TIMER_GETOVERRUN,
+        TIMER_DELETE);
+  }
+
+  /** A one-shot or periodic timer of a process. */
+  final class Timer {
+
+    private final LinuxProcess process;
+    private final int clock;
+    private final int signal;
+    private final @Nullable LinuxThread thread;
+    private long dueNanos;
+    private long intervalNanos;
+    private Scheduler.@Nullable Timer next;
+
+    /**
+     * Creates a disarmed timer.
+     *
+     * @param signal the signal to send, or 0 for none
+     * @param thread the thread to signal, or null to signal the process
+     */
+    Timer(LinuxProcess process, int clock, int signal, @Nullable LinuxThread thread) {
+      this.process = process;
+      this.clock = clock;
+      this.signal = signal;
+      this.thread = thread;
+    }
+
+    /** Arms the timer for an absolute time on its clock, or disarms it if {@code atNanos} is 0. */
+    void set(long atNanos, long intervalNanos) {
+      if (next != null) {
+        next.cancel();
+        next = null;
+      }
+      this.dueNanos = atNanos;
+      this.intervalNanos = intervalNanos;
+      if (atNanos != 0) {
+        long now = scheduler.nowNanos();
+        next = scheduler.at(process.clock().deadlineAt(clock, atNanos, now), this::expire);
+      }
+    }
+
+    private void expire() {
+      if (process.hasExited()) {
+        return;
+      }
+      set(intervalNanos == 0 ? 0 : dueNanos + intervalNanos, intervalNanos);
+      if (signal != 0) {
+        signals.sendFromTimer(process, thread, signal);
+      }
+    }
+
+    /** Returns the time until the next expiration, or 0 if the timer is disarmed. */
+    long remainingNanos() {
+      return dueNanos == 0 ? 0 : Math.max(1, dueNanos - nowOf(process, clock));
+    }
+  }
+
+  private long nowOf(LinuxProcess process, int clock) {
+    return process.clock().read(clock, scheduler.nowNanos());
+  }
+
+  private static NavigableMap<Integer, Timer> timers(Call call) {
+    return call.process().timers();
+  }
+
+  private Timer realTimer(Call call) {
+    return timers(call)
+        .computeIfAbsent(
+            REAL_TIMER_ID, _ -> new Timer(call.process(), CLOCK_MONOTONIC, SIGALRM, null));
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    int first = (int) call.argument(0);
+    long second = call.argument(1);
+    return switch (call.syscall()) {
+      case ALARM -> alarm(call, first);
+      case SETITIMER -> setitimer(call, first, second);
+      case GETITIMER -> getitimer(call, first, second);
+      case TIMER_CREATE -> timerCreate(call, first, second, call.argument(2));
+      default -> {
+        Timer timer = first < 0 ? null : timers(call).get(first);
+        yield timer == null ? -Errno.EINVAL : operateOn(call, timer, first);
+      }
+    };
+  }
+
+  /** Implements setitimer(2). Only ITIMER_REAL has an effect. */
+  private long setitimer(Call call, int which, long address) throws BadAddressException {
+    if (which < 0 || which > ITIMER_PROF) {
+      return -Errno.EINVAL;
+    }
+    if (which != ITIMER_REAL) { // The other timers count CPU time, and never expire here.
+      return 0;
+    }
+    long interval = address == 0 ? 0 : TimeStructs.readTimeval(call, address);
+    long initial = address == 0 ? 0 : TimeStructs.readTimeval(call, address + SIZEOF_TIMEVAL);
+    if (interval < 0 || initial < 0) {
+      return -Errno.EINVAL;
+    }
+    Timer alarm = realTimer(call);
+    writeItimerval(call, call.argument(2), alarm);
+    alarm.set(initial == 0 ? 0 : nowOf(call.process(), CLOCK_MONOTONIC) + initial, interval);
+    return 0;
+  }
+
+  /** Implements getitimer(2). Timers other than ITIMER_REAL are always disarmed. */
+  private long getitimer(Call call, int which, long address) throws BadAddressException {
+    writeItimerval(call, address, which == ITIMER_REAL ? realTimer(call) : null);
+    return 0;
+  }
+
+  /** Implements alarm(2). Returns the seconds left of the previous alarm, rounded up. */
+  private long alarm(Call call, int seconds) {
+    Timer alarm = realTimer(call);
+    long left = alarm.remainingNanos();
+    long now = nowOf(call.process(), CLOCK_MONOTONIC);
+    alarm.set(seconds == 0 ? 0 : now + seconds * 1_000_000_000L, 0);
+    return (left + 999_999_999) / 1_000_000_000;
+  }
+
+  private static void writeItimerval(Call call, long address, @Nullable Timer timer)
+      throws BadAddressException {
+    if (address != 0) {
+      TimeStructs.writeTimeval(call, address, timer == null ? 0 : timer.intervalNanos);
+      TimeStructs.writeTimeval(
+          call, address + SIZEOF_TIMEVAL, timer == null ? 0 : timer.remainingNanos());
+    }
+  }
+
+  /** Implements timer_create(2). */
+  private long timerCreate(Call call, int clock, long eventAddress, long idAddress)
+      throws BadAddressException {
+    int signal = SIGALRM;
+    LinuxThread thread = null;
+    if (eventAddress != 0) {
+      ByteBuffer event =
+          ByteBuffer.wrap(call.read(eventAddress, SIZEOF_SIGEVENT)).order(ByteOrder.LITTLE_ENDIAN);
+      int notification = event.getInt(SIGEV_NOTIFY);
+      signal = notification == SIGEV_NONE ? 0 : event.getInt(SIGEV_SIGNO);
+      thread =
+          notification == SIGEV_THREAD_ID
+              ? call.process().node().thread(event.getInt(SIGEV_NOTIFY_THREAD_ID))
+              : null;
+      if (signal < 0 || signal > SIGRTMAX || (notification == SIGEV_THREAD_ID && thread == null)) {
+        return -Errno.EINVAL;
+      }
+    }
+    int id = timers(call).isEmpty() ? 0 : Math.max(0, timers(call).lastKey() + 1);
+    timers(call).put(id, new Timer(call.process(), clock, signal, thread));
+    Structs.writeInt(call, idAddress, id);
+    return 0;
+  }
+
+  /** Implements timer_settime(2), timer_gettime(2), timer_delete(2) and timer_getoverrun(2). */
+  private long operateOn(Call call, Timer timer, int id) throws BadAddressException {
+    switch (call.syscall()) {
+      case TIMER_SETTIME -> {
+        long interval = TimeStructs.readTimespec(call, call.argument(2));
+        long when = TimeStructs.readTimespec(call, call.argument(2) + SIZEOF_TIMESPEC);
+        if (interval < 0 || when < 0) {
+          return -Errno.EINVAL;
+        }
+        writeItimerspec(call, call.argument(3), timer);
+        boolean isAbsolute = (call.argument(1) & TIMER_ABSTIME) != 0;
+        long from = isAbsolute ? 0 : nowOf(call.process(), timer.clock);
+        timer.set(when == 0 ? 0 : from + when, interval);
+      }
+      case TIMER_GETTIME -> writeItimerspec(call, call.argument(1), timer);
+      case TIMER_DELETE -> {
+        timer.set(0, 0);
+        timers(call).remove(id);
+      }
+      default -> {
+        // timer_getoverrun(2) always reports 0.
+      }
+    }
+    return 0;
+  }
+
+  private static void writeItimerspec(Call call, long address, Timer timer)
+      throws BadAddressException {
+    if (address != 0) {
+      TimeStructs.writeTimespec(call, address, timer.intervalNanos);
+      TimeStructs.writeTimespec(call, address + SIZEOF_TIMESPEC, timer.remainingNanos());
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Ptrace.RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.RCX;
+import static dev.faultline.harness.linux.abi.Ptrace.RDX;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
+import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
+import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
+import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
+import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
+import static dev.faultline.harness.linux.abi.Signal.SIGILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGURG;
+import static dev.faultline.harness.linux.abi.Signal.SIGWINCH;
+import static dev.faultline.harness.linux.abi.Signal.SIG_DFL;
+import static dev.faultline.harness.linux.abi.Signal.SIG_IGN;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGACTION;
+import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends signals, and interrupts blocked calls for them. The kernel queues and delivers signals as
+ * usual, but it does not know about calls that are blocked in the simulator. See signal(7).
+ */
+public final class Signals {
+
+  private static final Set<Integer> IGNORED_BY_DEFAULT =
+      new LinkedHashSet<>(List.of(SIGCHLD, SIGCONT, SIGURG, SIGWINCH));
+
+  /** The calls that a signal handler always interrupts with EINTR, even with SA_RESTART. */
+  private static final Set<SystemCall> NEVER_RESTARTED =
+      EnumSet.of(
+          SystemCall.EPOLL_WAIT,
+          SystemCall.EPOLL_PWAIT,
+          SystemCall.EPOLL_PWAIT2,
+          SystemCall.POLL,
+          SystemCall.PPOLL,
+          SystemCall.SELECT,
+          SystemCall.PSELECT6,
+          SystemCall.NANOSLEEP,
+          SystemCall.CLOCK_NANOSLEEP,
+          SystemCall.PAUSE,
+          SystemCall.RT_SIGSUSPEND,
+          SystemCall.RT_SIGTIMEDWAIT);
+
+  private static final Set<SystemCall> CHILD_WAITS =
+      EnumSet.of(SystemCall.WAIT4, SystemCall.WAITID);
+
+  private final LinuxWorld world;
+  private final CLibrary library;
+  private final StopSignals stops;
+
+  Signals(LinuxWorld world, CLibrary library) {
+    this.world = world;
+    this.library = library;
+    this.stops = new StopSignals(world, this);
+  }
+
+  // Sending.
+
+  /** Sends a signal to a process. */
+  public void send(LinuxProcess process, SignalInfo info) {
+    if (stops.intercept(process, info.signal())) {
+      return;
+    }
+    process.recordSent(info);
+    library.call(SystemCall.KILL, process.hostPid(), info.signal(), 0);
+    interruptOne(process.threads(), info.signal());
+  }
+
+  /** Sends a signal to one thread. */
+  public void send(LinuxThread thread, SignalInfo info) {
+    LinuxProcess process = thread.process();
+    if (stops.intercept(process, info.signal())) {
+      return;
+    }
+    process.recordSent(info);
+    library.call(SystemCall.TGKILL, process.hostPid(), thread.tracee.tid(), info.signal());
+    interruptOne(List.of(thread), info.signal());
+  }
+
+  /**
+   * Sends a timer's signal from a scheduler task, which need not be on the tracer thread.
+   *
+   * @param thread the thread to signal, or null to signal the process
+   */
+  void sendFromTimer(LinuxProcess process, @Nullable LinuxThread thread, int signal) {
+    world.onTracerThread(() -> {
+      if (thread == null) {
+        send(process, SignalInfo.toProcess(signal, 0));
+      } else if (thread.isSchedulable()) {
+        send(thread, SignalInfo.toThread(signal, 0));
+      }
+    });
+  }
+
+  /**
+   * Notifies the process's signalfds, and interrupts the first blocked thread that accepts the
+   * signal.
+   */
+  void interruptOne(List<LinuxThread> threads, int signal) {
+    if (!threads.isEmpty()) {
+      threads.getFirst().process().signalFds().forEach(file -> file.onSignal(signal));
+    }
+    for (LinuxThread each : threads) {
+      if (each.isInCall() && each.isReady()) {
+        each.noteSignal(signal); // Its retry comes first, and may complete the call.
+        if (!isMasked(each, signal)) {
+          return;
+        }
+      } else if (each.isBlocked() && interrupt(each, signal)) {
+        return;
+      }
+    }
+  }
+
+  // Child state changes and pending signals.
+
+  /** Wakes the parent's wait calls, and interrupts a blocked call for the kernel's SIGCHLD. */
+  void onChildExit(LinuxProcess parent) {
+    wakeChildWaits(parent);
+    interruptOne(parent.threads(), SIGCHLD);
+  }
+
+  static void wakeChildWaits(LinuxProcess parent) {
+    for (LinuxThread each : parent.threads()) {
+      if (each.isBlocked() && CHILD_WAITS.contains(each.syscall())) {
+        each.wake();
+      }
+    }
+  }
+
+  /**
+   * Returns the signals that are pending and blocked for a thread, one bit each. See sigpending(2).
+   */
+  public static long pending(LinuxThread thread) {
+    long scratch = thread.scratch(Long.BYTES);
+    thread.inject(SystemCall.RT_SIGPENDING, scratch, Long.BYTES);
+    try {
+      return ByteBuffer.wrap(thread.read(scratch, Long.BYTES))
+          .order(ByteOrder.LITTLE_ENDIAN)
+          .getLong();
+    } catch (BadAddressException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /**
+   * Removes one pending signal in {@code set}, and returns its {@code siginfo_t}, or null if there
+   * is none.
+   */
+  public static @Nullable ByteBuffer dequeue(LinuxThread thread, long set)
+      throws BadAddressException {
+    if ((pending(thread) & set) == 0) {
+      return null;
+    }
+    ByteBuffer arguments = ByteBuffer.allocate(SIZEOF_SIGINFO + 3 * Long.BYTES);
+    arguments.order(ByteOrder.LITTLE_ENDIAN).putLong(SIZEOF_SIGINFO + 2 * Long.BYTES, set);
+    long scratch = thread.scratch(arguments.capacity());
+    thread.write(scratch, arguments.array());
+    long timeout = scratch + SIZEOF_SIGINFO;
+    thread.inject(
+        SystemCall.RT_SIGTIMEDWAIT, timeout + 2 * Long.BYTES, scratch, timeout, Long.BYTES);
+    ByteBuffer info = ByteBuffer.wrap(thread.read(scratch, SIZEOF_SIGINFO));
+    SignalInfo.virtualize(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    return info;
+  }
+
+  /**
+   * Arranges the delivery of a pending signal that is neither ignored nor in {@code mask}, by
+   * injecting a ppoll(2) with that mask. The handler runs when the thread resumes, and the old mask
+   * is then restored. Returns false if there is no such signal.
+   */
+  static boolean deliverUnmasked(LinuxThread thread, long mask) {
+    long unmasked = pending(thread) & ~mask;
+    while (unmasked != 0) {
+      int signal = Long.numberOfTrailingZeros(unmasked) + 1;
+      unmasked &= unmasked - 1;
+      if (!isIgnored(sigaction(thread, signal), signal)) {
+        ByteBuffer timeoutAndMask = ByteBuffer.allocate(3 * Long.BYTES);
+        timeoutAndMask.order(ByteOrder.LITTLE_ENDIAN).putLong(2 * Long.BYTES, mask);
+        long scratch = thread.scratch(timeoutAndMask.capacity());
+        try {
+          thread.write(scratch, timeoutAndMask.array());
+        } catch (BadAddressException e) {
+          throw new IllegalStateException(e);
+        }
+        thread.inject(SystemCall.PPOLL, 0, 0, scratch, scratch + 2 * Long.BYTES, Long.BYTES);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isIgnored(ByteBuffer action, int signal) {
+    long handler = action.getLong(SA_HANDLER);
+    return handler == SIG_IGN || (handler == SIG_DFL && IGNORED_BY_DEFAULT.contains(signal));
+  }
+
+  /** Returns whether the thread's signal mask blocks {@code signal}. */
+  static boolean isMasked(LinuxThread thread, int signal) {
+    return (thread.tracee.blockedSignals() >>> (signal - 1) & 1) != 0;
+  }
+
+  /**
+   * Interrupts a blocked call, which returns its partial result, restarts, or fails with EINTR.
+   * Returns false if the thread blocks or ignores the signal.
+   */
+  boolean interrupt(LinuxThread thread, int signal) {
+    if (isMasked(thread, signal)) {
+      thread.wake(); // It may be waiting for this signal, as in sigtimedwait(2).
+      return false;
+    }
+    ByteBuffer action = sigaction(thread, signal);
+    if (isIgnored(action, signal)) {
+      return false;
+    }
+    boolean restarts = (action.getLong(SA_FLAGS) & SA_RESTART) != 0;
+    if (thread.partialResult() > 0) {
+      thread.complete(thread.partialResult());
+    } else if (restarts && !NEVER_RESTARTED.contains(thread.syscall()) && !thread.hasDeadline()) {
+      thread.restartCall();
+    } else {
+      thread.complete(-Errno.EINTR);
+    }
+    thread.makeReady();
+    return true;
+  }
+
+  /** Returns the disposition of a signal as the kernel's {@code struct sigaction}. */
+  static ByteBuffer sigaction(LinuxThread thread, int signal) {
+    long scratch = thread.scratch(SIZEOF_SIGACTION);
+    thread.inject(SystemCall.RT_SIGACTION, signal, 0, scratch, Long.BYTES);
+    try {
+      return ByteBuffer.wrap(thread.read(scratch, SIZEOF_SIGACTION)).order(ByteOrder.LITTLE_ENDIAN);
+    } catch (BadAddressException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  // Delivery.
+
+  /** Handles a ptrace signal-delivery-stop. Returns the signal to deliver, or 0 to suppress it. */
+  int onDeliveryStop(LinuxThread thread, int signal) {
+    if (signal == SIGILL && emulateRdtsc(thread)) {
+      return 0;
+    }
+    if (signal == SIGSTOP || stops.intercept(thread.process(), signal)) {
+      return 0; // A late SIGSTOP from the watchdog, or a stop signal that was blocked until now.
+    }
+    MemorySegment info = thread.tracee.getSiginfo();
+    SignalInfo.virtualize(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    thread.tracee.setSiginfo();
+    return signal;
+  }
+
+  /**
+   * Emulates a replaced RDTSC or RDTSCP with the world time. Returns false for any other SIGILL.
+   */
+  private boolean emulateRdtsc(LinuxThread thread) {
+    Tracee tracee = thread.tracee;
+    tracee.readRegisters();
+    int length = thread.process().rdtscLengthAt(tracee.get(RIP));
+    if (length == 0) {
+      return false;
+    }
+    long now = world.scheduler().nowNanos();
+    tracee.set(RAX, now & 0xffffffffL);
+    tracee.set(RDX, now >>> Integer.SIZE);
+    if (length > 2) { // RDTSCP also returns the CPU number.
+      tracee.set(RCX, 0);
+    }
+    tracee.set(RIP, tracee.get(RIP) + length);
+    tracee.writeRegisters();
+    return true;
+  }
+}

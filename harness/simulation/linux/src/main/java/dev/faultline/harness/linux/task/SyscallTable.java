@@ -1,0 +1,134 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Maps each system call to its handler. A call without one fails with ENOSYS and is logged. */
+@SuppressWarnings("EnumOrdinal") // An EnumMap is too slow for a lookup on every system call.
+public final class SyscallTable {
+
+  /** The calls whose first argument is a file descriptor. */
+  private static final Set<SystemCall> FD_CALLS =
+      EnumSet.of(
+          READ,
+          WRITE,
+          READV,
+          WRITEV,
+          PREAD64,
+          PWRITE64,
+          PREADV,
+          PWRITEV,
+          PREADV2,
+          PWRITEV2,
+          CLOSE,
+          LSEEK,
+          FSTAT,
+          NEWFSTATAT,
+          STATX,
+          FSTATFS,
+          FTRUNCATE,
+          FSYNC,
+          FDATASYNC,
+          SYNC_FILE_RANGE,
+          FLOCK,
+          FCNTL,
+          IOCTL,
+          DUP,
+          DUP2,
+          DUP3,
+          CONNECT,
+          BIND,
+          LISTEN,
+          ACCEPT,
+          ACCEPT4,
+          SHUTDOWN,
+          GETSOCKNAME,
+          GETPEERNAME,
+          SETSOCKOPT,
+          GETSOCKOPT,
+          SENDTO,
+          SENDMSG,
+          SENDMMSG,
+          RECVFROM,
+          RECVMSG,
+          RECVMMSG,
+          EPOLL_CTL,
+          EPOLL_WAIT,
+          EPOLL_PWAIT,
+          EPOLL_PWAIT2,
+          TIMERFD_SETTIME,
+          TIMERFD_GETTIME,
+          INOTIFY_ADD_WATCH,
+          INOTIFY_RM_WATCH);
+
+  private static final SyscallHandler UNKNOWN =
+      call -> {
+        call.process().node().reportUnsupported("the system call " + call.syscall());
+        return -Errno.ENOSYS;
+      };
+
+  /** The handlers, indexed by {@link SystemCall#ordinal}. */
+  private final SyscallHandler[] handlers = new SyscallHandler[SystemCall.values().length];
+
+  private final SyscallHandler emulatedFds;
+
+  /**
+   * Creates a table that passes calls on real descriptors to the kernel and rejects other calls.
+   *
+   * @param emulatedFds handles every call whose first argument is an emulated descriptor
+   */
+  public SyscallTable(SyscallHandler emulatedFds) {
+    this.emulatedFds = emulatedFds;
+    Arrays.fill(handlers, UNKNOWN);
+    register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
+  }
+
+  /** Sets the handler of {@code calls}. It does not get those on emulated descriptors. */
+  public void register(SyscallHandler handler, SystemCall... calls) {
+    for (SystemCall each : calls) {
+      handlers[each.ordinal()] = handler;
+    }
+  }
+
+  /**
+   * Adds a handler for {@code calls} that runs if there is no other, or if that one passes the call
+   * through.
+   */
+  public void registerFallback(SyscallHandler handler, SystemCall... calls) {
+    for (SystemCall each : calls) {
+      SyscallHandler first = handlers[each.ordinal()];
+      SyscallHandler both =
+          call -> {
+            long result = first.handle(call);
+            return result == SyscallHandler.PASS_THROUGH ? handler.handle(call) : result;
+          };
+      handlers[each.ordinal()] = first.equals(UNKNOWN) ? handler : both;
+    }
+  }
+
+  /** Runs the handler for a thread's current call. See {@link SyscallHandler#handle}. */
+  long dispatch(LinuxThread call) {
+    if (!call.isKnown()) {
+      call.process().node().reportUnsupported("system call number " + call.callNumber());
+      return -Errno.ENOSYS;
+    }
+    try {
+      boolean isEmulated =
+          FD_CALLS.contains(call.syscall())
+              && (OpenDescriptor.of(call) != null
+                  || (int) call.argument(0) >= FdTable.FIRST_EMULATED);
+      long result = (isEmulated ? emulatedFds : handlers[call.syscall().ordinal()]).handle(call);
+      boolean isError = result < 0 && result > SyscallHandler.YIELD;
+      return isError ? call.process().node().writeMonitor().observe(call, result) : result;
+    } catch (BadAddressException _) {
+      return -Errno.EFAULT;
+    }
+  }
+}

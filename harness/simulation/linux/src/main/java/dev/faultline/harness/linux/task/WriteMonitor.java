@@ -1,0 +1,174 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Fcntl.AT_REMOVEDIR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFIFO;
+import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.fs.FileSystemView.Lookup;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the results of a node's calls that change files, and logs those that its {@link
+ * Confinement} refused. Watching takes no virtual time and draws no random numbers, so it has no
+ * effect on the schedule.
+ */
+public final class WriteMonitor {
+
+  /** How many different refusals are logged between a node's start and its exit. */
+  public static final int MAX_LOGGED = 20;
+
+  /** An exit this soon after a refusal may have been caused by it. */
+  private static final long CAUSE_NANOS = 100_000_000;
+
+  /** The errors of a refused write. Calls that set extended attributes always return ENOSYS. */
+  private static final List<Integer> ERRORS =
+      List.of(Errno.EROFS, Errno.EACCES, Errno.EPERM, Errno.EXDEV, Errno.EBUSY, Errno.ENOSYS);
+
+  private final FileSystemView view;
+  private final LongSupplier nowNanos;
+  private final Consumer<String> log;
+  private final Set<String> logged = new LinkedHashSet<>();
+  private @Nullable String latest;
+  private long latestNanos;
+  private boolean isDataRemoved;
+
+  WriteMonitor(FileSystemView view, LongSupplier nowNanos, Consumer<String> log) {
+    this.view = view;
+    this.nowNanos = nowNanos;
+    this.log = log;
+  }
+
+  /**
+   * Runs the call that a thread is about to enter the kernel with, if its result has to be seen.
+   * Otherwise the kernel runs it when the thread is resumed.
+   */
+  void run(LinuxThread thread) {
+    long result;
+    try {
+      result = result(thread);
+    } catch (BadAddressException _) {
+      result = -Errno.EFAULT;
+    }
+    if (result == SyscallHandler.PASS_THROUGH) {
+      thread.endCall();
+    } else {
+      thread.complete(result);
+    }
+  }
+
+  private long result(LinuxThread thread) throws BadAddressException {
+    SystemCall call = thread.syscall();
+    boolean isEmulated = view.confinement() == Confinement.LANDLOCK;
+    if (isEmulated && (call == EXECVE || call == EXECVEAT)) {
+      return MountEmulation.redirectExec(thread);
+    }
+    boolean writes = PathArgument.writes(thread);
+    if (!isEmulated && !writes) {
+      return SyscallHandler.PASS_THROUGH;
+    }
+    long[] arguments = thread.arguments();
+    boolean isRefused =
+        writes && needsRefusal(PathArgument.of(call).getFirst().resolve(thread, call, arguments));
+    return observe(thread, isRefused ? -Errno.EROFS : thread.inject(call, arguments));
+  }
+
+  /**
+   * Returns whether a file is read-only for the node although the kernel may allow the write. That
+   * is true of the shared page, which each exec has to map, and of a FIFO on a read-only mount.
+   */
+  private boolean needsRefusal(@Nullable Lookup file) {
+    if (file == null || view.writableRoot(file.path()) != null) {
+      return false;
+    }
+    try {
+      return file.path().endsWith(SharedPage.FILE_NAME)
+          || ((int) Files.getAttribute(file.path(), "unix:mode", NOFOLLOW_LINKS) & S_IFMT)
+              == S_IFIFO;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Logs a call if its result is a refusal. Returns the result that the program gets. */
+  long observe(Call call, long result) throws BadAddressException {
+    boolean isMkdir = call.syscall() == MKDIR || call.syscall() == MKDIRAT;
+    if (isDataRemoved && isMkdir && result == -Errno.EEXIST && namesData(call)) {
+      isDataRemoved = false;
+      return 0;
+    }
+    if (result >= 0 || !ERRORS.contains((int) -result) || !PathArgument.writes(call)) {
+      return result;
+    }
+    if (removesDirectory(call) && namesData(call)) {
+      // The data directory is a mount point, but `rm -rf DATA && mkdir DATA` has to work.
+      boolean isEmpty = isEmpty(view.data());
+      isDataRemoved |= isEmpty;
+      return isEmpty ? 0 : -Errno.ENOTEMPTY;
+    }
+    for (PathArgument argument : PathArgument.of(call.syscall())) {
+      refused(call.syscall(), argument.resolve(call, call.syscall(), call.arguments()));
+    }
+    return result;
+  }
+
+  /** Logs a failed call, unless its file is in a writable directory. */
+  public void refused(SystemCall call, @Nullable Lookup file) {
+    if (file == null || view.writableRoot(file.path()) != null) {
+      return;
+    }
+    // Host process ids differ between runs, and control characters could forge log lines.
+    String path =
+        file.path().toString().replaceFirst("^/proc/\\d+", "/proc/self").replaceAll("\\p{Cc}", "?");
+    if (!path.contains("/__pycache__")) { // Python tries this on each import and ignores errors.
+      latest = "write access to " + path + " (" + call + ")";
+      latestNanos = nowNanos.getAsLong();
+    }
+    if (logged.size() <= MAX_LOGGED && logged.add(call + path)) {
+      log.accept(
+          logged.size() > MAX_LOGGED
+              ? "further refused writes are not logged"
+              : "refused %s %s: read-only; write to {data}, $HOME or /tmp".formatted(call, path));
+    }
+  }
+
+  /** Describes a refusal that may explain why the node exits now, or returns null. */
+  @Nullable String recentRefusal() {
+    return nowNanos.getAsLong() - latestNanos <= CAUSE_NANOS ? latest : null;
+  }
+
+  private static boolean removesDirectory(Call call) {
+    return call.syscall() == RMDIR
+        || (call.syscall() == UNLINKAT && (call.argument(2) & AT_REMOVEDIR) != 0);
+  }
+
+  private boolean namesData(Call call) throws BadAddressException {
+    Lookup file =
+        PathArgument.of(call.syscall()).getFirst().resolve(call, call.syscall(), call.arguments());
+    return file != null && file.path().equals(view.data());
+  }
+
+  private static boolean isEmpty(Path directory) {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.findAny().isEmpty();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package dev.faultline.harness.linux.trace;
+
+import static dev.faultline.harness.linux.abi.Sched.POSIX_SPAWN_SETSID;
+import static dev.faultline.harness.linux.abi.Sched.POSIX_SPAWN_SETSIGDEF;
+import static dev.faultline.harness.linux.abi.Sched.POSIX_SPAWN_SETSIGMASK;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+
+/**
+ * Makes system calls and spawns processes from this JVM, through the host's C library. An instance
+ * is not thread-safe, because its calls share one errno buffer.
+ */
+@SuppressWarnings("restricted") // Faultline starts every JVM with native access enabled.
+public final class CLibrary {
+
+  private static final Linker LINKER = Linker.nativeLinker();
+  private static final Linker.Option CAPTURE_ERRNO = Linker.Option.captureCallState("errno");
+
+  private static final FunctionDescriptor SYSCALL =
+      FunctionDescriptor.of(
+          JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
+
+  /** A handle for syscall(2), which covers everything except posix_spawn(3). */
+  private static final MethodHandle CALL =
+      function("syscall", SYSCALL, Linker.Option.firstVariadicArg(1));
+
+  private static final MethodHandle SPAWN =
+      function(
+          "posix_spawn",
+          FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS));
+
+  private static final MethodHandle SPAWN_ACTIONS =
+      function("posix_spawn_file_actions_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+
+  private static final MethodHandle SPAWN_DUP =
+      function(
+          "posix_spawn_file_actions_adddup2",
+          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+
+  private static final MethodHandle SPAWN_ATTR_INIT =
+      function("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+
+  private static final MethodHandle SPAWN_FLAGS =
+      function("posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
+
+  private static final MethodHandle SPAWN_MASK =
+      function("posix_spawnattr_setsigmask", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+
+  private static final MethodHandle SPAWN_DEFAULTS =
+      function("posix_spawnattr_setsigdefault", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+
+  /**
+   * Gives the child default signal dispositions, an empty signal mask and a session of its own, so
+   * that it gets no signals from the terminal.
+   */
+  private static final short SPAWN_ATTR_FLAGS =
+      POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID;
+
+  /** An upper bound on the size of the opaque structures of posix_spawn(3). */
+  private static final int STRUCTURE_BYTES = 1024;
+
+  private final Arena arena = Arena.ofAuto();
+  private final MemorySegment error =
+      arena.allocate(
+          MemoryLayout.structLayout(Linker.Option.captureStateLayout().memberLayouts().getFirst()));
+
+  private MemorySegment buffer = arena.allocate(1 << 16, Long.BYTES);
+
+  private static MethodHandle function(
+      String name, FunctionDescriptor type, Linker.Option... options) {
+    Linker.Option[] all = new Linker.Option[options.length + 1];
+    System.arraycopy(options, 0, all, 1, options.length);
+    all[0] = CAPTURE_ERRNO;
+    return LINKER.downcallHandle(
+        LINKER.defaultLookup().find(name).orElseThrow(() -> new IllegalStateException(name)),
+        type,
+        all);
+  }
+
+  public Arena arena() {
+    return arena;
+  }
+
+  /** Returns a native buffer of at least {@code length} bytes, which the next call reuses. */
+  public MemorySegment buffer(long length) {
+    if (length > buffer.byteSize()) {
+      buffer = arena.allocate(2 * length, Long.BYTES);
+    }
+    return buffer;
+  }
+
+  /** Makes a system call in this JVM. Returns its result or a negated errno. */
+  long call(SystemCall call, long a, long b, long c, long d, long e, long f) {
+    try {
+      long result = (long) CALL.invokeExact(error, (long) call.number(), a, b, c, d, e, f);
+      return result == -1 ? -error.get(JAVA_INT, 0) : result;
+    } catch (Throwable unexpected) {
+      throw new IllegalStateException(unexpected);
+    }
+  }
+
+  public long call(SystemCall call, long a, long b, long c) {
+    return call(call, a, b, c, 0, 0, 0);
+  }
+
+  /**
+   * Starts a program with posix_spawn(3), with descriptor {@code input} as its standard input.
+   *
+   * @param command the executable's path, followed by its arguments
+   * @return the host pid, or a negated errno
+   */
+  public int spawn(String[] command, String[] environment, int input) {
+    try (Arena temporary = Arena.ofConfined()) {
+      MemorySegment pid = temporary.allocate(JAVA_INT);
+      MemorySegment actions = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
+      MemorySegment attributes = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
+      MemorySegment noSignals = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
+      int failed = (int) SPAWN_ACTIONS.invokeExact(error, actions);
+      failed |= (int) SPAWN_DUP.invokeExact(error, actions, input, 0);
+      failed |= (int) SPAWN_ATTR_INIT.invokeExact(error, attributes);
+      failed |= (int) SPAWN_FLAGS.invokeExact(error, attributes, SPAWN_ATTR_FLAGS);
+      failed |= (int) SPAWN_MASK.invokeExact(error, attributes, noSignals);
+      failed |=
+          (int)
+              SPAWN_DEFAULTS.invokeExact(
+                  error, attributes, temporary.allocate(128).fill((byte) -1));
+      if (failed != 0) {
+        return -failed;
+      }
+      int spawnError =
+          (int)
+              SPAWN.invokeExact(
+                  error,
+                  pid,
+                  temporary.allocateFrom(command[0]),
+                  actions,
+                  attributes,
+                  strings(temporary, command),
+                  strings(temporary, environment));
+      return spawnError == 0 ? pid.get(JAVA_INT, 0) : -spawnError;
+    } catch (Throwable unexpected) {
+      throw new IllegalStateException(unexpected);
+    }
+  }
+
+  private static MemorySegment strings(Arena temporary, String[] strings) {
+    MemorySegment all = temporary.allocate(ADDRESS, strings.length + 1L);
+    for (int i = 0; i < strings.length; i++) {
+      all.setAtIndex(ADDRESS, i, temporary.allocateFrom(strings[i]));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.faultline.harness.linux.trace;
+
+import static dev.faultline.harness.linux.abi.Socket.MSG_IOV;
+import static dev.faultline.harness.linux.abi.Socket.MSG_IOVLEN;
+import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The buffers in a program's memory that one call reads or fills, in order. See readv(2). */
+public record IoVector(List<Part> parts) {
+
+  /** One {@code struct iovec}. */
+  record Part(long address, long length) {}
+
+  public static IoVector of(long address, long length) {
+    return new IoVector(List.of(new Part(address, length)));
+  }
+
+  /** Reads an array of {@code count} {@code struct iovec} from the program. */
+  public static IoVector read(StoppedThread call, long address, int count)
+      throws BadAddressException {
+    ByteBuffer data = Structs.read(call, address, count * SIZEOF_IOVEC);
+    List<Part> parts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      parts.add(new Part(data.getLong(), data.getLong()));
+    }
+    return new IoVector(parts);
+  }
+
+  /**
+   * Reads the buffers of a {@code struct msghdr}. Returns null if {@code msg_iovlen} is out of
+   * range.
+   */
+  public static @Nullable IoVector ofMessage(StoppedThread call, ByteBuffer header)
+      throws BadAddressException {
+    long count = header.getLong(MSG_IOVLEN);
+    return count < 0 || count > UIO_MAXIOV
+        ? null
+        : read(call, header.getLong(MSG_IOV), (int) count);
+  }
+
+  public long size() {
+    return parts.stream().mapToLong(Part::length).sum();
+  }
+
+  /** Copies up to {@code maxBytes} out of the buffers, starting {@code skip} bytes in. */
+  public byte[] gather(StoppedThread call, long skip, int maxBytes) throws BadAddressException {
+    if (parts.size() == 1) {
+      Part only = parts.getFirst();
+      return call.read(only.address + skip, (int) Math.min(only.length - skip, maxBytes));
+    }
+    byte[] data = new byte[(int) Math.min(size() - skip, maxBytes)];
+    int done = 0;
+    long left = skip;
+    for (Part part : parts) {
+      long from = Math.min(left, part.length);
+      left -= from;
+      int count = (int) Math.min(part.length - from, data.length - done);
+      if (count > 0) {
+        System.arraycopy(call.read(part.address + from, count), 0, data, done, count);
+        done += count;
+      }
+    }
+    return data;
+  }
+
+  /**
+   * Copies {@code count} bytes of {@code data} into the buffers, starting {@code skip} bytes in.
+   */
+  public void scatter(StoppedThread call, long skip, byte[] data, int count)
+      throws BadAddressException {
+    int done = 0;
+    long left = skip;
+    for (Part part : parts) {
+      long from = Math.min(left, part.length);
+      left -= from;
+      int length = (int) Math.min(part.length - from, count - done);
+      if (length > 0) {
+        call.write(part.address + from, Arrays.copyOfRange(data, done, done + length));
+        done += length;
+      }
+    }
+  }
+}

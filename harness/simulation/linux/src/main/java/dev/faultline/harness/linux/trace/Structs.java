@@ -1,0 +1,52 @@
+package dev.faultline.harness.linux.trace;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/** Reads and writes little-endian integers and C structures in a program's memory. */
+public final class Structs {
+
+  private Structs() {}
+
+  /** Wraps {@code data} in a little-endian buffer. */
+  public static ByteBuffer of(byte[] data) {
+    return ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Returns a zeroed little-endian buffer. */
+  public static ByteBuffer allocate(int length) {
+    return of(new byte[length]);
+  }
+
+  /** Copies the whole buffer, regardless of its position and limit. */
+  public static byte[] bytes(ByteBuffer structure) {
+    byte[] bytes = new byte[structure.capacity()];
+    structure.get(0, bytes);
+    return bytes;
+  }
+
+  /** Writes the whole buffer to the program's memory. */
+  public static void write(StoppedThread call, long address, ByteBuffer structure)
+      throws BadAddressException {
+    call.write(address, bytes(structure));
+  }
+
+  /** Reads {@code length} bytes of the program's memory into a little-endian buffer. */
+  public static ByteBuffer read(StoppedThread call, long address, int length)
+      throws BadAddressException {
+    return of(call.read(address, length));
+  }
+
+  public static int readInt(StoppedThread call, long address) throws BadAddressException {
+    return read(call, address, Integer.BYTES).getInt();
+  }
+
+  public static long readLong(StoppedThread call, long address) throws BadAddressException {
+    return read(call, address, Long.BYTES).getLong();
+  }
+
+  public static void writeInt(StoppedThread call, long address, int value)
+      throws BadAddressException {
+    write(call, address, allocate(Integer.BYTES).putInt(value));
+  }
+}

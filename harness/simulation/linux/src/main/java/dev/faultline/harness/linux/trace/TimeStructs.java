@@ -1,0 +1,67 @@
+package dev.faultline.harness.linux.trace;
+
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
+
+/** Converts between nanoseconds and {@code struct timespec} or {@code struct timeval}. */
+public final class TimeStructs {
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MICRO_NANOS = 1_000;
+
+  /** Longer times are clamped to this, so that sums of nanoseconds do not overflow. */
+  private static final long MAX_SECONDS = 1L << 32;
+
+  private TimeStructs() {}
+
+  /** Reads a {@code struct timespec} as nanoseconds. Returns -1 if it is invalid. */
+  public static long readTimespec(StoppedThread call, long address) throws BadAddressException {
+    return read(call, address, 1);
+  }
+
+  /** Reads a {@code struct timeval} as nanoseconds. Returns -1 if it is invalid. */
+  public static long readTimeval(StoppedThread call, long address) throws BadAddressException {
+    return read(call, address, MICRO_NANOS);
+  }
+
+  private static long read(StoppedThread call, long address, long unitNanos)
+      throws BadAddressException {
+    ByteBuffer data =
+        ByteBuffer.wrap(call.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
+    long seconds = data.getLong();
+    long fraction = data.getLong();
+    if (seconds < 0 || fraction < 0 || fraction >= SECOND_NANOS / unitNanos) {
+      return -1;
+    }
+    return Math.min(seconds, MAX_SECONDS) * SECOND_NANOS + fraction * unitNanos;
+  }
+
+  public static void writeTimespec(StoppedThread call, long address, long nanos)
+      throws BadAddressException {
+    call.write(address, timespec(nanos));
+  }
+
+  public static void writeTimeval(StoppedThread call, long address, long nanos)
+      throws BadAddressException {
+    call.write(address, timeval(nanos));
+  }
+
+  public static byte[] timespec(long nanos) {
+    return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS);
+  }
+
+  public static byte[] timeval(long nanos) {
+    return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS / MICRO_NANOS);
+  }
+
+  private static byte[] pair(long seconds, long fraction) {
+    return ByteBuffer.allocate(SIZEOF_TIMESPEC)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(seconds)
+        .putLong(fraction)
+        .array();
+  }
+}
