@@ -1,5 +1,12 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLRDNORM;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLWRNORM;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,25 +16,6 @@ import java.util.List;
  * or a pipe. No operation blocks: a caller that must wait registers a watcher and retries.
  */
 public abstract class Descriptor {
-
-  /** Data can be read. See poll(2) for this and the following events. */
-  public static final int POLLIN = 1;
-
-  public static final int POLLPRI = 2;
-  public static final int POLLOUT = 4;
-  public static final int POLLERR = 8;
-  public static final int POLLHUP = 16;
-
-  /**
-   * POLLRDNORM and POLLWRNORM: equivalent to {@link #POLLIN} and {@link #POLLOUT}, and reported if
-   * requested.
-   */
-  private static final int POLLRDNORM = 0x40;
-
-  private static final int POLLWRNORM = 0x100;
-
-  /** POLLRDHUP: the peer has shut down its writing half of the connection. */
-  public static final int POLLRDHUP = 0x2000;
 
   /** POLLERR and POLLHUP, which are reported whether or not they were requested. */
   public static final int ALWAYS_REPORTED = POLLERR | POLLHUP;

@@ -1,5 +1,12 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLLET;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLLONESHOT;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_ADD;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_DEL;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_MOD;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,22 +17,6 @@ import java.util.Map;
  * epoll(7).
  */
 public class Epoll extends Descriptor {
-
-  private static final int EPOLL_CTL_ADD = 1;
-  private static final int EPOLL_CTL_DEL = 2;
-  private static final int EPOLL_CTL_MOD = 3;
-
-  /**
-   * EPOLLONESHOT: report a descriptor once, then disable it until EPOLL_CTL_MOD rearms it. See
-   * epoll_ctl(2).
-   */
-  private static final int EPOLLONESHOT = 1 << 30;
-
-  /**
-   * EPOLLET, edge-triggered mode: report a descriptor when an event occurs, not for as long as it
-   * is ready. See epoll(7).
-   */
-  private static final int EPOLLET = 1 << 31;
 
   /** Receives the ready events, like the output array of epoll_wait(2). */
   public interface Listing {

@@ -1,5 +1,8 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+
 import java.nio.ByteBuffer;
 
 /** An emulated eventfd: a 64-bit counter that is readable while it is nonzero. See eventfd(2). */

@@ -1,5 +1,15 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IPV6;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPV6_V6ONLY;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_LOOP;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_LINGER;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_REUSEADDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_REUSEPORT;
+
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,24 +23,6 @@ import org.jspecify.annotations.Nullable;
  * stored but have no effect. See socket(7).
  */
 public abstract class NetworkSocket extends Descriptor {
-
-  /**
-   * SOL_SOCKET. This and the following constants are Linux's option levels and names for
-   * setsockopt(2).
-   */
-  public static final int SOL_SOCKET = 1;
-
-  public static final int SO_REUSEADDR = 2;
-  public static final int SO_SNDBUF = 7;
-  public static final int SO_RCVBUF = 8;
-  public static final int SO_OOBINLINE = 10;
-  public static final int SO_LINGER = 13;
-  public static final int SO_REUSEPORT = 15;
-  public static final int IPPROTO_IP = 0;
-  static final int IP_MULTICAST_LOOP = 34;
-  private static final int IPV6_V6ONLY = 26;
-  public static final int IPPROTO_TCP = 6;
-  public static final int IPPROTO_IPV6 = 41;
 
   /** The default values of options. Options that are not listed default to 0. */
   private static final Map<String, Integer> USUAL = new LinkedHashMap<>();

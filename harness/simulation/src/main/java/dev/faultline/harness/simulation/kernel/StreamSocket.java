@@ -1,5 +1,16 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLRDHUP;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_LINGER;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_OOBINLINE;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_RCVBUF;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_SNDBUF;
+
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Link;
 import java.net.InetAddress;

@@ -1,5 +1,14 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IP;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_LOOP;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_RCVBUF;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_SNDBUF;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ class EpollTest {
 
   @Test
   void aFileIsToldOfAsLongAsItIsReady() {
-    choice.control(ADD, 1, counter, Descriptor.POLLIN, 7);
+    choice.control(ADD, 1, counter, POLLIN, 7);
     assertThat(told(9)).isEmpty();
     counter.set();
     assertThat(told(9)).containsExactly(7L);
@@ -39,23 +40,23 @@ class EpollTest {
   @Test
   void newsAreToldOfOnce() {
     counter.set();
-    choice.control(ADD, 1, counter, Descriptor.POLLIN | NEWS, 7);
+    choice.control(ADD, 1, counter, POLLIN | NEWS, 7);
     assertThat(told(9)).containsExactly(7L);
     assertThat(told(9)).isEmpty();
     counter.set();
     assertThat(told(9)).as("there is more of it").containsExactly(7L);
-    choice.control(CHANGE, 1, counter, Descriptor.POLLIN | NEWS, 8);
+    choice.control(CHANGE, 1, counter, POLLIN | NEWS, 8);
     assertThat(told(9)).as("it is asked for anew").containsExactly(8L);
   }
 
   @Test
   void oneThatIsToldOfOnceIsQuietUntilItIsChanged() {
-    choice.control(ADD, 1, counter, Descriptor.POLLIN | ONCE, 7);
+    choice.control(ADD, 1, counter, POLLIN | ONCE, 7);
     counter.set();
     assertThat(told(9)).containsExactly(7L);
     counter.set();
     assertThat(told(9)).isEmpty();
-    choice.control(CHANGE, 1, counter, Descriptor.POLLIN | ONCE, 7);
+    choice.control(CHANGE, 1, counter, POLLIN | ONCE, 7);
     assertThat(told(9)).containsExactly(7L);
   }
 
@@ -63,7 +64,7 @@ class EpollTest {
   void whatDidNotFitComesFirstNextTime() {
     for (int i = 0; i < 3; i++) {
       EventFd each = new EventFd(OWNER, 1, false);
-      choice.control(ADD, i, each, Descriptor.POLLIN, i);
+      choice.control(ADD, i, each, POLLIN, i);
     }
     assertThat(told(2)).containsExactly(0L, 1L);
     assertThat(told(2)).containsExactly(2L, 0L);
@@ -72,9 +73,9 @@ class EpollTest {
 
   @Test
   void aClosedFileIsForgotten() {
-    choice.control(ADD, 1, counter, Descriptor.POLLIN, 7);
+    choice.control(ADD, 1, counter, POLLIN, 7);
     counter.close();
     assertThat(told(9)).isEmpty();
-    assertThat(choice.control(ADD, 1, new EventFd(OWNER, 0, false), Descriptor.POLLIN, 7)).isZero();
+    assertThat(choice.control(ADD, 1, new EventFd(OWNER, 0, false), POLLIN, 7)).isZero();
   }
 }

@@ -1,5 +1,10 @@
 package dev.faultline.harness.simulation.kernel;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLRDHUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -20,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class StreamSocketTest {
 
   private static final int PORT = 4000;
-  private static final int OVER = Descriptor.POLLIN | Descriptor.POLLOUT | Descriptor.POLLHUP;
+  private static final int OVER = POLLIN | POLLOUT | POLLHUP;
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
   private final LoopbackNetwork network =
@@ -66,8 +71,7 @@ class StreamSocketTest {
     write(client, "last words");
     client.shutdown(/* input= */ false, /* output= */ true);
     scheduler.runUntilIdle();
-    assertThat(server.ready(Descriptor.POLLIN | Descriptor.POLLRDHUP))
-        .isEqualTo(Descriptor.POLLIN | Descriptor.POLLRDHUP);
+    assertThat(server.ready(POLLIN | POLLRDHUP)).isEqualTo(POLLIN | POLLRDHUP);
     assertThat(server.peek(ByteBuffer.allocate(4))).isEqualTo(4);
     assertThat(read(server)).isEqualTo(10);
     assertThat(read(server)).isZero();
@@ -83,7 +87,7 @@ class StreamSocketTest {
     scheduler.runUntilIdle();
     server.close();
     scheduler.runUntilIdle();
-    assertThat(client.ready(0)).isEqualTo(Descriptor.POLLERR | Descriptor.POLLHUP);
+    assertThat(client.ready(0)).isEqualTo(POLLERR | POLLHUP);
     assertThat(read(client)).isEqualTo(-Errno.ECONNRESET);
     assertThat(read(client)).isZero();
     assertThat(write(client, "more")).isEqualTo(-Errno.EPIPE);
@@ -128,7 +132,7 @@ class StreamSocketTest {
     client.connect(LoopbackNetwork.loopback(PORT));
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.EALREADY);
     scheduler.runUntilIdle();
-    assertThat(client.ready()).isEqualTo(OVER | Descriptor.POLLERR | Descriptor.POLLRDHUP);
+    assertThat(client.ready()).isEqualTo(OVER | POLLERR | POLLRDHUP);
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.ECONNREFUSED);
     StreamSocket next = make("server");
     next.bind(InetAddress.getLoopbackAddress(), PORT);
@@ -145,7 +149,7 @@ class StreamSocketTest {
     int sent = client.write(much);
     assertThat(sent).isLessThan(1 << 20);
     assertThat(client.write(much)).isEqualTo(-Errno.EAGAIN);
-    assertThat(client.ready(Descriptor.POLLOUT)).isZero();
+    assertThat(client.ready(POLLOUT)).isZero();
     scheduler.runUntilIdle();
     assertThat(read(server)).isEqualTo(100);
     assertThat(client.write(much)).isEqualTo(100);

@@ -1,7 +1,9 @@
 package dev.faultline.harness.unmodified;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.kernel.Owner;
@@ -57,10 +59,10 @@ record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop
         isUp = true;
         listener.connected();
       }
-      if (isUp && (ready & Descriptor.POLLOUT) != 0) {
+      if (isUp && (ready & POLLOUT) != 0) {
         write();
       }
-      if (isUp && (ready & Descriptor.POLLIN) != 0) {
+      if (isUp && (ready & POLLIN) != 0) {
         read();
       }
     }

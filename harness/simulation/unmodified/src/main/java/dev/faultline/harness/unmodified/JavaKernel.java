@@ -1,5 +1,22 @@
 package dev.faultline.harness.unmodified;
 
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IPV6;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPV6_MULTICAST_IF;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_MTU_DISCOVER;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_IF;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_INCOMING_NAPI_ID;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_REUSEADDR;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_KEEPCNT;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_KEEPIDLE;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_KEEPINTVL;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_QUICKACK;
+
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.EventFd;
@@ -46,16 +63,13 @@ final class JavaKernel implements Kernel {
   private static final Map<String, int[]> LINUX_OPTIONS = new LinkedHashMap<>();
 
   static {
-    LINUX_OPTIONS.put("TcpKeepAliveTime0", new int[] {NetworkSocket.IPPROTO_TCP, 4});
-    LINUX_OPTIONS.put("TcpKeepAliveIntvl0", new int[] {NetworkSocket.IPPROTO_TCP, 5});
-    LINUX_OPTIONS.put("TcpKeepAliveProbes0", new int[] {NetworkSocket.IPPROTO_TCP, 6});
-    LINUX_OPTIONS.put("QuickAck0", new int[] {NetworkSocket.IPPROTO_TCP, 12});
-    LINUX_OPTIONS.put("IncomingNapiId0", new int[] {NetworkSocket.SOL_SOCKET, 56});
-    LINUX_OPTIONS.put("IpDontFragment0", new int[] {NetworkSocket.IPPROTO_IP, 10});
+    LINUX_OPTIONS.put("TcpKeepAliveTime0", new int[] {IPPROTO_TCP, TCP_KEEPIDLE});
+    LINUX_OPTIONS.put("TcpKeepAliveIntvl0", new int[] {IPPROTO_TCP, TCP_KEEPINTVL});
+    LINUX_OPTIONS.put("TcpKeepAliveProbes0", new int[] {IPPROTO_TCP, TCP_KEEPCNT});
+    LINUX_OPTIONS.put("QuickAck0", new int[] {IPPROTO_TCP, TCP_QUICKACK});
+    LINUX_OPTIONS.put("IncomingNapiId0", new int[] {SOL_SOCKET, SO_INCOMING_NAPI_ID});
+    LINUX_OPTIONS.put("IpDontFragment0", new int[] {IPPROTO_IP, IP_MTU_DISCOVER});
   }
-
-  private static final int MULTICAST_HOST = 32;
-  private static final int MULTICAST_INDEX = 17;
 
   private final LoopbackNetwork network;
   private final JavaFiles files;
@@ -120,7 +134,7 @@ final class JavaKernel implements Kernel {
   public int socket(boolean ipv6, boolean stream, boolean reuse, boolean fastLoopback) {
     NetworkSocket made =
         stream ? StreamSocket.make(network, here(), ipv6) : new UdpSocket(network, here(), ipv6);
-    made.set(NetworkSocket.SOL_SOCKET, NetworkSocket.SO_REUSEADDR, reuse ? 1 : 0);
+    made.set(SOL_SOCKET, SO_REUSEADDR, reuse ? 1 : 0);
     return files.open(made);
   }
 
@@ -150,7 +164,7 @@ final class JavaKernel implements Kernel {
   @Override
   public boolean pollConnect(FileDescriptor file, long timeoutMillis) throws IOException {
     StreamSocket socket = stream(file);
-    return JavaWaits.await(socket, Descriptor.POLLOUT, timeoutMillis) != 0 && isConnected(socket);
+    return JavaWaits.await(socket, POLLOUT, timeoutMillis) != 0 && isConnected(socket);
   }
 
   @Override
@@ -482,22 +496,22 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void setMulticastHost(FileDescriptor file, int host) throws IOException {
-    socket(file).set(NetworkSocket.IPPROTO_IP, MULTICAST_HOST, host);
+    socket(file).set(IPPROTO_IP, IP_MULTICAST_IF, host);
   }
 
   @Override
   public int multicastHost(FileDescriptor file) throws IOException {
-    return socket(file).get(NetworkSocket.IPPROTO_IP, MULTICAST_HOST);
+    return socket(file).get(IPPROTO_IP, IP_MULTICAST_IF);
   }
 
   @Override
   public void setMulticastIndex(FileDescriptor file, int index) throws IOException {
-    socket(file).set(NetworkSocket.IPPROTO_IPV6, MULTICAST_INDEX, index);
+    socket(file).set(IPPROTO_IPV6, IPV6_MULTICAST_IF, index);
   }
 
   @Override
   public int multicastIndex(FileDescriptor file) throws IOException {
-    return socket(file).get(NetworkSocket.IPPROTO_IPV6, MULTICAST_INDEX);
+    return socket(file).get(IPPROTO_IPV6, IPV6_MULTICAST_IF);
   }
 
   // Pipes and eventfd.
@@ -564,9 +578,7 @@ final class JavaKernel implements Kernel {
   @Override
   public int select(int selector, long address, int most, int timeoutMillis) throws IOException {
     JavaSelector choice = (JavaSelector) files.get(selector);
-    return JavaWaits.await(choice, Descriptor.POLLIN, timeoutMillis) == 0
-        ? 0
-        : choice.list(address, most);
+    return JavaWaits.await(choice, POLLIN, timeoutMillis) == 0 ? 0 : choice.list(address, most);
   }
 
   @Override
@@ -581,7 +593,7 @@ final class JavaKernel implements Kernel {
   public void wake(int file) {
     Descriptor on = files.find(file);
     if (on != null) {
-      on.tell(Descriptor.POLLHUP);
+      on.tell(POLLHUP);
     }
   }
 

@@ -1,14 +1,14 @@
 package dev.faultline.harness.linux.net;
 
-import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
-import static dev.faultline.harness.linux.abi.Socket.MSG_CMSG_CLOEXEC;
-import static dev.faultline.harness.linux.abi.Socket.SCM_RIGHTS;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_CMSGHDR;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SA_FAMILY;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
-import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_CMSG_CLOEXEC;
+import static dev.faultline.harness.simulation.kernel.Socket.SCM_RIGHTS;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_CMSGHDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_SA_FAMILY;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 
 import dev.faultline.harness.linux.fs.OpenFile;
 import dev.faultline.harness.linux.task.Call;

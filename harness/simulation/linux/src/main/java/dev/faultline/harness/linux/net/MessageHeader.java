@@ -1,11 +1,11 @@
 package dev.faultline.harness.linux.net;
 
-import static dev.faultline.harness.linux.abi.Socket.MSG_CONTROL;
-import static dev.faultline.harness.linux.abi.Socket.MSG_CONTROLLEN;
-import static dev.faultline.harness.linux.abi.Socket.MSG_FLAGS;
-import static dev.faultline.harness.linux.abi.Socket.MSG_NAME;
-import static dev.faultline.harness.linux.abi.Socket.MSG_NAMELEN;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_CONTROL;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_CONTROLLEN;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_FLAGS;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_NAME;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_NAMELEN;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.trace.BadAddressException;

@@ -1,9 +1,9 @@
 package dev.faultline.harness.linux.net;
 
 import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_SOCKADDR_NL;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
-import static dev.faultline.harness.linux.abi.Socket.AF_NETLINK;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_NETLINK;
 
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.trace.Structs;

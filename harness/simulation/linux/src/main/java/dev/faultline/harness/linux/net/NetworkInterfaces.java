@@ -1,6 +1,5 @@
 package dev.faultline.harness.linux.net;
 
-import static dev.faultline.harness.linux.abi.ErrnoBase.ENODEV;
 import static dev.faultline.harness.linux.abi.Netlink.ARPHRD_LOOPBACK;
 import static dev.faultline.harness.linux.abi.Netlink.IFA_ADDRESS;
 import static dev.faultline.harness.linux.abi.Netlink.IFA_F_PERMANENT;
@@ -38,8 +37,9 @@ import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFNAME;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFNETMASK;
 import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_IFREQ;
 import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_NLMSGHDR;
-import static dev.faultline.harness.linux.abi.Socket.AF_INET;
-import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
+import static dev.faultline.harness.simulation.kernel.Errno.ENODEV;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.trace.BadAddressException;

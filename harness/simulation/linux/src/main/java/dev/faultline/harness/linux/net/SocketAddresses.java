@@ -1,14 +1,14 @@
 package dev.faultline.harness.linux.net;
 
-import static dev.faultline.harness.linux.abi.Socket.AF_INET;
-import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
-import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
-import static dev.faultline.harness.linux.abi.Socket.SIN6_ADDR;
-import static dev.faultline.harness.linux.abi.Socket.SIN_ADDR;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SA_FAMILY;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SOCKADDR_IN;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SOCKADDR_IN6;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_SOCKADDR_STORAGE;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
+import static dev.faultline.harness.simulation.kernel.Socket.SIN6_ADDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SIN_ADDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_SA_FAMILY;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_SOCKADDR_IN;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_SOCKADDR_IN6;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_SOCKADDR_STORAGE;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.trace.BadAddressException;

@@ -1,10 +1,10 @@
 package dev.faultline.harness.linux.net;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLERR;
-import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
-import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLRDHUP;
 
 import dev.faultline.harness.linux.fs.OpenFile;
 import dev.faultline.harness.simulation.kernel.Descriptor;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.simulation.kernel.Descriptor;

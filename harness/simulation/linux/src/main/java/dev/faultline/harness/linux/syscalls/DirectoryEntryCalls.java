@@ -1,10 +1,10 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.ErrnoBase.ENOSPC;
 import static dev.faultline.harness.linux.abi.Fcntl.AT_REMOVEDIR;
 import static dev.faultline.harness.linux.abi.Fcntl.O_CREAT;
 import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Errno.ENOSPC;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.FileSystemView;

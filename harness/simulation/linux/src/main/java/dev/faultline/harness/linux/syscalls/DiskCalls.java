@@ -1,6 +1,5 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.ErrnoBase.ENOSPC;
 import static dev.faultline.harness.linux.abi.Fcntl.FALLOC_FL_KEEP_SIZE;
 import static dev.faultline.harness.linux.abi.Fcntl.O_APPEND;
 import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
@@ -11,6 +10,7 @@ import static dev.faultline.harness.linux.abi.Uio.IOV_LEN;
 import static dev.faultline.harness.linux.abi.Uio.RWF_DSYNC;
 import static dev.faultline.harness.linux.abi.Uio.RWF_SYNC;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
+import static dev.faultline.harness.simulation.kernel.Errno.ENOSPC;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.LinuxDisk;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
 
 import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.net.UnixSocketNames;

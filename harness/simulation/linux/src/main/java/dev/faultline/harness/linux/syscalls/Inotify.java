@@ -2,7 +2,7 @@ package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Ioctl.FIONREAD;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import dev.faultline.harness.linux.abi.SystemCall;

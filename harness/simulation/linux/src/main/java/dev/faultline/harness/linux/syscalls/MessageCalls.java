@@ -1,13 +1,13 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Socket.MSG_DONTWAIT;
-import static dev.faultline.harness.linux.abi.Socket.MSG_ERRQUEUE;
-import static dev.faultline.harness.linux.abi.Socket.MSG_PEEK;
-import static dev.faultline.harness.linux.abi.Socket.MSG_TRUNC;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MMSGHDR;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
 import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_DONTWAIT;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_ERRQUEUE;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_PEEK;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_TRUNC;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MMSGHDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
 
 import dev.faultline.harness.linux.net.MessageHeader;
 import dev.faultline.harness.linux.net.NetlinkSocket;

@@ -1,8 +1,8 @@
 package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
-import static dev.faultline.harness.linux.abi.Poll.EFD_SEMAPHORE;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Poll.EFD_SEMAPHORE;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;

@@ -1,19 +1,19 @@
 package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
-import static dev.faultline.harness.linux.abi.Poll.EPOLL_CLOEXEC;
-import static dev.faultline.harness.linux.abi.Poll.EPOLL_CTL_DEL;
-import static dev.faultline.harness.linux.abi.Poll.POLLERR;
-import static dev.faultline.harness.linux.abi.Poll.POLLFD_EVENTS;
-import static dev.faultline.harness.linux.abi.Poll.POLLFD_REVENTS;
-import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLNVAL;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
-import static dev.faultline.harness.linux.abi.Poll.POLLPRI;
-import static dev.faultline.harness.linux.abi.Poll.SIZEOF_EPOLL_EVENT;
-import static dev.faultline.harness.linux.abi.Poll.SIZEOF_POLLFD;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CLOEXEC;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_DEL;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLFD_EVENTS;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLFD_REVENTS;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLNVAL;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLPRI;
+import static dev.faultline.harness.simulation.kernel.Poll.SIZEOF_EPOLL_EVENT;
+import static dev.faultline.harness.simulation.kernel.Poll.SIZEOF_POLLFD;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;

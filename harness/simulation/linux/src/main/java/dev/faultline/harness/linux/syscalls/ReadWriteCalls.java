@@ -1,17 +1,17 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
 import static dev.faultline.harness.linux.abi.Signal.SIGPIPE;
-import static dev.faultline.harness.linux.abi.Socket.MSG_DONTWAIT;
-import static dev.faultline.harness.linux.abi.Socket.MSG_ERRQUEUE;
-import static dev.faultline.harness.linux.abi.Socket.MSG_NOSIGNAL;
-import static dev.faultline.harness.linux.abi.Socket.MSG_OOB;
-import static dev.faultline.harness.linux.abi.Socket.MSG_PEEK;
-import static dev.faultline.harness.linux.abi.Socket.MSG_WAITALL;
-import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
-import static dev.faultline.harness.linux.abi.Socket.SO_RCVTIMEO;
-import static dev.faultline.harness.linux.abi.Socket.SO_SNDTIMEO;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_DONTWAIT;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_ERRQUEUE;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_NOSIGNAL;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_OOB;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_PEEK;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_WAITALL;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_RCVTIMEO;
+import static dev.faultline.harness.simulation.kernel.Socket.SO_SNDTIMEO;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxThread;

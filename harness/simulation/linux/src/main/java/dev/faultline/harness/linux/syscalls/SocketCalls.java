@@ -1,20 +1,20 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
-import static dev.faultline.harness.linux.abi.Socket.AF_INET;
-import static dev.faultline.harness.linux.abi.Socket.AF_INET6;
-import static dev.faultline.harness.linux.abi.Socket.AF_NETLINK;
-import static dev.faultline.harness.linux.abi.Socket.AF_UNSPEC;
-import static dev.faultline.harness.linux.abi.Socket.IPPROTO_TCP;
-import static dev.faultline.harness.linux.abi.Socket.IPPROTO_UDP;
-import static dev.faultline.harness.linux.abi.Socket.SHUT_RD;
-import static dev.faultline.harness.linux.abi.Socket.SHUT_RDWR;
-import static dev.faultline.harness.linux.abi.Socket.SHUT_WR;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_NETLINK;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_UNSPEC;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_UDP;
+import static dev.faultline.harness.simulation.kernel.Socket.SHUT_RD;
+import static dev.faultline.harness.simulation.kernel.Socket.SHUT_RDWR;
+import static dev.faultline.harness.simulation.kernel.Socket.SHUT_WR;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_STREAM;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_TYPE_MASK;
 
 import dev.faultline.harness.linux.net.NetlinkSocket;
 import dev.faultline.harness.linux.net.SocketAddresses;

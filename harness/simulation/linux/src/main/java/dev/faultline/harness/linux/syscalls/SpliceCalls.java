@@ -3,8 +3,8 @@ package dev.faultline.harness.linux.syscalls;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_CUR;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
 import static dev.faultline.harness.linux.abi.Fcntl.SPLICE_F_NONBLOCK;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;

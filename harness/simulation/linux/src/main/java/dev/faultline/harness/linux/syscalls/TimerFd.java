@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.loop.Scheduler;

@@ -1,14 +1,14 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Socket.MSG_CMSG_CLOEXEC;
-import static dev.faultline.harness.linux.abi.Socket.MSG_CTRUNC;
-import static dev.faultline.harness.linux.abi.Socket.MSG_PEEK;
-import static dev.faultline.harness.linux.abi.Socket.MSG_TRUNC;
-import static dev.faultline.harness.linux.abi.Socket.MSG_WAITALL;
-import static dev.faultline.harness.linux.abi.Socket.SCM_RIGHTS;
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_CMSGHDR;
-import static dev.faultline.harness.linux.abi.Socket.SOL_SOCKET;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_CMSG_CLOEXEC;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_CTRUNC;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_PEEK;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_TRUNC;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_WAITALL;
+import static dev.faultline.harness.simulation.kernel.Socket.SCM_RIGHTS;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_CMSGHDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.OpenFile;

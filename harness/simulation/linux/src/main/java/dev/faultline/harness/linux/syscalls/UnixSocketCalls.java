@@ -1,16 +1,16 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Socket.AF_UNIX;
-import static dev.faultline.harness.linux.abi.Socket.AF_UNSPEC;
-import static dev.faultline.harness.linux.abi.Socket.SHUT_RD;
-import static dev.faultline.harness.linux.abi.Socket.SHUT_RDWR;
-import static dev.faultline.harness.linux.abi.Socket.SHUT_WR;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_DGRAM;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_SEQPACKET;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_STREAM;
-import static dev.faultline.harness.linux.abi.Socket.SOCK_TYPE_MASK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_UNSPEC;
+import static dev.faultline.harness.simulation.kernel.Socket.SHUT_RD;
+import static dev.faultline.harness.simulation.kernel.Socket.SHUT_RDWR;
+import static dev.faultline.harness.simulation.kernel.Socket.SHUT_WR;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_DGRAM;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_SEQPACKET;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_STREAM;
+import static dev.faultline.harness.simulation.kernel.Socket.SOCK_TYPE_MASK;
 
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.net.SocketAddresses;

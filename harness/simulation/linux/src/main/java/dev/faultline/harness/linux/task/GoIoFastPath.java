@@ -1,9 +1,9 @@
 package dev.faultline.harness.linux.task;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLERR;
-import static dev.faultline.harness.linux.abi.Poll.POLLHUP;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLRDHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLHUP;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLRDHUP;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 

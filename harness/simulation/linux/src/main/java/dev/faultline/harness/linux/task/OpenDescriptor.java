@@ -2,8 +2,8 @@ package dev.faultline.harness.linux.task;
 
 import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
-import static dev.faultline.harness.linux.abi.Poll.POLLOUT;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.OpenFile;

@@ -1,6 +1,5 @@
 package dev.faultline.harness.linux.task;
 
-import static dev.faultline.harness.linux.abi.Poll.POLLIN;
 import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
 import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGNALFD_SIGINFO;
 import static dev.faultline.harness.linux.abi.Signal.SI_CODE;
@@ -13,6 +12,7 @@ import static dev.faultline.harness.linux.abi.Signal.SI_VALUE;
 import static dev.faultline.harness.linux.abi.Signal.SSI_INT;
 import static dev.faultline.harness.linux.abi.Signal.SSI_PTR;
 import static dev.faultline.harness.linux.abi.Signal.SSI_STATUS;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;

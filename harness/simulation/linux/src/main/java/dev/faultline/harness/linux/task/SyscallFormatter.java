@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux.task;
 
-import static dev.faultline.harness.linux.abi.Socket.SIZEOF_MSGHDR;
+import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
 
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.IoVector;

@@ -1,9 +1,9 @@
 package dev.faultline.harness.linux.trace;
 
-import static dev.faultline.harness.linux.abi.Socket.MSG_IOV;
-import static dev.faultline.harness.linux.abi.Socket.MSG_IOVLEN;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
 import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_IOV;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_IOVLEN;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.faultline.harness.linux.abi;
+package dev.faultline.harness.simulation.kernel;
 
 /** Sockets. See socket(2), socket(7), ip(7), ipv6(7), tcp(7) and unix(7). */
 public final class Socket {
@@ -40,27 +40,40 @@ public final class Socket {
 
   // The socket level and its options.
   public static final int SOL_SOCKET = 1;
+  public static final int SO_REUSEADDR = 2;
   public static final int SO_TYPE = 3;
   public static final int SO_ERROR = 4;
   public static final int SO_SNDBUF = 7;
   public static final int SO_RCVBUF = 8;
+  public static final int SO_OOBINLINE = 10;
   public static final int SO_LINGER = 13;
+  public static final int SO_REUSEPORT = 15;
   public static final int SO_PEERCRED = 17;
   public static final int SO_RCVTIMEO = 20;
   public static final int SO_SNDTIMEO = 21;
   public static final int SO_ACCEPTCONN = 30;
   public static final int SO_PROTOCOL = 38;
   public static final int SO_DOMAIN = 39;
+  public static final int SO_INCOMING_NAPI_ID = 56;
   public static final int SO_ZEROCOPY = 60;
 
   // IP and IPv6 options.
+  public static final int IP_MTU_DISCOVER = 10;
+  public static final int IP_MULTICAST_IF = 32;
+  public static final int IP_MULTICAST_LOOP = 34;
   public static final int IP_ADD_MEMBERSHIP = 35;
   public static final int IP_DROP_MEMBERSHIP = 36;
+  public static final int IPV6_MULTICAST_IF = 17;
   public static final int IPV6_ADD_MEMBERSHIP = 20;
   public static final int IPV6_DROP_MEMBERSHIP = 21;
+  public static final int IPV6_V6ONLY = 26;
 
   // TCP options.
+  public static final int TCP_KEEPIDLE = 4;
+  public static final int TCP_KEEPINTVL = 5;
+  public static final int TCP_KEEPCNT = 6;
   public static final int TCP_INFO = 11;
+  public static final int TCP_QUICKACK = 12;
   public static final int TCP_CONGESTION = 13;
   public static final int TCP_REPAIR = 19;
   public static final int TCP_FASTOPEN_CONNECT = 30;

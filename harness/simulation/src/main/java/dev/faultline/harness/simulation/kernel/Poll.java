@@ -1,4 +1,4 @@
-package dev.faultline.harness.linux.abi;
+package dev.faultline.harness.simulation.kernel;
 
 /** Readiness notification. See poll(2), epoll_ctl(2) and eventfd(2). */
 public final class Poll {
@@ -10,6 +10,8 @@ public final class Poll {
   public static final int POLLERR = 8;
   public static final int POLLHUP = 0x10;
   public static final int POLLNVAL = 0x20;
+  public static final int POLLRDNORM = 0x40;
+  public static final int POLLWRNORM = 0x100;
   public static final int POLLRDHUP = 0x2000;
 
   // Size and member offsets of struct pollfd.
@@ -19,7 +21,15 @@ public final class Poll {
 
   // epoll_create1(2) and epoll_ctl(2).
   public static final int EPOLL_CLOEXEC = 0x80000;
+  public static final int EPOLL_CTL_ADD = 1;
   public static final int EPOLL_CTL_DEL = 2;
+  public static final int EPOLL_CTL_MOD = 3;
+
+  /** Reports a descriptor once, then disables it until EPOLL_CTL_MOD rearms it. */
+  public static final int EPOLLONESHOT = 1 << 30;
+
+  /** Edge-triggered: reports a descriptor when an event occurs, not for as long as it is ready. */
+  public static final int EPOLLET = 1 << 31;
 
   // Size of struct epoll_event.
   public static final int SIZEOF_EPOLL_EVENT = 12;
