@@ -6,6 +6,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.CampaignFile.Part;
 import dev.faultline.harness.campaign.CampaignFile.Part.Choice;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -13,7 +14,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.Cell;
@@ -101,7 +102,7 @@ public final class CampaignPlan {
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
   private void settleNodes() {
-    provisional.replaceAll((unused, scenario) -> scenario.withInspectedImages());
+    provisional.replaceAll((unused, scenario) -> scenario.withInspectedImages(new ServiceImages()));
     cells.replaceAll(cell -> {
       Scenario settled = provisional.get(cell.place());
       return settled == null
@@ -211,7 +212,7 @@ public final class CampaignPlan {
           .ifPresent(text -> options.put(key.storedWord(), key.storedText(text)));
     }
     options.keySet().removeAll(List.of(Scenario.NAME.word(), Scenario.SEED.word()));
-    if (SystemFile.isNamedBy(scenario.cluster().system())) {
+    if (scenario.system() instanceof SystemChoice.UserFile) {
       options.put(ClusterSettings.SYSTEM.word(), scenario.cluster().system());
     }
     if (!scenario.cluster().plugins().isEmpty()) {
@@ -238,13 +239,14 @@ public final class CampaignPlan {
   private static Cell cell(
       String place, int repetition, Seed seed, Scenario scenario, Map<String, String> options) {
     ClusterSettings cluster = scenario.cluster();
-    String system = cluster.system();
     return new Cell(
         place,
         repetition,
         seed.toString(),
         options,
-        SystemFile.isNamedBy(system) ? system.replaceAll("^.*[/\\\\]|\\.ya?ml$", "") : system,
+        scenario.system() instanceof SystemChoice.UserFile file
+            ? file.baseName()
+            : cluster.system(),
         cluster.options().deviation().orElse(null),
         cluster.kind().word(),
         cluster.nodes(),

@@ -21,7 +21,6 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
 import dev.faultline.harness.system.file.BuiltInSystems;
-import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Shard;
@@ -266,8 +265,7 @@ final class HuntCommand extends FaultlineCommand {
       return true;
     }
     return !unmodified
-        && !SystemFile.isNamedBy(system)
-        && BuiltInSystems.file(system).isEmpty()
+        && before.system().file().isEmpty()
         && !RunSetup.ask(before, OtherJvm::isUnmodified);
   }
 

@@ -13,6 +13,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.UnmodifiedServers;
@@ -123,7 +124,7 @@ public record ComparisonPlan(
   private static GivenOptions shared(List<ComparedSystem> systems, GivenOptions options) {
     GivenOptions shared = options;
     for (ComparedSystem system : systems) {
-      shared = shared.overThoseOf(system.system());
+      shared = shared.withDefaultsOf(SystemChoice.of(system.system(), shared));
     }
     boolean mayBeAsleep =
         WorkloadCatalog.optionsOf(Scenario.resolve(systems.getFirst().in(shared)))

@@ -142,7 +142,7 @@ public record ScenarioGenerator(
   /** Creates a generator for runs that have the options {@code asked} in common. */
   public static ScenarioGenerator of(GivenOptions asked) {
     Scenario scenario = Scenario.resolve(asked);
-    GivenOptions ofSystem = GivenOptions.NONE.overThoseOf(scenario.cluster().system());
+    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
     Map<String, String> faults = faults(scenario, ofSystem);
     ofSystem =
         faults.isEmpty()

@@ -6,12 +6,12 @@ import dev.faultline.harness.Plugins;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.existing.ExistingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.system.FaultProvider;
@@ -47,7 +47,6 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -65,12 +64,6 @@ record LoadedSystem(
     Optional<FaultPlan> plan,
     URLClassLoader plugins)
     implements AutoCloseable {
-
-  /**
-   * Matches a conventional fully qualified class name. A system named this way needs no entry in
-   * META-INF.
-   */
-  private static final Pattern CLASS_NAME = Pattern.compile("(\\w+\\.)+[A-Z][\\w$]*");
 
   /** The system file argument that enables membership changes. */
   private static final String MEMBERS_CHANGE = "members=true";
@@ -108,21 +101,18 @@ record LoadedSystem(
       arguments.addFirst(MEMBERS_CHANGE); // The user's arguments come later and override it.
     }
     try {
-      if (SystemFile.isNamedBy(name) && ComposeFile.is(Path.of(name))) {
-        return ComposeFile.read(Path.of(name), cluster.options().arguments()).system(plugins);
-      }
-      if (SystemFile.isNamedBy(name)) {
-        return SystemFile.read(Path.of(name), Optional.empty(), arguments, plugins);
-      }
-      if (CLASS_NAME.matcher(name).matches()) {
-        return Plugins.instance(SystemUnderTest.class, name, "system", plugins);
-      }
-      Optional<SystemUnderTest> shipped = BuiltInSystems.system(name, arguments, plugins);
-      if (shipped.isPresent()) {
-        return shipped.get();
-      }
-      Systems systems = cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.in(plugins);
-      return systems.named(name);
+      return switch (scenario.system()) {
+        case SystemChoice.Composed(var compose) -> compose.system(plugins);
+        case SystemChoice.Described(Path file) ->
+            SystemFile.read(file, Optional.empty(), arguments, plugins);
+        case SystemChoice.Unreadable file -> throw file.cause();
+        case SystemChoice.JavaClass unused ->
+            Plugins.instance(SystemUnderTest.class, name, "system", plugins);
+        case SystemChoice.BuiltIn builtIn ->
+            SystemFile.read(builtIn.path(), BuiltInSystems.version(name), arguments, plugins);
+        case SystemChoice.Registered unused ->
+            (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.in(plugins)).named(name);
+      };
     } catch (IllegalArgumentException e) {
       throw new UserError("system", String.valueOf(e.getMessage()));
     } catch (NoSuchFileException unused) {

@@ -17,7 +17,10 @@ import dev.faultline.harness.loop.RealScheduler;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.process.CommandFolder;
 import dev.faultline.harness.process.ProcessCluster;
+import dev.faultline.harness.scenario.HostSettings;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.ssh.SshCluster;
+import dev.faultline.harness.ssh.SshSettings;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.RunDirectory;
@@ -151,7 +154,7 @@ final class LocalEnvironment implements RunEnvironment {
         case DOCKER -> DockerCluster.create(layout, ledger, random, events);
         case SSH ->
             SshCluster.create(
-                layout, request.scenario().cluster().ssh(), needs, ledger.id(), random, events);
+                layout, sshSettings(request.scenario()), needs, ledger.id(), random, events);
         case EXISTING ->
             ExistingCluster.of(
                 layout,
@@ -265,5 +268,15 @@ final class LocalEnvironment implements RunEnvironment {
     blocking.shutdown();
     gc.close();
     ledger.close();
+  }
+
+  private static SshSettings sshSettings(Scenario scenario) {
+    HostSettings hosts = scenario.cluster().hosts();
+    return new SshSettings(
+        hosts.hosts(),
+        hosts.user(),
+        hosts.config(),
+        scenario.system().file(),
+        scenario.cluster().plugins());
   }
 }

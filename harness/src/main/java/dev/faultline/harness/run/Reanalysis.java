@@ -9,7 +9,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
@@ -134,7 +134,7 @@ public final class Reanalysis {
       return RunResults.read(directory.resultsJson()).errorTable();
     }
     return scenario.cluster().plugins().isEmpty()
-            && !SystemFile.isNamedBy(scenario.cluster().system())
+            && !(scenario.system() instanceof SystemChoice.UserFile)
         ? RunReport.etcdErrors()
         : List.of();
   }
@@ -143,9 +143,8 @@ public final class Reanalysis {
    * Derives the system's name from the scenario alone, because its system file may no longer exist.
    */
   private static String systemName(Scenario scenario) {
-    return SystemFile.isNamedBy(scenario.cluster().system())
-        ? String.valueOf(Path.of(scenario.cluster().system()).getFileName())
-            .replaceFirst("\\.ya?ml$", "")
+    return scenario.system() instanceof SystemChoice.UserFile file
+        ? file.baseName()
         : scenario.cluster().system();
   }
 }

@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandKind;
+import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -92,7 +93,8 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
       loaded.check(named);
       RunSetup validated = decide(named, loaded, runs, again, hasClientsOfOurs);
       return inspectsImages && named.provisional().isPresent()
-          ? decide(named.withInspectedImages(), loaded, runs, again, hasClientsOfOurs)
+          ? decide(
+              named.withInspectedImages(new ServiceImages()), loaded, runs, again, hasClientsOfOurs)
           : validated;
     } catch (RuntimeException e) {
       loaded.close();

@@ -28,8 +28,6 @@ import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.file.BuiltInSystems;
-import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
@@ -293,9 +291,7 @@ public record SimulatedRun(
 
     /** Returns the directories of the system file and of the test commands. */
     private static List<Path> inputs(Scenario scenario) {
-      String system = scenario.cluster().system();
-      Optional<Path> file =
-          SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : BuiltInSystems.file(system);
+      Optional<Path> file = scenario.system().file();
       return Stream.concat(
               file.map(each -> each.toAbsolutePath().resolveSibling("")).stream(),
               scenario.load().commands().stream())

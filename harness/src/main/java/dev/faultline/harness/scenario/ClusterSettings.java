@@ -2,7 +2,6 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
-import dev.faultline.harness.ssh.SshSettings;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.file.Systems;
@@ -191,11 +190,6 @@ public record ClusterSettings(
 
   private static Optional<String> named(ScenarioKey<? extends List<?>> key, GivenOptions all) {
     return all.text(key).map(unused -> "" + key.read(all).size());
-  }
-
-  /** Returns the settings that an SSH cluster needs. */
-  public SshSettings ssh() {
-    return new SshSettings(hosts.hosts(), hosts.user(), hosts.config(), system, plugins);
   }
 
   public List<String> nodeNames() {

@@ -6,7 +6,6 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.scenario.GivenOptions.Given;
-import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.io.IOException;
@@ -134,26 +133,30 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   /**
-   * Returns these options combined with the run defaults from the system file of {@code system}.
-   * These options take precedence.
+   * Returns these options combined with the run defaults from the file of {@code system}. These
+   * options take precedence.
    *
    * @throws UserError if the system file exists but is invalid
    */
-  public GivenOptions overThoseOf(String system) {
-    Optional<Path> file =
-        SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : BuiltInSystems.file(system);
-    if (file.isEmpty() || !Files.isRegularFile(file.get())) {
+  public GivenOptions withDefaultsOf(SystemChoice system) {
+    return switch (system) {
+      case SystemChoice.BuiltIn builtIn -> withDefaultsOf(builtIn.path(), /* isBuiltIn= */ true);
+      case SystemChoice.Described file -> withDefaultsOf(file.path(), /* isBuiltIn= */ false);
+      case SystemChoice.Composed composed -> withDefaultsOf(composed.compose());
+      case SystemChoice.Registered unused -> this;
+      case SystemChoice.JavaClass unused -> this;
+      case SystemChoice.Unreadable unused -> this;
+    };
+  }
+
+  private GivenOptions withDefaultsOf(Path file, boolean isBuiltIn) {
+    if (!Files.isRegularFile(file)) {
       return this;
     }
     try {
-      if (ComposeFile.is(file.get())) {
-        return overThoseOf(
-            ComposeFile.read(file.get(), ClusterSettings.ARGUMENTS.read(this)), file.get());
-      }
-      Optional<YamlNode> run = SystemFile.run(file.get());
-      GivenOptions all =
-          run.isEmpty() ? this : of(run.get(), "'run'", file.get()).overlaidWith(this);
-      if (!SystemFile.isNamedBy(system)
+      Optional<YamlNode> run = SystemFile.run(file);
+      GivenOptions all = run.isEmpty() ? this : of(run.get(), "'run'", file).overlaidWith(this);
+      if (isBuiltIn
           && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING
           && !options.containsKey(FaultSettings.FAULTS)) {
         // Never break an existing cluster by default.
@@ -161,7 +164,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       }
       return all.options.containsKey(FaultSettings.FAULTS)
               || ClusterSettings.CLUSTER.read(all) != ClusterKind.PROCESS
-              || !SystemFile.hasDirectPeers(file.get())
+              || !SystemFile.hasDirectPeers(file)
           ? all
           : all.with(FaultSettings.FAULTS, FaultSettings.WITHOUT_LINKS);
     } catch (IOException unused) {
@@ -173,9 +176,10 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
    * Applies the defaults of a compose file: it runs in containers, and test commands are the
    * workload unless the file defines a client API.
    */
-  private GivenOptions overThoseOf(ComposeFile composed, Path file) {
+  private GivenOptions withDefaultsOf(ComposeFile composed) {
     Optional<YamlNode> run = composed.run();
-    GivenOptions all = run.isEmpty() ? this : of(run.get(), "'run'", file).overlaidWith(this);
+    GivenOptions all =
+        run.isEmpty() ? this : of(run.get(), "'run'", composed.path()).overlaidWith(this);
     if (all.text(ClusterSettings.CLUSTER).isEmpty()) {
       all = all.with(ClusterSettings.CLUSTER, ClusterKind.DOCKER.word());
     }
@@ -183,25 +187,6 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       all = all.with(Workloads.WORKLOAD, CommandsWorkload.NAME);
     }
     return all;
-  }
-
-  /**
-   * Returns the services to use as nodes, if the system is a compose file and these options name no
-   * services.
-   */
-  Optional<List<String>> guessServices(ComposeFile.Images images) {
-    String system = ClusterSettings.SYSTEM.read(this);
-    if (text(ClusterSettings.SERVICES).isPresent() || !SystemFile.isNamedBy(system)) {
-      return Optional.empty();
-    }
-    Path file = Path.of(system);
-    try {
-      return Files.isRegularFile(file) && ComposeFile.is(file)
-          ? Optional.of(ComposeFile.read(file, ClusterSettings.ARGUMENTS.read(this)).nodes(images))
-          : Optional.empty();
-    } catch (IOException unused) {
-      return Optional.empty(); // Loading the system reports the error.
-    }
   }
 
   private static List<String> parts(ScenarioKey<?> key, YamlNode value) {

@@ -5,7 +5,6 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.Service;
-import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;
@@ -34,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its settings are grouped by subject, and each group declares its keys.
  *
  * @param values the value of each built-in key, by its name
+ * @param system the resolved value of {@code --system}. It does not affect equality
  * @param ofPlugins the options that only workloads in plugins define
  * @param places the file position of each key, for errors that are detected later. It does not
  *     affect equality
@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Scenario(
     Map<String, Object> values,
+    SystemChoice system,
     GivenOptions ofPlugins,
     Map<String, String> places,
     Optional<GivenOptions> provisional) {
@@ -170,11 +171,18 @@ public record Scenario(
    * @throws UserError if a value is invalid, or two values conflict
    */
   public static Scenario resolve(GivenOptions asked) {
-    GivenOptions given = asked.overThoseOf(ClusterSettings.SYSTEM.read(asked));
-    return given
-        .guessServices(UNINSPECTED)
-        .map(services -> read(withServices(given, services), Optional.of(given)))
-        .orElseGet(() -> read(given, Optional.empty()));
+    String name = ClusterSettings.SYSTEM.read(asked);
+    SystemChoice system = SystemChoice.of(name, asked);
+    GivenOptions given = asked.withDefaultsOf(system);
+    if (system instanceof SystemChoice.Composed
+        && !given.text(ClusterSettings.ARGUMENTS).equals(asked.text(ClusterSettings.ARGUMENTS))) {
+      system = SystemChoice.of(name, given); // The file's run defaults set its variables.
+    }
+    if (system instanceof SystemChoice.Composed(ComposeFile compose)
+        && given.text(ClusterSettings.SERVICES).isEmpty()) {
+      return read(withServices(given, compose.nodes(UNINSPECTED)), system, Optional.of(given));
+    }
+    return read(given, system, Optional.empty());
   }
 
   /**
@@ -182,25 +190,26 @@ public record Scenario(
    * a compose file depend on what its images contain. Inspecting images contacts Docker and may
    * pull them, so call this only after all options have been validated.
    */
-  public Scenario withInspectedImages() {
-    if (provisional.isEmpty()) {
+  public Scenario withInspectedImages(ComposeFile.Images images) {
+    if (provisional.isEmpty() || !(system instanceof SystemChoice.Composed(ComposeFile compose))) {
       return this;
     }
     GivenOptions given = provisional.get().with(SEED, seed().toString());
-    List<String> services = given.guessServices(new ServiceImages()).orElse(cluster().services());
-    return read(withServices(given, services), Optional.empty());
+    return read(withServices(given, compose.nodes(images)), system, Optional.empty());
   }
 
   private static GivenOptions withServices(GivenOptions given, List<String> services) {
     return given.with(ClusterSettings.SERVICES, String.join(",", services));
   }
 
-  private static Scenario read(GivenOptions given, Optional<GivenOptions> provisional) {
+  private static Scenario read(
+      GivenOptions given, SystemChoice system, Optional<GivenOptions> provisional) {
     Map<String, Object> values = new HashMap<>();
     for (ScenarioKey<?> key : KEYS) {
       values.put(key.word(), key.read(given));
     }
-    Scenario scenario = new Scenario(values, given.ofPlugins(), given.places(), provisional);
+    Scenario scenario =
+        new Scenario(values, system, given.ofPlugins(), given.places(), provisional);
     if (!scenario.ofPlugins.options().isEmpty() && scenario.cluster().plugins().isEmpty()) {
       WorkloadCatalog.ofClassPath().refuseUnknown(scenario.ofPlugins);
     }
@@ -240,7 +249,7 @@ public record Scenario(
   }
 
   Scenario with(GivenOptions others) {
-    return new Scenario(values, others, places, provisional);
+    return new Scenario(values, system, others, places, provisional);
   }
 
   /** Returns {@code mistake} with the file position of its key, if that key was set in a file. */

@@ -5,7 +5,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.ShellCommand;
@@ -45,11 +45,11 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
    * finding does not have the local files. Returns none if the run needs a system file or plugins.
    */
   private List<String> again(Scenario scenario) {
-    String system = scenario.cluster().system();
-    if (SystemFile.isNamedBy(system) || !scenario.cluster().plugins().isEmpty()) {
+    if (scenario.system() instanceof SystemChoice.UserFile
+        || !scenario.cluster().plugins().isEmpty()) {
       return List.of();
     }
-    GivenOptions ofSystem = GivenOptions.NONE.overThoseOf(system);
+    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
     List<String> words = new ArrayList<>(List.of("run"));
     for (ScenarioKey<?> key : Scenario.keys()) {
       Optional<String> text = candidate.options().text(key);

@@ -53,11 +53,17 @@ public record ComposeFile(
     boolean openPorts(Service service);
   }
 
-  /** Returns whether {@code file} is a Compose file, as opposed to a Faultline system file. */
-  public static boolean is(Path file) throws IOException {
+  /**
+   * {@linkplain #read Reads} {@code file} if it is a Compose file. Returns empty if it is missing,
+   * or has no {@code services} and is therefore a Faultline system file.
+   */
+  public static Optional<ComposeFile> readIfCompose(Path file, List<String> arguments)
+      throws IOException {
     return Files.isRegularFile(file)
-        && YamlNode.read(file) instanceof YamlNode.Mapping content
-        && content.value(SERVICES).isPresent();
+            && YamlNode.read(file) instanceof YamlNode.Mapping content
+            && content.value(SERVICES).isPresent()
+        ? Optional.of(of(file, content, arguments))
+        : Optional.empty();
   }
 
   /**
@@ -70,7 +76,11 @@ public record ComposeFile(
    *     location
    */
   public static ComposeFile read(Path file, List<String> arguments) throws IOException {
-    YamlNode.Mapping content = YamlNode.read(file).mapping("a Compose file", List.of());
+    return of(file, YamlNode.read(file).mapping("a Compose file", List.of()), arguments);
+  }
+
+  private static ComposeFile of(Path file, YamlNode.Mapping content, List<String> arguments)
+      throws IOException {
     for (Map.Entry<String, YamlNode.Entry> key : content.entries().entrySet()) {
       if (!KEYS.contains(key.getKey()) && !key.getKey().startsWith("x-")) {
         throw new UserError(

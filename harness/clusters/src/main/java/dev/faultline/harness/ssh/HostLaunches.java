@@ -10,8 +10,6 @@ import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.file.BuiltInSystems;
-import dev.faultline.harness.system.file.SystemFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,10 +53,8 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
       ClusterLayout layout, SshSettings settings, Path directory, String runDirectory)
       throws IOException, EnvironmentException {
     UploadedFiles files = new UploadedFiles(runDirectory, uploadLimitBytes());
-    String system = settings.system();
     Optional<Path> folder =
-        (SystemFile.isNamedBy(system) ? Optional.of(Path.of(system)) : BuiltInSystems.file(system))
-            .map(file -> file.toAbsolutePath().normalize().getParent());
+        settings.systemFile().map(file -> file.toAbsolutePath().normalize().getParent());
     if (folder.isPresent()) {
       // Results are often stored below the system's folder. They contain the run's TLS keys.
       Path run = layout.dataDirectory().toRealPath().resolve("..").normalize();

@@ -11,12 +11,12 @@ import java.util.Optional;
  * @param hosts the SSH host names, one per node
  * @param user the login user; empty to use the SSH configuration
  * @param config an SSH configuration file to use instead of the user's
- * @param system the name of the system under test, or the absolute path of its system file
+ * @param systemFile the file that defines the system under test, if there is one
  * @param plugins the absolute paths of jars with the user's classes
  */
 public record SshSettings(
     List<String> hosts,
     Optional<String> user,
     Optional<Path> config,
-    String system,
+    Optional<Path> systemFile,
     List<Path> plugins) {}

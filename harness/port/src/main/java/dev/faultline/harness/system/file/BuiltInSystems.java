@@ -1,12 +1,9 @@
 package dev.faultline.harness.system.file;
 
-import dev.faultline.harness.UserError;
-import dev.faultline.harness.system.SystemUnderTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -46,24 +43,10 @@ public final class BuiltInSystems {
     return name.replaceFirst(":.*", "");
   }
 
-  /**
-   * Returns the built-in system called {@code name}, or empty if there is none.
-   *
-   * @param arguments additional node arguments, or values for the file's options
-   * @param loader the class loader in which to look for a driver class
-   * @throws IOException if its file cannot be read
-   * @throws UserError if its file is invalid, or a prerequisite is missing
-   */
-  public static Optional<SystemUnderTest> system(
-      String name, List<String> arguments, ClassLoader loader) throws IOException {
-    Optional<Path> file = file(name);
-    if (file.isEmpty()) {
-      return Optional.empty();
-    }
+  /** Returns {@code 3.9.3} for {@code zookeeper:3.9.3}, and empty for {@code zookeeper}. */
+  public static Optional<String> version(String name) {
     int colon = name.indexOf(':');
-    Optional<String> version =
-        colon < 0 ? Optional.empty() : Optional.of(name.substring(colon + 1));
-    return Optional.of(SystemFile.read(file.get(), version, arguments, loader));
+    return colon < 0 ? Optional.empty() : Optional.of(name.substring(colon + 1));
   }
 
   /** Returns the one-line description of every built-in system, by name. */

@@ -1,0 +1,75 @@
+package dev.faultline.harness.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.compose.ComposeFile;
+import dev.faultline.harness.compose.Service;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SystemChoiceTest {
+
+  @TempDir Path directory;
+
+  @Test
+  void namesAreClassifiedWithoutLoadingAnything() {
+    assertThat(scenario("raft").system()).isEqualTo(new SystemChoice.Registered("raft"));
+    assertThat(scenario("com.example.Absent").system())
+        .isEqualTo(new SystemChoice.JavaClass("com.example.Absent"));
+    assertThat(scenario("zookeeper:3.9.3").system())
+        .isInstanceOfSatisfying(
+            SystemChoice.BuiltIn.class,
+            system -> assertThat(system.path()).hasFileName("zookeeper.yaml"));
+  }
+
+  @Test
+  void aMissingFileResolvesSoThatItsStoredRunsCanBeAnalyzed() {
+    Path missing = directory.resolve("gone.yml");
+    assertThat(scenario(missing.toString()).system())
+        .isEqualTo(new SystemChoice.Described(missing));
+    assertThat(new SystemChoice.Described(missing).baseName()).isEqualTo("gone");
+  }
+
+  @Test
+  void inspectingImagesDoesNotReadTheComposeFileAgain() throws IOException {
+    Path file = write("services: {db: {image: db}, load: {image: load}}");
+    Scenario scenario = scenario(file.toString());
+    assertThat(scenario.cluster().services()).containsExactly("db", "load");
+    Files.delete(file);
+    ComposeFile.Images images =
+        new ComposeFile.Images() {
+          @Override
+          public boolean haveCommands(Service service) {
+            return service.name().equals("load");
+          }
+
+          @Override
+          public boolean openPorts(Service service) {
+            return true;
+          }
+        };
+    assertThat(scenario.withInspectedImages(images).cluster().services()).containsExactly("db");
+  }
+
+  @Test
+  void theRunDefaultsOfAComposeFileCanSetItsVariables() throws IOException {
+    Path file =
+        write(
+            """
+            services: {a: {image: a}, b: {image: b, profiles: [more]}}
+            x-faultline: {run: {arguments: COMPOSE_PROFILES=more}}
+            """);
+    assertThat(scenario(file.toString()).cluster().services()).containsExactly("a", "b");
+  }
+
+  private Path write(String text) throws IOException {
+    return Files.writeString(directory.resolve("compose.yaml"), text);
+  }
+
+  private static Scenario scenario(String system) {
+    return Scenario.resolve(GivenOptions.NONE.with(ClusterSettings.SYSTEM, system));
+  }
+}
