@@ -1,0 +1,342 @@
+package dev.faultline.harness.crash;
+
+import java.io.Closeable;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/**
+ * Tracks the unsynced changes below one data directory, and undoes a part of them at a power loss.
+ *
+ * <p>The caller must:
+ *
+ * <ol>
+ *   <li>Call the matching {@code before...} method immediately before each change, and make no
+ *       other call until the change has been attempted. The attempt may fail.
+ *   <li>Name a directory entry by its real path, with no symbolic link before the last component.
+ *       Entries outside the data directory are ignored.
+ *   <li>Name a regular file by any path that leads to it, such as {@code /proc/PID/fd/FD}, after it
+ *       has checked that the data directory {@linkplain #contains contains} the file.
+ * </ol>
+ *
+ * <p>This class is not thread-safe. The same calls and random numbers give the same result.
+ */
+public final class CrashModel implements Closeable {
+
+  /** The position of a write that appends to a file. */
+  public static final long END_OF_FILE = Long.MIN_VALUE;
+
+  /** Each dirty file takes a file descriptor. Beyond this many, the oldest becomes durable. */
+  static final int MAX_DIRTY_FILES = 4096;
+
+  private static final String MODE = "unix:mode";
+  private static final int OWNER_READ_WRITE = 0600;
+
+  /** A sync in progress. It has no effect until it completes or fails. */
+  public static final class Sync {
+
+    /** A sync that covers nothing. */
+    public static final Sync NONE = new Sync(List.of());
+
+    private final List<Part> parts;
+
+    private Sync(List<Part> parts) {
+      this.parts = parts;
+    }
+
+    /** Returns a sync that covers both this one and {@code other}. */
+    public Sync and(Sync other) {
+      List<Part> both = new ArrayList<>(parts);
+      both.addAll(other.parts);
+      return new Sync(both);
+    }
+  }
+
+  private sealed interface Part {}
+
+  private record Entries(long mark) implements Part {}
+
+  private record WholeFile(long inode, UnsyncedFile file, long mark) implements Part {}
+
+  private record FileRange(long inode, long from, long to) implements Part {}
+
+  private final Path directory;
+  private final WritebackOrder order;
+  private final DataFile.Opener opener;
+  private final UnsyncedEntries entries;
+
+  /** The files that are dirty or mapped, by inode number, oldest first. */
+  private final Map<Long, UnsyncedFile> files = new LinkedHashMap<>();
+
+  /**
+   * Creates a model in which the current contents of {@code directory} are durable. Until their
+   * removal is durable, files are kept in a sibling directory whose name ends in {@code .attic}.
+   */
+  public CrashModel(Path directory, WritebackOrder order, DataFile.Opener opener)
+      throws IOException {
+    this.directory = directory.toRealPath();
+    this.order = order;
+    this.opener = opener;
+    this.entries =
+        new UnsyncedEntries(this.directory.resolveSibling(this.directory.getFileName() + ".attic"));
+  }
+
+  /** Returns the real path of the data directory. */
+  public Path directory() {
+    return directory;
+  }
+
+  /** Returns whether a real path is the data directory or lies below it. */
+  public boolean contains(Path path) {
+    return path.startsWith(directory);
+  }
+
+  /** Returns the inode number of the file that {@code path} leads to. */
+  public static long inode(Path path) throws IOException {
+    return (long) Files.getAttribute(path, "unix:ino");
+  }
+
+  // Changes to the contents of files.
+
+  /**
+   * Announces a write, or another change that can be torn, such as punching a hole.
+   *
+   * @param position the file offset, or {@link #END_OF_FILE}
+   */
+  public void beforeWrite(Path file, long position, long length) throws IOException {
+    UnsyncedFile log = log(file);
+    log.beforeWrite(position == END_OF_FILE ? log.size() : position, length);
+  }
+
+  /** Announces a truncate(2), which can also extend the file, or an open(2) with O_TRUNC. */
+  public void beforeResize(Path file, long size) throws IOException {
+    log(file).beforeResize(size, /* isAtomic= */ true);
+  }
+
+  /** Announces a fallocate(2) that extends the file to at least {@code size} bytes. */
+  public void beforeAllocate(Path file, long size) throws IOException {
+    UnsyncedFile log = log(file);
+    log.beforeResize(Math.max(size, log.size()), /* isAtomic= */ false);
+  }
+
+  /** Announces that a range of the file becomes writable through a shared memory mapping. */
+  public void beforeMap(Path file, long position, long length) throws IOException {
+    log(file).beforeMap(position, length);
+  }
+
+  private UnsyncedFile log(Path path) throws IOException {
+    settle();
+    long inode = inode(path);
+    UnsyncedFile known = files.get(inode);
+    if (known == null) {
+      if (files.size() >= MAX_DIRTY_FILES) {
+        forget(files.keySet().iterator().next());
+      }
+      known = new UnsyncedFile(open(path));
+      files.put(inode, known);
+    }
+    return known;
+  }
+
+  /** Opens a file even if its mode forbids that: its creator can still write to it. */
+  private DataFile open(Path path) throws IOException {
+    try {
+      return opener.open(path);
+    } catch (FileNotFoundException e) {
+      int mode = (int) Files.getAttribute(path, MODE);
+      if ((mode & OWNER_READ_WRITE) == OWNER_READ_WRITE) {
+        throw e;
+      }
+      Files.setAttribute(path, MODE, mode | OWNER_READ_WRITE);
+      try {
+        return opener.open(path);
+      } finally {
+        Files.setAttribute(path, MODE, mode);
+      }
+    }
+  }
+
+  /** Treats the current contents of a file as durable, and closes the model's handle on it. */
+  public void forget(long inode) throws IOException {
+    UnsyncedFile file = files.remove(inode);
+    if (file != null) {
+      file.close();
+    }
+  }
+
+  // Changes to directories.
+
+  /** Announces the creation of a file, directory or link. */
+  public void beforeCreate(Path entry) throws IOException {
+    settle();
+    if (isEntry(entry)) {
+      entries.beforeCreate(entry);
+    }
+  }
+
+  /** Announces an unlink(2) or rmdir(2). */
+  public void beforeRemove(Path entry) throws IOException {
+    settle();
+    if (isEntry(entry)) {
+      entries.beforeRemove(entry);
+    }
+  }
+
+  /** Announces a rename(2), which may replace {@code to}. */
+  public void beforeRename(Path from, Path to) throws IOException {
+    beforeRename(from, to, /* isExchange= */ false);
+  }
+
+  /** Announces a renameat2(2) with RENAME_EXCHANGE. */
+  public void beforeExchange(Path first, Path second) throws IOException {
+    beforeRename(first, second, /* isExchange= */ true);
+  }
+
+  private void beforeRename(Path from, Path to, boolean isExchange) throws IOException {
+    settle();
+    if (isEntry(from) && isEntry(to)) {
+      entries.beforeRename(from, to, isExchange);
+    } else if (isEntry(from) || isEntry(to)) {
+      entries.commit(entries.mark()); // It cannot be undone, so neither can anything before it.
+    }
+  }
+
+  private boolean isEntry(Path path) {
+    return contains(path) && !path.equals(directory) && path.equals(path.normalize());
+  }
+
+  /**
+   * Records the outcome of the announced change to a directory. Every other method does this first.
+   * Call it directly to release the backup link, which programs can see, of a failed removal.
+   */
+  public void settle() throws IOException {
+    entries.settle();
+  }
+
+  // Syncs.
+
+  /**
+   * Begins an fsync(2) or fdatasync(2) of a file or directory. It covers the writes so far, the
+   * last change to the file's name or to an entry of the directory, and all earlier changes to
+   * names.
+   *
+   * @param name the current real path of the file or directory
+   */
+  public Sync beginSync(Path name, long inode) throws IOException {
+    Sync sync = beginEntrySync(name, inode);
+    UnsyncedFile file = contains(name) ? files.get(inode) : null;
+    return file == null
+        ? sync
+        : sync.and(new Sync(List.of(new WholeFile(inode, file, file.mark()))));
+  }
+
+  /**
+   * Like {@link #beginSync}, but of the file's data it covers only the blocks of one range. This is
+   * what msync(2) and a write with O_DSYNC do.
+   */
+  public Sync beginRangeSync(Path name, long inode, long position, long length) throws IOException {
+    Part range = new FileRange(inode, position, UnsyncedFile.end(position, length));
+    return contains(name) ? beginEntrySync(name, inode).and(new Sync(List.of(range))) : Sync.NONE;
+  }
+
+  private Sync beginEntrySync(Path name, long inode) throws IOException {
+    settle();
+    return contains(name) ? new Sync(List.of(new Entries(entries.mark(name, inode)))) : Sync.NONE;
+  }
+
+  /** Begins a sync of all files and directories, as sync(2) does. */
+  public Sync beginSyncAll() throws IOException {
+    settle();
+    List<Part> parts = new ArrayList<>(List.of(new Entries(entries.mark())));
+    files.forEach((inode, file) -> parts.add(new WholeFile(inode, file, file.mark())));
+    return new Sync(parts);
+  }
+
+  /** Makes all changes so far durable, except for data whose sync has failed. */
+  public void syncAll() throws IOException {
+    complete(beginSyncAll());
+  }
+
+  /** Makes the changes that {@code sync} covers durable. */
+  public void complete(Sync sync) throws IOException {
+    finish(sync, /* succeeds= */ true);
+  }
+
+  /**
+   * Fails {@code sync} with an I/O error. The data that it covers stays readable, but a power loss
+   * drops it even after later syncs, unless it is written again.
+   */
+  public void fail(Sync sync) throws IOException {
+    finish(sync, /* succeeds= */ false);
+  }
+
+  private void finish(Sync sync, boolean succeeds) throws IOException {
+    settle();
+    for (Part part : sync.parts) {
+      switch (part) {
+        case Entries(long mark) -> entries.commit(succeeds ? mark : 0);
+        case WholeFile(long inode, UnsyncedFile file, long mark) -> {
+          boolean isDirty = file.equals(files.get(inode)); // Another sync may have closed it.
+          if (isDirty && succeeds) {
+            file.sync(mark);
+          } else if (isDirty) {
+            file.failSync();
+          }
+        }
+        case FileRange(long inode, long from, long to) -> {
+          UnsyncedFile file = files.get(inode);
+          if (file != null && succeeds) {
+            file.syncRange(from, to);
+          } else if (file != null) {
+            file.failSync(from, to);
+          }
+        }
+      }
+    }
+    for (Iterator<UnsyncedFile> all = files.values().iterator(); all.hasNext(); ) {
+      UnsyncedFile file = all.next();
+      if (file.isClean()) {
+        file.close();
+        all.remove();
+      }
+    }
+  }
+
+  // Power loss.
+
+  /**
+   * Undoes a random part of the unsynced changes, or all of them if {@code losesAll} is set. What
+   * remains is durable. No program may be using the files.
+   */
+  public void losePower(RandomGenerator random, boolean losesAll) throws IOException {
+    settle();
+    try {
+      for (UnsyncedFile file : files.values()) {
+        file.losePower(random, losesAll, order);
+      }
+    } finally {
+      closeFiles();
+    }
+    entries.losePower(random, losesAll);
+  }
+
+  private void closeFiles() throws IOException {
+    for (long inode : List.copyOf(files.keySet())) {
+      forget(inode);
+    }
+  }
+
+  /** Keeps all changes, closes all files, and deletes the backups of removed files. */
+  @Override
+  public void close() throws IOException {
+    closeFiles();
+    entries.close();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.faultline.harness.crash;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+
+/** The crash model's own handle on a file. It stays valid when the file is renamed or unlinked. */
+public class DataFile extends RandomAccessFile {
+
+  /** The unit that reaches the disk atomically: a page of the cache, and a file system block. */
+  public static final int BLOCK_BYTES = 4096;
+
+  /** Opens an existing regular file. */
+  @FunctionalInterface
+  public interface Opener {
+    /** Opens the file at {@code path} for reading and writing. */
+    DataFile open(Path path) throws IOException;
+  }
+
+  /** Opens the file at {@code path} for reading and writing. */
+  public DataFile(Path path) throws IOException {
+    super(path.toFile(), "rw");
+  }
+
+  /**
+   * Returns an offset, not below {@code position}, up to which the file has only zeros. Java cannot
+   * find holes, so this returns {@code position}. A subclass that can use {@code SEEK_DATA} makes
+   * large sparse files cheap; see lseek(2).
+   */
+  protected long skipHole(long position) throws IOException {
+    return position;
+  }
+
+  /** Returns the bytes of a range. The result is shorter if the file ends earlier. */
+  final byte[] readAt(long position, int length) throws IOException {
+    byte[] data = new byte[Math.clamp(length() - position, 0, length)];
+    if (data.length > 0) {
+      seek(position);
+      readFully(data);
+    }
+    return data;
+  }
+
+  final byte[] readBlock(long block) throws IOException {
+    return readAt(block * BLOCK_BYTES, BLOCK_BYTES);
+  }
+
+  final void writeBlock(long block, byte[] data) throws IOException {
+    seek(block * BLOCK_BYTES);
+    write(data);
+  }
+
+  /** Returns the start of the block that contains {@code position}. */
+  static long alignDown(long position) {
+    return position & -BLOCK_BYTES;
+  }
+
+  /** Returns the first block boundary at or after {@code position}. */
+  static long alignUp(long position) {
+    return alignDown(position + BLOCK_BYTES - 1);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.faultline.harness.crash;
+
+import static dev.faultline.harness.crash.DataFile.BLOCK_BYTES;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The undo record of one write or resize that has not been synced.
+ *
+ * @param number its position among all changes to the file
+ * @param from the start of the changed range
+ * @param to the end of the changed range, exclusive
+ * @param isResize whether the change is a truncate(2), which is atomic
+ * @param before the previous contents of the range. If it {@linkplain #reachesEnd reaches the end}
+ *     of the file, runs of zeros are left out, because servers truncate large preallocated files.
+ */
+record UnsyncedWrite(
+    long number, long from, long to, boolean isResize, long sizeBefore, List<Extent> before) {
+
+  private static final int EXTENT_BYTES = 1 << 16;
+  private static final byte[] ZEROS = new byte[EXTENT_BYTES];
+
+  /** An estimate of the memory that a record takes, apart from the file's contents. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  /** Consecutive bytes of a file. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record Extent(long position, byte[] bytes) {}
+
+  /**
+   * Saves a range that is about to change. Returns null if that would take more than {@code
+   * maxBytes} of memory.
+   */
+  static @Nullable UnsyncedWrite save(
+      long number, DataFile file, long from, long to, boolean isResize, long maxBytes)
+      throws IOException {
+    long size = file.length();
+    boolean skipsZeros = to >= size;
+    long end = Math.min(to, size);
+    List<Extent> before = new ArrayList<>(0);
+    long saved = 0;
+    for (long at = from; at < end; ) {
+      at = skipsZeros && end - at > EXTENT_BYTES ? file.skipHole(at) : at;
+      byte[] bytes = file.readAt(at, Math.clamp(end - at, 0, EXTENT_BYTES));
+      if (bytes.length == 0) {
+        break;
+      }
+      if (!skipsZeros || !Arrays.equals(bytes, 0, bytes.length, ZEROS, 0, bytes.length)) {
+        before.add(new Extent(at, bytes));
+        saved += bytes.length;
+        if (saved > maxBytes) {
+          return null;
+        }
+      }
+      at += bytes.length;
+    }
+    return new UnsyncedWrite(number, from, to, isResize, size, before);
+  }
+
+  /** Returns whether the change covered the end of the file, or lay beyond it. */
+  boolean reachesEnd() {
+    return to >= sizeBefore;
+  }
+
+  boolean isTruncation() {
+    return isResize && from < sizeBefore;
+  }
+
+  long memoryBytes() {
+    long bytes = OVERHEAD_BYTES;
+    for (Extent extent : before) {
+      bytes += extent.bytes.length;
+    }
+    return bytes;
+  }
+
+  /** Undoes the change. All later changes to {@code file} must have been undone already. */
+  void undo(DataFile file) throws IOException {
+    restore(file, from, sizeBefore);
+  }
+
+  /**
+   * Simulates a torn write: keeps a random number of the write's leading blocks, possibly none, and
+   * undoes the rest. All later changes to {@code file} must have been undone already.
+   */
+  void tear(DataFile file, RandomGenerator random) throws IOException {
+    long end = reachesEnd() ? file.length() : to;
+    long firstBlock = from / BLOCK_BYTES;
+    long written = random.nextLong(Math.max(1, end / BLOCK_BYTES - firstBlock + 1));
+    if (written == 0 || isResize) {
+      undo(file);
+    } else {
+      long boundary = (firstBlock + written) * BLOCK_BYTES;
+      restore(file, boundary, Math.max(sizeBefore, boundary));
+    }
+  }
+
+  /** Restores the previous contents from {@code start} onwards, and sets the file's size. */
+  private void restore(DataFile file, long start, long size) throws IOException {
+    if (reachesEnd() && start < file.length()) {
+      file.setLength(start); // Restores the zeros that were not saved.
+    }
+    for (Extent extent : before) {
+      int skipped = Math.clamp(start - extent.position, 0, extent.bytes.length);
+      file.seek(extent.position + skipped);
+      file.write(extent.bytes, skipped, extent.bytes.length - skipped);
+    }
+    file.setLength(size);
+  }
+}

@@ -1,0 +1,330 @@
+package dev.faultline.harness.crash;
+
+import static dev.faultline.harness.crash.DataFile.BLOCK_BYTES;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Examples of what a power loss drops. {@link CrashModelOracleTest} checks what it must keep. */
+class CrashModelTest {
+
+  @TempDir Path temporary;
+  private Path root;
+  private CrashModel model;
+
+  @BeforeEach
+  void create() throws IOException {
+    root = Files.createDirectory(temporary.toRealPath().resolve("n1"));
+    model = new CrashModel(root, WritebackOrder.IN_ORDER, DataFile::new);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    model.close();
+  }
+
+  private void write(String name, long position, String text) throws IOException {
+    Path path = root.resolve(name);
+    if (!Files.exists(path)) {
+      model.beforeCreate(path);
+      Files.createFile(path);
+    }
+    model.beforeWrite(path, position, text.length());
+    store(name, position, text);
+  }
+
+  /** Changes a file without telling the model, as a store to a mapping does. */
+  private void store(String name, long position, String text) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(root.resolve(name).toFile(), "rw")) {
+      file.seek(position);
+      file.write(text.getBytes(US_ASCII));
+    }
+  }
+
+  private void resize(String name, long size) throws IOException {
+    model.beforeResize(root.resolve(name), size);
+    try (RandomAccessFile file = new RandomAccessFile(root.resolve(name).toFile(), "rw")) {
+      file.setLength(size);
+    }
+  }
+
+  private void rename(String from, String to) throws IOException {
+    model.beforeRename(root.resolve(from), root.resolve(to));
+    Files.move(root.resolve(from), root.resolve(to), ATOMIC_MOVE);
+  }
+
+  private void mkdir(String name) throws IOException {
+    model.beforeCreate(root.resolve(name));
+    Files.createDirectory(root.resolve(name));
+  }
+
+  private CrashModel.Sync beginSync(String name) throws IOException {
+    return model.beginSync(root.resolve(name), CrashModel.inode(root.resolve(name)));
+  }
+
+  private void sync(String name) throws IOException {
+    model.complete(beginSync(name));
+  }
+
+  private void sync(String name, long position, long length) throws IOException {
+    Path path = root.resolve(name);
+    model.complete(model.beginRangeSync(path, CrashModel.inode(path), position, length));
+  }
+
+  private void loseAll() throws IOException {
+    model.losePower(new SplittableRandom(1), true);
+  }
+
+  /** Returns the file's text with each run of zeros as one dot. */
+  private String read(String name) throws IOException {
+    return Files.readString(root.resolve(name)).replaceAll("\0+", ".");
+  }
+
+  private interface Scenario {
+    Object run(SplittableRandom random) throws IOException;
+  }
+
+  /** Returns the distinct results of a scenario over many seeds. */
+  private static Set<String> outcomes(Scenario scenario) throws IOException {
+    Set<String> outcomes = new TreeSet<>();
+    for (long seed = 0; seed < 100; seed++) {
+      outcomes.add(scenario.run(new SplittableRandom(seed)).toString());
+    }
+    return outcomes;
+  }
+
+  /** A program may keep writing to a file while it is being synced. */
+  @Test
+  void aSyncCoversOnlyEarlierWrites() throws IOException {
+    write("log", 0, "a");
+    CrashModel.Sync first = beginSync("log");
+    write("log", 1, "b");
+    CrashModel.Sync second = beginSync("log");
+    write("log", 2, "c");
+    model.complete(second);
+    model.complete(first);
+
+    loseAll();
+
+    assertThat(read("log")).isEqualTo("ab");
+  }
+
+  @Test
+  void anAppendIsTornAtBlockBoundaries() throws IOException {
+    assertThat(
+            outcomes(random -> {
+              Files.writeString(root.resolve("log"), "first,");
+              write("log", 6, "c".repeat(2 * BLOCK_BYTES));
+              model.losePower(random, false);
+              assertThat(read("log")).matches("first,c*");
+              return read("log").length();
+            }))
+        .containsExactlyInAnyOrder("6", "4096", "8192", "8198");
+  }
+
+  @Test
+  void overwrittenBlocksAreReorderedOnlyIfAsked() throws IOException {
+    Scenario overwrite =
+        random -> {
+          Files.writeString(root.resolve("pages"), "a".repeat(2 * BLOCK_BYTES));
+          write("pages", 0, "b".repeat(2 * BLOCK_BYTES));
+          model.losePower(random, false);
+          return read("pages").substring(BLOCK_BYTES - 1, BLOCK_BYTES + 1);
+        };
+    assertThat(outcomes(overwrite)).containsExactly("aa", "ba", "bb");
+    model = new CrashModel(root, WritebackOrder.ANY_ORDER, DataFile::new);
+    assertThat(outcomes(overwrite)).containsExactly("aa", "ab", "ba", "bb");
+  }
+
+  @Test
+  void aRenameIsAtomicAndIsLostUnlessTheDirectoryIsSynced() throws IOException {
+    for (boolean syncsDirectory : new boolean[] {false, true}) {
+      assertThat(
+              outcomes(random -> {
+                Files.writeString(root.resolve("state"), "old");
+                write("state.tmp", 0, "new");
+                sync("state.tmp");
+                rename("state.tmp", "state");
+                if (syncsDirectory) {
+                  sync("");
+                }
+                model.losePower(random, false);
+                return read("state");
+              }))
+          .isEqualTo(syncsDirectory ? Set.of("new") : Set.of("new", "old"));
+    }
+  }
+
+  @Test
+  void syncingTheDirectoryDoesNotSyncTheFilesInIt() throws IOException {
+    write("state", 0, "new");
+    sync("");
+
+    loseAll();
+
+    assertThat(read("state")).isEmpty();
+  }
+
+  /** As on ext4 and XFS. POSIX would allow all three files to disappear. */
+  @Test
+  void syncingANewFileCommitsItsNameAndAllEarlierNames() throws IOException {
+    write("earlier", 0, "a");
+    write("log", 0, "b");
+    write("later", 0, "c");
+    sync("log");
+
+    loseAll();
+
+    assertThat(read("log")).isEqualTo("b");
+    assertThat(read("earlier")).isEmpty();
+    assertThat(root.resolve("later")).doesNotExist();
+  }
+
+  @Test
+  void aSyncedFileSurvivesWhenTheRenameOfItsDirectoryIsLost() throws IOException {
+    mkdir("tmp");
+    write("tmp/snapshot", 0, "data");
+    rename("tmp", "final");
+    sync("final/snapshot");
+
+    loseAll();
+
+    assertThat(read("tmp/snapshot")).isEqualTo("data");
+  }
+
+  @Test
+  void aRangeSyncCoversOnlyItsBlocks() throws IOException {
+    write("log", 0, "lost");
+    write("log", BLOCK_BYTES, "neighbour");
+    write("log", 2L * BLOCK_BYTES, "lost");
+    write("log", BLOCK_BYTES + 100, "synced");
+    sync("log", BLOCK_BYTES + 100, 6);
+
+    loseAll();
+
+    assertThat(read("log")).isEqualTo(".neighbour.synced.");
+  }
+
+  /** This is an open(2) with O_TRUNC and O_DSYNC, followed by a write. */
+  @Test
+  void aRangeSyncCommitsAnEarlierTruncation() throws IOException {
+    Files.writeString(root.resolve("state"), "o".repeat(3 * BLOCK_BYTES));
+    resize("state", 0);
+    write("state", 0, "new");
+    sync("state", 0, 3);
+
+    loseAll();
+
+    assertThat(read("state")).isEqualTo("new");
+  }
+
+  @Test
+  void storesToAMappingAreLostUnlessTheirPageIsSynced() throws IOException {
+    write("map", 0, "");
+    model.beforeMap(root.resolve("map"), 0, 1 << 20); // As in LMDB, the file grows later.
+    resize("map", 3L * BLOCK_BYTES);
+    store("map", 0, "lost");
+    store("map", BLOCK_BYTES, "synced");
+    sync("map", BLOCK_BYTES, BLOCK_BYTES);
+    store("map", BLOCK_BYTES + 6, "lost");
+
+    loseAll();
+
+    assertThat(read("map")).isEqualTo(".synced.");
+  }
+
+  /** Linux marks the pages clean after a failed fsync. This is known as fsyncgate. */
+  @Test
+  void afterAFailedSyncOnlyRewrittenBlocksBecomeDurable() throws IOException {
+    Files.writeString(root.resolve("log"), "old" + "\0".repeat(BLOCK_BYTES - 3) + "old");
+    write("log", 0, "new");
+    write("log", BLOCK_BYTES, "new");
+    model.fail(beginSync("log"));
+    assertThat(read("log")).isEqualTo("new.new");
+    write("log", BLOCK_BYTES + 3, "er");
+    sync("log");
+
+    loseAll();
+
+    assertThat(read("log")).isEqualTo("old.newer");
+  }
+
+  @Test
+  void aLogThatGrowsTooLargeIsWrittenBack() throws IOException {
+    int length = 1 << 20;
+    Files.writeString(root.resolve("pages"), "o".repeat(length));
+    for (long saved = 0; saved <= UnsyncedFile.MAX_LOG_BYTES; saved += length) {
+      write("pages", 0, "n".repeat(length));
+    }
+    write("pages", 0, "lost");
+
+    loseAll();
+
+    assertThat(read("pages")).isEqualTo("n".repeat(length));
+  }
+
+  @Test
+  void aReadOnlyFileIsRestoredAndKeepsItsMode() throws IOException {
+    Path path = root.resolve("object");
+    try (RandomAccessFile creator = new RandomAccessFile(path.toFile(), "rw")) {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r--------"));
+      model.beforeWrite(path, 0, 1);
+      creator.write(1);
+    }
+
+    loseAll();
+
+    assertThat(path).isEmptyFile();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+        .isEqualTo("r--------");
+  }
+
+  @Test
+  void aFailedRemovalLeavesNoExtraLink() throws IOException {
+    Path path = Files.createFile(root.resolve("file"));
+    model.beforeRemove(path);
+
+    model.settle();
+
+    assertThat(Files.getAttribute(path, "unix:nlink")).isEqualTo(1);
+  }
+
+  /** A custom fault changes the data directory without telling the model. */
+  @Test
+  void undoingNeverFollowsASymbolicLinkOutOfTheDataDirectory() throws IOException {
+    Path outside = Files.createDirectory(temporary.resolve("outside"));
+    Files.writeString(outside.resolve("created"), "mine");
+    Files.writeString(outside.resolve("renamed"), "mine");
+    Files.createDirectory(root.resolve("directory"));
+    Files.writeString(root.resolve("directory/removed"), "old");
+    Files.writeString(root.resolve("directory/original"), "old");
+    write("directory/created", 0, "new");
+    rename("directory/original", "directory/renamed");
+    model.beforeRemove(root.resolve("directory/removed"));
+    Files.delete(root.resolve("directory/removed"));
+    model.beforeCreate(root.resolve("link"));
+    Files.createSymbolicLink(root.resolve("link"), outside);
+    model.settle();
+    Files.move(root.resolve("directory"), root.resolve("moved"));
+    Files.createSymbolicLink(root.resolve("directory"), outside);
+
+    loseAll();
+
+    assertThat(outside.toFile().list()).containsExactlyInAnyOrder("created", "renamed");
+    assertThat(outside.resolve("created")).hasContent("mine");
+    assertThat(root.resolve("link")).doesNotExist();
+  }
+}
