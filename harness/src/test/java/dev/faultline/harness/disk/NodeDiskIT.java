@@ -1,12 +1,14 @@
 package dev.faultline.harness.disk;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FailingDisks;
 import dev.faultline.harness.cluster.FirstStart;
@@ -27,6 +29,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +72,7 @@ class NodeDiskIT {
       disk.close();
       ledger.close();
       assertThat(disk.place()).doesNotExist();
+      assertThat(directory.resolve("a node.attic")).doesNotExist();
     }
   }
 
@@ -176,7 +180,7 @@ class NodeDiskIT {
     disk.nodeIsGone();
     assertThat(read("log")).isEqualTo("first,");
     assertThat(read("page")).isEqualTo("a".repeat(10_000));
-    assertThat(read("new")).isEmpty();
+    assertThat(disk.place().resolve("new")).doesNotExist();
     write("log", "third,", 6, false);
     become(DiskState.GOOD, false);
     disk.nodeIsGone();
@@ -206,6 +210,67 @@ class NodeDiskIT {
     }
     assertThat(leftOfPage).containsExactly("aa", "ab", "ba", "bb");
     assertThat(leftOfLog).containsExactly(6, block, 2 * block, 2 * block + 6);
+  }
+
+  private void replace(String name, String text) throws IOException {
+    write(name + ".tmp", text, 0, true);
+    Files.move(disk.place().resolve(name + ".tmp"), disk.place().resolve(name), ATOMIC_MOVE);
+  }
+
+  private void losePower() throws IOException {
+    become(new DiskState(NONE, false, false, true), false);
+    become(DiskState.GOOD, false);
+  }
+
+  @Test
+  void aRenameIsLostUnlessItsDirectoryIsSynced() throws IOException {
+    write("state", "first", 0, true);
+    replace("state", "second");
+    disk.tryOut(true); // The probe's fsync must not commit the rename.
+    losePower();
+    assertThat(read("state")).isEqualTo("first");
+
+    replace("state", "second");
+    try (FileChannel names = FileChannel.open(disk.place())) {
+      names.force(true);
+    }
+    losePower();
+    assertThat(read("state")).isEqualTo("second");
+  }
+
+  @Test
+  void restoredDirectoriesLinksAndSocketsAreUsable() throws IOException {
+    Path tree = Files.createDirectory(disk.place().resolve("tree"));
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(tree.resolve("socket")));
+    }
+    write("tree/file", "old", 0, true);
+    Files.createLink(tree.resolve("twin"), tree.resolve("file"));
+    write("tree/twin", "", 0, true);
+    FileTree.delete(Files.move(tree, disk.place().resolve("moved")));
+    write("tree", "a file now", 0, false);
+
+    losePower();
+
+    assertThat(disk.place().toFile().list()).containsExactly("tree");
+    assertThat(Files.readAttributes(tree.resolve("socket"), BasicFileAttributes.class).isOther())
+        .isTrue();
+    assertThat(Files.isSameFile(tree.resolve("file"), tree.resolve("twin"))).isTrue();
+    write("tree/twin", "new", 0, true);
+    assertThat(read("tree/file")).isEqualTo("new");
+  }
+
+  @Test
+  void aPowerLossUndoesNeitherAnErasureNorTheSetUpBeforeAStart() throws IOException {
+    write("log", "first", 0, true);
+    disk.erase();
+    losePower();
+    assertThat(disk.place()).isEmptyDirectory();
+
+    write("configuration", "copied", 0, false);
+    disk.nodeBegins();
+    losePower();
+    assertThat(read("configuration")).isEqualTo("copied");
   }
 
   /** A node that finds its configuration empty does not come back, and seems to be broken. */
@@ -258,6 +323,7 @@ class NodeDiskIT {
 
   @Test
   void aFailingDiskEndsSyncsWithAnErrorAndHasNothingSynced() throws IOException {
+    write("log", "", 0, true);
     become(new DiskState(NONE, false, true, false), true);
     assertThat(disk.tryOut(true).failing()).isTrue();
     assertThatThrownBy(() -> write("log", "first", 0, true))

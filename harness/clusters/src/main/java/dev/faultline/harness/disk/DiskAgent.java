@@ -44,6 +44,8 @@ public final class DiskAgent {
     IS_TO_BLAME,
     /** Reports that the node has been killed. */
     IS_GONE,
+    /** Deletes all of the node's files, durably. */
+    ERASE,
     /** Sets the disk's fault {@linkplain #words state}. */
     BECOME,
     /** Probes the disk and returns the observed state. */
@@ -139,6 +141,10 @@ public final class DiskAgent {
       case IS_TO_BLAME -> Boolean.toString(lives.get(Integer.parseInt(argument)).getAsBoolean());
       case IS_GONE -> {
         disk.nodeIsGone();
+        yield "";
+      }
+      case ERASE -> {
+        disk.erase();
         yield "";
       }
       case BECOME -> {

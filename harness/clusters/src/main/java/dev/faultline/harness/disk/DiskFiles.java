@@ -1,6 +1,9 @@
 package dev.faultline.harness.disk;
 
 import com.sun.jna.LastErrorException;
+import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.DataFile;
+import dev.faultline.harness.crash.WritebackOrder;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +18,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -22,9 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one node's disk, backed by a real directory, and the disk's current faults. A sync
- * is not forwarded to the host's disk, because the data must survive only a crash of the node, not
- * of the host.
+ * The files of one node's disk, backed by a real directory, and the disk's current faults. Every
+ * change is reported to a {@link CrashModel}. A sync is not forwarded to the host's disk, because
+ * the data must survive only a crash of the node, not of the host.
  *
  * <p>Threads that serve FUSE requests must hold this object's monitor. The methods that the harness
  * calls acquire it themselves.
@@ -39,9 +43,6 @@ final class DiskFiles {
 
   static final long ROOT = 1;
 
-  /** A generator that always returns zero, so that no unsynced block survives. */
-  private static final RandomGenerator NOTHING = () -> 0;
-
   private static final String MODE = "unix:mode";
 
   /** The mode reported for a file that is unlinked but still open. */
@@ -52,6 +53,24 @@ final class DiskFiles {
   private static final int ZEROS_AT_ONCE = 1 << 16;
 
   private final Map<Long, DiskFile> files = new HashMap<>();
+
+  /** The files that have a name, by the inode number of their backing file. */
+  private final Map<Long, DiskFile> linked = new HashMap<>();
+
+  /**
+   * The stat(2) file types of sockets and FIFOs, by inode number. An entry outlives its file,
+   * because a power loss can undo the removal.
+   */
+  private final Map<Long, Integer> specialTypes = new HashMap<>();
+
+  private final CrashModel model;
+
+  /** Tracks the probe file alone, so that syncing it commits none of the node's changes. */
+  private final CrashModel probeModel;
+
+  /** Whether the node has not started since the disk was mounted or erased. */
+  private boolean isBeingSetUp = true;
+
   private long lastId = ROOT;
   private DiskState state = DiskState.GOOD;
 
@@ -67,9 +86,24 @@ final class DiskFiles {
    * Creates a disk backed by {@code directory}. {@code random} determines which unsynced writes
    * survive a power loss.
    */
-  DiskFiles(Path directory, RandomGenerator random) {
+  DiskFiles(Path directory, RandomGenerator random) throws IOException {
     this.random = random;
-    files.put(ROOT, new DiskFile(ROOT, null, directory.toString()));
+    this.model = new CrashModel(directory, WritebackOrder.ANY_ORDER, DataFile::new);
+    this.probeModel = new CrashModel(directory, WritebackOrder.IN_ORDER, DataFile::new);
+    Path root = model.directory();
+    files.put(ROOT, new DiskFile(ROOT, inodeAt(root), null, root.toString()));
+  }
+
+  private static long inodeAt(Path path) throws IOException {
+    return (long) Files.getAttribute(path, "unix:ino", LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private static boolean isAt(DiskFile file, Path path) throws IOException {
+    return Files.exists(path, LinkOption.NOFOLLOW_LINKS) && inodeAt(path) == file.inode;
+  }
+
+  private CrashModel modelOf(DiskFile file) {
+    return file.name().equals(PROBE) ? probeModel : model;
   }
 
   synchronized DiskState state() {
@@ -90,12 +124,23 @@ final class DiskFiles {
 
   /**
    * Starts a new incarnation of the node. The returned supplier reports whether that incarnation
-   * has received an injected error.
+   * has received an injected error. The files that the harness has set up become durable.
    */
-  synchronized BooleanSupplier beginLife() {
+  synchronized BooleanSupplier beginLife() throws IOException {
+    if (isBeingSetUp) {
+      model.syncAll();
+      isBeingSetUp = false;
+    }
     AtomicReference<Long> inThisLife = new AtomicReference<>();
     refusedNanos = inThisLife;
     return () -> inThisLife.get() != null;
+  }
+
+  /** Makes the erasure of the disk durable, so that no power loss brings the old files back. */
+  synchronized void onErased() throws IOException {
+    model.syncAll();
+    specialTypes.clear();
+    isBeingSetUp = true;
   }
 
   DiskFile file(long id) throws NoSuchFileException {
@@ -121,9 +166,7 @@ final class DiskFiles {
     BasicFileAttributes basic =
         Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     int mode = (int) Files.getAttribute(path, MODE, LinkOption.NOFOLLOW_LINKS);
-    if (file.special() != 0) {
-      mode = (mode & ~TYPE) | file.special();
-    }
+    mode = (mode & ~TYPE) | specialTypes.getOrDefault(file.inode, mode & TYPE);
     return new Attributes(mode, basic.size(), basic.lastModifiedTime());
   }
 
@@ -145,14 +188,36 @@ final class DiskFiles {
     if (!Files.exists(directory.path().resolve(name), LinkOption.NOFOLLOW_LINKS)) {
       throw new NoSuchFileException(name);
     }
-    return add(directory, name);
-  }
-
-  private DiskFile add(DiskFile directory, String name) {
-    DiskFile file = new DiskFile(++lastId, directory, name);
-    files.put(file.id, file);
+    long inode = inodeAt(directory.path().resolve(name));
+    DiskFile file = linked.get(inode);
+    if (file == null || !isAt(file, file.path())) {
+      file = new DiskFile(++lastId, inode, directory, name);
+      files.put(file.id, file);
+      linked.put(inode, file);
+    } else {
+      file.link(directory, name);
+    }
     directory.children.put(name, file);
     return file;
+  }
+
+  /** Announces the creation of an entry, and returns its path in the backing directory. */
+  private Path beforeCreate(DiskFile directory, String name) throws IOException {
+    requireRoom(name);
+    Path path = directory.path().resolve(name);
+    if (!name.equals(PROBE)) {
+      model.beforeCreate(path);
+    }
+    return path;
+  }
+
+  /** Registers a file that has just been created, whose inode number may have been used before. */
+  private DiskFile created(DiskFile directory, String name) throws IOException {
+    long inode = inodeAt(directory.path().resolve(name));
+    linked.remove(inode);
+    specialTypes.remove(inode);
+    directory.children.remove(name);
+    return find(directory, name);
   }
 
   /**
@@ -162,45 +227,50 @@ final class DiskFiles {
    * @param mode the file type and permissions, as in stat(2)
    */
   DiskFile create(DiskFile directory, String name, int mode) throws IOException {
-    requireRoom(name);
-    Files.createFile(directory.path().resolve(name));
-    DiskFile file = add(directory, name);
-    file.becomeSpecial((mode & TYPE) == REGULAR ? 0 : mode & TYPE);
+    Files.createFile(beforeCreate(directory, name));
+    DiskFile file = created(directory, name);
+    if ((mode & TYPE) != REGULAR && (mode & TYPE) != 0) {
+      specialTypes.put(file.inode, mode & TYPE);
+    }
     setMode(file, mode);
     return file;
   }
 
   DiskFile createLink(DiskFile directory, String name, String target) throws IOException {
-    requireRoom(name);
-    Files.createSymbolicLink(directory.path().resolve(name), Path.of(target));
-    return add(directory, name);
+    Files.createSymbolicLink(beforeCreate(directory, name), Path.of(target));
+    return created(directory, name);
   }
 
   /** Creates a hard link to {@code file}. */
   void link(DiskFile file, DiskFile directory, String name) throws IOException {
-    requireRoom(name);
-    Files.createLink(directory.path().resolve(name), file.path());
+    Files.createLink(beforeCreate(directory, name), file.path());
     file.link(directory, name);
     directory.children.put(name, file);
   }
 
   DiskFile createDirectory(DiskFile parent, String name, int mode) throws IOException {
-    requireRoom(name);
-    Files.createDirectory(parent.path().resolve(name));
-    DiskFile directory = add(parent, name);
+    Files.createDirectory(beforeCreate(parent, name));
+    DiskFile directory = created(parent, name);
     setMode(directory, mode);
     return directory;
   }
 
   void delete(DiskFile directory, String name) throws IOException {
-    Files.delete(directory.path().resolve(name));
+    Path path = directory.path().resolve(name);
+    model.beforeRemove(path);
+    Files.delete(path);
     forget(directory.children.remove(name), directory, name);
   }
 
-  /** Records the removal of a directory entry. A file without links is kept until it is closed. */
-  private void forget(@Nullable DiskFile file, DiskFile directory, String name) {
+  /**
+   * Records the removal of a directory entry. A file without links is kept until it is closed. Its
+   * data counts as durable from now on, so that the model does not hold on to its space.
+   */
+  private void forget(@Nullable DiskFile file, DiskFile directory, String name) throws IOException {
     if (file != null && !file.unlink(directory, name)) {
       file.delete();
+      linked.remove(file.inode);
+      modelOf(file).forget(file.inode);
       if (!file.isOpen()) {
         files.remove(file.id);
       }
@@ -217,6 +287,7 @@ final class DiskFiles {
   void rename(DiskFile from, DiskFile to, String name, String newName) throws IOException {
     DiskFile file = find(from, name);
     Path target = to.path().resolve(newName);
+    model.beforeRename(from.path().resolve(name), target);
     Files.move(from.path().resolve(name), target, StandardCopyOption.ATOMIC_MOVE);
     if (file == to.children.get(newName)) {
       return; // Hard links to the same file: both remain. See rename(2).
@@ -238,14 +309,24 @@ final class DiskFiles {
 
   void write(DiskFile file, ByteBuffer data, long position) throws IOException {
     requireRoom(file.name());
+    if (!file.isDeleted()) {
+      modelOf(file).beforeWrite(file.path(), position, data.remaining());
+    }
     file.write(data, position);
+  }
+
+  void resize(DiskFile file, long bytes) throws IOException {
+    if (!file.isDeleted()) {
+      modelOf(file).beforeResize(file.path(), bytes);
+    }
+    file.resize(bytes);
   }
 
   /** Extends the file to at least {@code bytes}, as fallocate(2) does. */
   void reserve(DiskFile file, long bytes) throws IOException {
     requireRoom(file.name());
     if (bytes > file.size()) {
-      file.resize(bytes);
+      resize(file, bytes);
     }
   }
 
@@ -257,12 +338,13 @@ final class DiskFiles {
     }
   }
 
-  void sync(DiskFile file) {
+  void sync(DiskFile file) throws IOException {
+    CrashModel.Sync sync = modelOf(file).beginSync(file.path(), file.inode);
     if (state.failing()) {
-      file.failToSync();
+      modelOf(file).fail(sync);
       throw refusal(file.name(), ErrorNumber.INPUT_OUTPUT);
     }
-    file.sync();
+    modelOf(file).complete(sync);
   }
 
   /**
@@ -282,7 +364,10 @@ final class DiskFiles {
     return new LastErrorException(why);
   }
 
-  synchronized void deleteProbe() throws IOException {
+  /** Keeps the node's files as they are, and deletes those of the harness. */
+  synchronized void close() throws IOException {
+    model.close();
+    probeModel.close();
     Files.deleteIfExists(file(ROOT).path().resolve(PROBE));
   }
 
@@ -295,11 +380,23 @@ final class DiskFiles {
     if (!state.forgetful()) {
       return;
     }
-    RandomGenerator kept = random.nextBoolean() ? random : NOTHING;
-    for (DiskFile file : files.values()) {
-      if (!file.isDeleted()) {
-        file.loseUnsynced(file.name().equals(PROBE) ? NOTHING : kept);
+    model.losePower(random, /* losesAll= */ !random.nextBoolean());
+    probeModel.losePower(random, /* losesAll= */ true);
+    forgetUndoneNames(file(ROOT));
+  }
+
+  /**
+   * Forgets the cached entries below {@code directory} that a power loss has changed. The kernel
+   * caches none, so it looks the restored ones up again.
+   */
+  private void forgetUndoneNames(DiskFile directory) throws IOException {
+    for (String name : List.copyOf(directory.children.keySet())) {
+      DiskFile child = Objects.requireNonNull(directory.children.get(name));
+      Path path = directory.path().resolve(name);
+      if (directory.isDeleted() || !isAt(child, path)) {
+        forget(directory.children.remove(name), directory, name);
       }
+      forgetUndoneNames(child);
     }
   }
 }

@@ -253,10 +253,10 @@ final class FuseServer implements Runnable {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  private static void change(DiskFile file, ByteBuffer in) throws IOException {
+  private void change(DiskFile file, ByteBuffer in) throws IOException {
     int what = in.getInt(BODY);
     if ((what & SIZE_IS_SET) != 0) {
-      file.resize(in.getLong(BODY + 16));
+      files.resize(file, in.getLong(BODY + 16));
     }
     if ((what & MODE_IS_SET) != 0) {
       DiskFiles.setMode(file, in.getInt(BODY + 68));

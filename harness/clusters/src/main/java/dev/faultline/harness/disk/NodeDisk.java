@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -70,8 +71,8 @@ public final class NodeDisk {
    */
   static NodeDisk mount(Path data, RandomGenerator random) throws IOException {
     Path place = placeFor(data);
-    FuseMount mount = FuseMount.over(place);
     DiskFiles files = new DiskFiles(data, random);
+    FuseMount mount = FuseMount.over(place);
     Thread.ofPlatform()
         .daemon()
         .name("disk-" + data.getFileName())
@@ -99,7 +100,7 @@ public final class NodeDisk {
    * Starts a new incarnation of the node. The returned supplier, which any thread may call, reports
    * whether that incarnation has received an injected disk error, which would explain its exit.
    */
-  public BooleanSupplier nodeBegins() {
+  public BooleanSupplier nodeBegins() throws IOException {
     return files == null ? () -> false : files.beginLife();
   }
 
@@ -110,6 +111,14 @@ public final class NodeDisk {
   public void nodeIsGone() throws IOException {
     if (files != null) {
       files.nodeIsGone();
+    }
+  }
+
+  /** Deletes all of the node's files, durably. The node must be down. */
+  public void erase() throws IOException {
+    FileTree.empty(place);
+    if (files != null) {
+      files.onErased();
     }
   }
 
@@ -156,7 +165,7 @@ public final class NodeDisk {
   public void close() throws IOException {
     if (files != null) {
       DiskSweeper.takeAway(place);
-      files.deleteProbe();
+      files.close();
     }
   }
 }

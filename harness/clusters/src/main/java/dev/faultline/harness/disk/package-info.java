@@ -8,11 +8,12 @@
  *
  * <p><b>Design.</b> {@link dev.faultline.harness.disk.NodeDisk} mounts a FUSE file system for each
  * node. {@code FuseServer} implements the FUSE protocol and passes requests through to a backing
- * directory, and {@code DiskFiles} applies the current faults to them. {@code DiskFile} keeps an
- * undo log of each file's writes since its last sync. However the harness exits, pending requests
- * fail, so no program hangs. The mount then remains, but it is recorded in the ledger, and {@link
- * dev.faultline.harness.disk.DiskSweeper} unmounts it later. On a remote host, {@link
- * dev.faultline.harness.disk.DiskAgent} serves the mount instead of the harness.
+ * directory, and {@code DiskFiles} applies the current faults to them. It reports each change to
+ * the {@link dev.faultline.harness.crash.CrashModel}, which can undo the unsynced ones. However the
+ * harness exits, pending requests fail, so no program hangs. The mount then remains, but it is
+ * recorded in the ledger, and {@link dev.faultline.harness.disk.DiskSweeper} unmounts it later. On
+ * a remote host, {@link dev.faultline.harness.disk.DiskAgent} serves the mount instead of the
+ * harness.
  *
  * <p><b>Example.</b> n2 writes a record and syncs it, writes a second record, and loses power
  * ({@code disk:lost-writes}). n2 is killed, the file is truncated to the first record or to some

@@ -14,7 +14,6 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.Volume;
-import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
@@ -316,7 +315,7 @@ final class NodeContainer implements ClusterNode {
   public void erase() throws IOException {
     kill();
     if (disk.canFail()) {
-      FileTree.empty(disk.place());
+      disk.erase();
     } else {
       replace(command, false);
     }

@@ -1,6 +1,5 @@
 package dev.faultline.harness.process;
 
-import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.RunLedger;
@@ -231,7 +230,7 @@ final class NodeProcess implements ClusterNode {
   @Override
   public void erase() throws IOException {
     kill();
-    FileTree.empty(disk.place());
+    disk.erase();
   }
 
   @Override

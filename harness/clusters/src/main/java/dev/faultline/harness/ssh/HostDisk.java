@@ -61,6 +61,11 @@ final class HostDisk {
     ask(Request.IS_GONE, "");
   }
 
+  /** Deletes the node's files so that no power loss brings them back. The node must be down. */
+  synchronized void erase() throws IOException {
+    ask(Request.ERASE, "");
+  }
+
   synchronized void become(DiskState next) throws IOException {
     state = next;
     ask(Request.BECOME, DiskAgent.words(next));

@@ -275,6 +275,9 @@ final class HostNode implements ClusterNode {
   public void erase() throws IOException {
     Life current = life;
     exited(current, host.ask("erase_data", data));
+    if (disk != null) {
+      disk.erase();
+    }
     current.settle();
   }
 
