@@ -1,7 +1,13 @@
 package dev.faultline.harness;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -94,6 +100,25 @@ class ArchitectureTest {
           .should()
           .callMethod(InetAddress.class, "getLoopbackAddress")
           .because("Loopback is the same everywhere");
+
+  /** The classes that start processes which run as long as a node, a connection or a whole run. */
+  private static final DescribedPredicate<JavaClass> LAUNCHERS =
+      nameMatching(
+              ".*\\.(process\\.(NodeProcess|CommandFolder|FollowedCommand|ProcessTree)"
+                  + "|ssh\\.(SshCommand|SshHost|HostFiles)"
+                  + "|cli\\.(OtherJvm|PatchedJvmCommand)|run\\.(RunElsewhere|PatchedJvmRun))")
+          .forSubtype();
+
+  @ArchTest
+  static final ArchRule SHORT_LIVED_COMMANDS_HAVE_A_TIMEOUT =
+      ArchRuleDefinition.noClasses()
+          .that(not(belongToAnyOf(ExternalCommand.class).or(LAUNCHERS)))
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(ProcessBuilder.class)
+          .orShould()
+          .callMethodWhere(target(owner(type(Runtime.class))).and(target(name("exec"))))
+          .because("ExternalCommand runs commands with a timeout");
 
   /** Who reads what a system is need not know how files, drivers or etcd are made of that. */
   @ArchTest

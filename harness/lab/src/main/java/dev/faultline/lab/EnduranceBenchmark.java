@@ -1,6 +1,7 @@
 package dev.faultline.lab;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.StandingCluster;
@@ -198,17 +199,15 @@ final class EnduranceBenchmark extends LabCommand {
      */
     private static long heapBytes(ProcessHandle node) throws IOException {
       Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-      Process histogram =
-          new ProcessBuilder(jcmd.toString(), Long.toString(node.pid()), "GC.class_histogram")
-              .redirectErrorStream(true)
-              .start();
-      try (var lines = histogram.inputReader()) {
-        return lines
-            .lines()
-            .filter(line -> line.startsWith("Total"))
-            .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
-            .sum();
-      }
+      List<String> command =
+          List.of(jcmd.toString(), Long.toString(node.pid()), "GC.class_histogram");
+      return new ExternalCommand(command, Duration.ofMinutes(5))
+          .run()
+          .output()
+          .lines()
+          .filter(line -> line.startsWith("Total"))
+          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+          .sum();
     }
 
     Use most(Use other) {

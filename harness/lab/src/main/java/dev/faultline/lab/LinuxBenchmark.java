@@ -3,6 +3,7 @@ package dev.faultline.lab;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -134,12 +136,7 @@ public final class LinuxBenchmark extends LabCommand {
 
   private static String besideSeconds(String command) throws IOException {
     long before = programsNanos();
-    new ProcessBuilder("sh", "-c", command)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .redirectError(ProcessBuilder.Redirect.DISCARD)
-        .start()
-        .onExit()
-        .join();
+    var unused = new ExternalCommand(List.of("sh", "-c", command), Duration.ofHours(1)).run();
     return "%.2f s".formatted((programsNanos() - before) / 1e9);
   }
 

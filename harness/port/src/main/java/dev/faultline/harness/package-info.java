@@ -1,6 +1,6 @@
 /**
- * Basic types shared by all parts of the harness: seeds, file handling, and errors for invalid
- * input or missing prerequisites.
+ * Basic types shared by all parts of the harness: seeds, file handling, external commands, and
+ * errors for invalid input or missing prerequisites.
  */
 @NullMarked
 package dev.faultline.harness;

@@ -7,11 +7,12 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.cluster.FailingDisks;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,12 +173,10 @@ final class FuseMount {
       }
       return;
     }
-    Process helper = new ProcessBuilder(HELPER, "-u", "-z", "--", directory.toString()).start();
-    try (InputStream errors = helper.getErrorStream()) {
-      String said = new String(errors.readAllBytes(), StandardCharsets.UTF_8);
-      if (helper.onExit().join().exitValue() != 0) {
-        throw new IOException(directory + " cannot be unmounted: " + said.strip());
-      }
+    List<String> command = List.of(HELPER, "-u", "-z", "--", directory.toString());
+    ExternalCommand.Result result = new ExternalCommand(command, Duration.ofMinutes(1)).run();
+    if (result.exitCode() != 0) {
+      throw new IOException(directory + " cannot be unmounted: " + result.output().strip());
     }
   }
 

@@ -6,11 +6,10 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.PullResponseItem;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.process.ParentDeath;
-import dev.faultline.harness.process.ProcessTree;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,14 +94,9 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
   @Override
   public boolean isCurrent(String recipe, String reference) throws EnvironmentException {
     try {
-      Process process =
-          new ProcessBuilder(builder().orElseThrow().toString(), "--checksum", recipe)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      String checksum;
-      try (InputStream output = process.getInputStream()) {
-        checksum = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
-      }
+      List<String> command = List.of(builder().orElseThrow().toString(), "--checksum", recipe);
+      String checksum =
+          new ExternalCommand(command, BUILD_WITHIN).separateErrors().run().output().strip();
       return checksum.isEmpty() // The image contains none of our sources, like that of etcd.
           || Optional.ofNullable(client.inspectImageCmd(reference).exec().getConfig())
               .map(ContainerConfig::getLabels)
@@ -127,24 +121,17 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
                 recipe));
     try {
       Path log = Files.createTempFile("faultline-image", ".log");
-      Process process =
-          new ProcessBuilder(ParentDeath.endsInOrder(List.of(builder.toString(), recipe)))
-              .redirectErrorStream(true)
-              .redirectOutput(log.toFile())
-              .start();
-      process.getOutputStream().close();
+      List<String> command = ParentDeath.endsInOrder(List.of(builder.toString(), recipe));
       try {
-        if (!ProcessTree.exitsWithin(process.onExit(), BUILD_WITHIN.toSeconds())) {
-          throw notBuilt(reference, "timed out after " + BUILD_WITHIN.toMinutes() + " min", log);
+        int exitCode =
+            new ExternalCommand(command, BUILD_WITHIN).logTo(log).cancellable().run().exitCode();
+        if (exitCode != 0) {
+          throw notBuilt(reference, "exit code " + exitCode, log);
         }
-        if (process.exitValue() != 0) {
-          throw notBuilt(reference, "exit code " + process.exitValue(), log);
-        }
-        Files.delete(log);
-      } finally {
-        process.descendants().forEach(ProcessHandle::destroy);
-        process.destroy();
+      } catch (ExternalCommand.TimedOutException unused) {
+        throw notBuilt(reference, "timed out after " + BUILD_WITHIN.toMinutes() + " min", log);
       }
+      Files.delete(log);
     } catch (IOException e) {
       throw new EnvironmentException(
           "cannot build the image " + reference + ": " + e.getMessage(),

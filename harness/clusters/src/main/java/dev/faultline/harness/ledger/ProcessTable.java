@@ -1,10 +1,12 @@
 package dev.faultline.harness.ledger;
 
+import dev.faultline.harness.ExternalCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,10 +73,10 @@ public final class ProcessTable {
   /** Returns whether all threads of process {@code pid} are stopped by a signal. */
   public static boolean isStopped(long pid) throws IOException {
     if (IS_MAC_OS) {
-      Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid)).start();
-      return new String(ps.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-          .strip()
-          .startsWith("T");
+      List<String> ps = List.of("ps", "-o", "state=", "-p", Long.toString(pid));
+      String state =
+          new ExternalCommand(ps, Duration.ofSeconds(30)).separateErrors().run().output();
+      return state.strip().startsWith("T");
     }
     try (var threads = Files.newDirectoryStream(directory(pid).resolve("task"))) {
       for (Path thread : threads) {

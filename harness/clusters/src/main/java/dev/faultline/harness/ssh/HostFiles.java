@@ -1,6 +1,8 @@
 package dev.faultline.harness.ssh;
 
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.results.text.FullDisk;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -42,15 +45,33 @@ record HostFiles(SshCommand ssh, String directory, String name) {
         .formatted(SshCommand.quoted(directory));
   }
 
-  /** Extracts a tar archive into the run directory. */
+  /**
+   * Extracts a tar archive into the run directory. The timeout is ten minutes plus the time that
+   * the upload takes at 10 kB/s.
+   */
   void unpack(Path archive) throws IOException {
-    Process process =
-        session("exec tar -xpf - -C " + SshCommand.quoted(directory))
-            .redirectInput(archive.toFile())
-            .start();
-    awaitStart(process);
-    String output = text(process.getInputStream());
-    if (SshCommand.exitCode(process) != 0) {
+    Duration timeout = Duration.ofMinutes(10).plusSeconds(Files.size(archive) / 10_000);
+    ExternalCommand.Result result;
+    try {
+      result =
+          ssh.session(script("exec tar -xpf - -C " + SshCommand.quoted(directory)), timeout)
+              .input(archive)
+              .separateErrors()
+              .run();
+    } catch (ExternalCommand.TimedOutException e) {
+      throw new IOException(
+          "cannot upload files to %s: timed out after %d min".formatted(name, timeout.toMinutes()),
+          e);
+    }
+    InputStream printed =
+        new ByteArrayInputStream(result.output().getBytes(StandardCharsets.UTF_8));
+    Optional<String> failure = SshCommand.skipToReady(printed);
+    if (failure.isPresent()) {
+      throw notStarted(
+          result.exitCode() == SshCommand.CONNECTION_FAILED ? result.errors() : failure.get());
+    }
+    String output = text(printed);
+    if (result.exitCode() != 0) {
       // The first error is usually the cause of the others.
       String cause =
           output
@@ -97,30 +118,33 @@ record HostFiles(SshCommand ssh, String directory, String name) {
   }
 
   private ProcessBuilder helper(List<String> command, String redirection) throws IOException {
-    return session(
-        "FAULTLINE_HELPER=%s exec %s%s"
-            .formatted(
-                SshCommand.quoted(directory + "/"),
-                command.stream().map(SshCommand::quoted).collect(Collectors.joining(" ")),
-                redirection));
+    return ssh.session(
+        script(
+            "FAULTLINE_HELPER=%s exec %s%s"
+                .formatted(
+                    SshCommand.quoted(directory + "/"),
+                    command.stream().map(SshCommand::quoted).collect(Collectors.joining(" ")),
+                    redirection)));
   }
 
   /** Standard error is merged on the host, so that errors of the login shell stay separate. */
-  private ProcessBuilder session(String command) throws IOException {
-    return ssh.session(
-        String.join("; ", "exec 2>&1", requireOwned(directory), SshCommand.PRINT_READY, command));
+  private String script(String command) {
+    return String.join("; ", "exec 2>&1", requireOwned(directory), SshCommand.PRINT_READY, command);
   }
 
   private void awaitStart(Process process) throws IOException {
     Optional<String> failure = SshCommand.skipToReady(process.getInputStream());
     if (failure.isPresent()) {
-      String output =
+      throw notStarted(
           SshCommand.exitCode(process) == SshCommand.CONNECTION_FAILED
               ? text(process.getErrorStream())
-              : failure.get();
-      throw new IOException(
-          "cannot run a command on %s: %s".formatted(name, SshCommand.lastLine(output)));
+              : failure.get());
     }
+  }
+
+  private IOException notStarted(String output) {
+    return new IOException(
+        "cannot run a command on %s: %s".formatted(name, SshCommand.lastLine(output)));
   }
 
   private static String text(InputStream stream) throws IOException {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.ssh;
 
+import dev.faultline.harness.ExternalCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,8 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
   private static final List<String> IGNORING_SIGINT =
       List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"");
 
+  private static final List<String> SESSION_OPTIONS = List.of("-o", "ControlMaster=no");
+
   /** Prepares the control master. It disconnects if the host is silent for 15 seconds. */
   ProcessBuilder master(String command) throws IOException {
     return ssh(
@@ -55,12 +59,21 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
         .redirectError(errors().toFile());
   }
 
-  /** Prepares another command on the master's connection. */
+  /** Prepares a long-lived command on the master's connection. */
   ProcessBuilder session(String command) throws IOException {
-    return ssh(List.of("-o", "ControlMaster=no"), command);
+    return ssh(SESSION_OPTIONS, command);
+  }
+
+  /** Prepares a command on the master's connection that must exit within {@code timeout}. */
+  ExternalCommand session(String command, Duration timeout) throws IOException {
+    return new ExternalCommand(words(SESSION_OPTIONS, command), timeout).directory(directory);
   }
 
   private ProcessBuilder ssh(List<String> options, String command) throws IOException {
+    return new ProcessBuilder(words(options, command)).directory(directory.toFile());
+  }
+
+  private List<String> words(List<String> options, String command) throws IOException {
     List<String> words = new ArrayList<>(IGNORING_SIGINT);
     words.add("ssh");
     if (settings.config().isPresent()) {
@@ -71,7 +84,7 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
     words.addAll(
         List.of("-T", "-S", node + ".ssh", "-o", "BatchMode=yes", "-o", "RemoteCommand=none"));
     words.addAll(List.of("--", host, command));
-    return new ProcessBuilder(words).directory(directory.toFile());
+    return words;
   }
 
   /**

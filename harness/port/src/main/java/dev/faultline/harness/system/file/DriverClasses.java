@@ -1,7 +1,9 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.CompiledSource;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
@@ -9,6 +11,7 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemDriver;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -16,13 +19,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +42,7 @@ final class DriverClasses {
   private static final String COPY =
       "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies";
 
-  private static final long LONGEST_FETCH_MINUTES = 10;
+  private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * A system property that allows class loaders to be reused, because runs leave no state in static
@@ -136,42 +139,38 @@ final class DriverClasses {
                 + "</dependencies></project>");
     Path log = work.resolve("maven.log");
     Path wrapper = Path.of(System.getProperty("faultline.home", "."), "mvnw").toAbsolutePath();
-    ProcessBuilder maven =
-        new ProcessBuilder(
-                Files.isExecutable(wrapper) ? wrapper.toString() : "mvn",
-                "-B",
-                "-f",
-                pom.toString(),
-                COPY,
-                "-DincludeScope=runtime",
-                "-DoutputDirectory=" + work.resolve("jars"))
-            .directory(work.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    maven.environment().putIfAbsent("JAVA_HOME", System.getProperty("java.home"));
+    List<String> command =
+        List.of(
+            Files.isExecutable(wrapper) ? wrapper.toString() : "mvn",
+            "-B",
+            "-f",
+            pom.toString(),
+            COPY,
+            "-DincludeScope=runtime",
+            "-DoutputDirectory=" + work.resolve("jars"));
+    String javaHome = System.getenv().getOrDefault("JAVA_HOME", System.getProperty("java.home"));
+    ExternalCommand maven =
+        new ExternalCommand(command, FETCH_TIMEOUT)
+            .directory(work)
+            .environment(ImmutableMap.of("JAVA_HOME", javaHome))
+            .logTo(log)
+            .cancellable();
     if (!succeeds(maven)) {
       throw new UserError(
           where, "Maven cannot fetch " + String.join(", ", names) + ": " + reason(log));
     }
   }
 
-  private static boolean succeeds(ProcessBuilder maven) {
+  private static boolean succeeds(ExternalCommand maven) {
     try {
-      Process process = maven.start();
-      process.getOutputStream().close();
-      if (process.waitFor(LONGEST_FETCH_MINUTES, TimeUnit.MINUTES)) {
-        return process.exitValue() == 0;
-      }
-      process.destroy();
+      return maven.run().exitCode() == 0;
+    } catch (ExternalCommand.TimedOutException | InterruptedIOException unused) {
       return false;
     } catch (IOException unused) {
       throw new UserError(
           new EnvironmentException(
               "Maven is required to download this system's libraries, but 'mvn' is not on the PATH",
               "Install it (Debian: apt-get install maven)."));
-    } catch (InterruptedException unused) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

@@ -3,6 +3,7 @@ package dev.faultline.harness.system.file;
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
@@ -13,10 +14,8 @@ import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.machine.Program;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +45,8 @@ public final class EtcdSystem extends EtcdServer {
       new Program("etcd", "Debian: apt-get install etcd-server; macOS: brew install etcd");
 
   private static final Pattern VERSION = Pattern.compile("etcd Version: (\\S+)");
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(30);
+  private static final String UNKNOWN_VERSION = "of an unknown version";
 
   /** The required version of the binary; null to accept any. */
   private final @Nullable String version;
@@ -117,13 +118,12 @@ public final class EtcdSystem extends EtcdServer {
   }
 
   private static String versionOf(String program) {
-    try (InputStream said =
-        new ProcessBuilder(program, "--version")
-            .redirectErrorStream(true)
-            .start()
-            .getInputStream()) {
-      Matcher told = VERSION.matcher(new String(said.readAllBytes(), StandardCharsets.UTF_8));
-      return told.find() ? told.group(1) : "of an unknown version";
+    try {
+      ExternalCommand command = new ExternalCommand(List.of(program, "--version"), VERSION_TIMEOUT);
+      Matcher version = VERSION.matcher(command.run().output());
+      return version.find() ? version.group(1) : UNKNOWN_VERSION;
+    } catch (ExternalCommand.TimedOutException unused) {
+      return UNKNOWN_VERSION;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,11 +1,11 @@
 package dev.faultline.harness.system.machine;
 
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,19 +149,18 @@ public final class FakeTime {
 
   /** Reads the faked time by running {@code date} with the node's environment. Blocks. */
   public ClockReading read() throws IOException {
-    ProcessBuilder date =
-        new ProcessBuilder("date", "+%s%N").redirectError(ProcessBuilder.Redirect.DISCARD);
-    date.environment().putAll(launch.environment());
+    ExternalCommand date =
+        new ExternalCommand(List.of("date", "+%s%N"), Duration.ofSeconds(30))
+            .environment(launch.environment())
+            .separateErrors();
     long askedNanos = System.nanoTime();
     Instant asked = Instant.now();
-    Process process = date.start();
-    String said =
-        new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+    String output = date.run().output().strip();
     long halfNanos = (System.nanoTime() - askedNanos) / 2;
-    if (!said.matches("-?\\d{10,}")) {
-      throw new IOException("cannot read the node's clock: 'date +%s%N' printed " + said);
+    if (!output.matches("-?\\d{10,}")) {
+      throw new IOException("cannot read the node's clock: 'date +%s%N' printed " + output);
     }
-    long shown = Long.parseLong(said);
+    long shown = Long.parseLong(output);
     long right = asked.getEpochSecond() * 1_000_000_000L + asked.getNano() + halfNanos;
     return new ClockReading(
         askedNanos + halfNanos, halfNanos, askedNanos + halfNanos, Duration.ofNanos(shown - right));

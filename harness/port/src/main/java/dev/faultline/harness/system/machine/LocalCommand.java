@@ -1,12 +1,10 @@
 package dev.faultline.harness.system.machine;
 
+import dev.faultline.harness.ExternalCommand;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A command from a user's file that runs on this machine, with a timeout of ten seconds.
@@ -18,7 +16,7 @@ public record LocalCommand(List<String> words, Path directory) {
   /** The arguments that precede a shell command line. */
   public static final List<String> SHELL = List.of("sh", "-c");
 
-  private static final long OVER_WITHIN_SECONDS = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   public LocalCommand {
     words = List.copyOf(words);
@@ -31,50 +29,21 @@ public record LocalCommand(List<String> words, Path directory) {
    *     output
    */
   public String run() throws IOException {
-    // Use a file, because background processes that the command leaves behind would keep a pipe
-    // open.
-    Path output = Files.createTempFile("faultline-command", ".txt");
+    ExternalCommand.Result result;
     try {
-      Process process =
-          new ProcessBuilder(words)
-              .directory(directory.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      process.getOutputStream().close();
-      boolean inTime = endsInTime(process);
-      int status = process.onExit().join().exitValue();
-      String printed = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
-      if (status != 0 || !inTime) {
-        throw new IOException(
-            "'%s' %s%s"
-                .formatted(
-                    this,
-                    inTime
-                        ? "failed with exit code " + status
-                        : "timed out after " + OVER_WITHIN_SECONDS + " s",
-                    printed.isEmpty() ? "" : ": " + printed));
-      }
-      return printed;
-    } finally {
-      Files.delete(output);
+      result = new ExternalCommand(words, TIMEOUT).directory(directory).run();
+    } catch (ExternalCommand.TimedOutException e) {
+      throw failure("timed out after " + TIMEOUT.toSeconds() + " s", e.output());
     }
+    if (result.exitCode() != 0) {
+      throw failure("failed with exit code " + result.exitCode(), result.output());
+    }
+    return result.output().strip();
   }
 
-  /**
-   * Waits for the process. On timeout, kills it and its descendants, which would otherwise keep
-   * running, and returns false.
-   */
-  private static boolean endsInTime(Process process) {
-    try {
-      process.onExit().orTimeout(OVER_WITHIN_SECONDS, TimeUnit.SECONDS).join();
-      return true;
-    } catch (CompletionException unused) {
-      List<ProcessHandle> started = process.descendants().toList();
-      process.destroyForcibly();
-      started.forEach(ProcessHandle::destroyForcibly);
-      return false;
-    }
+  private IOException failure(String reason, String output) {
+    return new IOException(
+        "'%s' %s%s".formatted(this, reason, output.isBlank() ? "" : ": " + output.strip()));
   }
 
   /** Returns the command line, without any {@code sh -c} prefix. */
