@@ -30,6 +30,16 @@ public interface Cluster {
    */
   CompletionStage<Void> start(String node);
 
+  /**
+   * Erases the data of {@code node}, which is down, and starts it as it was started the first time.
+   * Unlike other actions, this is not idempotent.
+   *
+   * @throws UnsupportedOperationException in the stage, if the cluster does not own the node's data
+   */
+  default CompletionStage<Void> startEmpty(String node) {
+    return cannot("erase the data of " + node);
+  }
+
   /** Suspends {@code node}. Completes when it has been observed to be stopped. */
   CompletionStage<Void> pause(String node);
 

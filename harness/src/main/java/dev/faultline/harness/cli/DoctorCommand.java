@@ -4,8 +4,17 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FailingDisks;
 import dev.faultline.harness.docker.Engine;
+import dev.faultline.harness.doctor.Control;
+import dev.faultline.harness.doctor.Diagnosis;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.process.ProcessTree;
+import dev.faultline.harness.run.Run;
+import dev.faultline.harness.run.RunListener;
+import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.UnmodifiedServers;
 import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.harness.system.machine.Program;
@@ -19,21 +28,36 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
  * {@code faultline doctor}: checks this machine for Faultline's requirements and explains how to
- * meet those that are missing.
+ * meet those that are missing. Given a system, it runs the {@linkplain Control controls} of its
+ * set-up instead.
  */
 @Command(
     name = "doctor",
     description = {
-      "Check this machine for Faultline's requirements.",
-      "Reports each requirement as ok, optional (only some features need it) or missing, with instructions for fixing it."
+      "Check this machine, or the set-up of a system.",
+      "Reports each requirement as ok, optional (only some features need it) or missing, with instructions for fixing it.",
+      "With --system, it runs two short controls instead: without faults the system must be VALID, and with all data wiped in mid-run it must be INVALID. If either fails, it names the likely mistake."
     },
-    footer = {"Examples:", "  faultline doctor"},
-    exitCodeList = {"0:Everything that is required is present.", "4:A requirement is missing."})
+    footer = {
+      "Examples:",
+      "  faultline doctor",
+      "  faultline doctor --system my-service.yaml",
+      "",
+      "The controls accept the options of 'run', except those for faults and --duration."
+    },
+    exitCodeList = {
+      "0:Everything that is required is present, or both controls passed.",
+      "4:A requirement is missing, or a control failed.",
+      "130:Interrupted.",
+      "254:Invalid option or input."
+    })
 final class DoctorCommand extends FaultlineCommand {
 
   private static final int MIN_JAVA = 21;
@@ -52,7 +76,7 @@ final class DoctorCommand extends FaultlineCommand {
       names = "--out",
       paramLabel = "DIR",
       description =
-          "Results directory to check for write access and free space. Default: results/runs.")
+          "Results directory to check for write access and free space, and to store the controls in. Default: results/runs.")
   Path out = Path.of("results", "runs");
 
   record Finding(Level level, String what, String remedy) {}
@@ -64,7 +88,61 @@ final class DoctorCommand extends FaultlineCommand {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, EnvironmentException {
+    Map<ScenarioKey<?>, String> given = ScenarioOptions.commandLine(spec);
+    return given.isEmpty() ? checkMachine() : runControls(GivenOptions.ofOptions(given));
+  }
+
+  private int runControls(GivenOptions given) throws IOException, EnvironmentException {
+    boolean isExisting = Scenario.resolve(given).cluster().kind() == ClusterKind.EXISTING;
+    for (Control control : Control.values()) {
+      if (control == Control.DATA_LOSS && isExisting) {
+        line("skipped", "Faultline never erases the data of an existing cluster.");
+        return ExitCode.VALID.status();
+      }
+      ExitCode code = runControl(control, given);
+      if (code != ExitCode.VALID) {
+        return code.status();
+      }
+    }
+    out().println("Both controls passed.");
+    return ExitCode.VALID.status();
+  }
+
+  private ExitCode runControl(Control control, GivenOptions given)
+      throws IOException, EnvironmentException {
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(control.applyTo(given)), out, List.of())) {
+      line("control", control.expectation() + " …");
+      Run run = new Run(setup.request(), RunListener.SILENT);
+      try (GracefulExit unused = new GracefulExit(run::interrupt)) {
+        RunReport report = run.execute();
+        if (report.exitCode() == ExitCode.INTERRUPTED) {
+          return ExitCode.INTERRUPTED;
+        }
+        Diagnosis diagnosis =
+            Diagnosis.of(control, report.verdict(), report.history(), report.results());
+        line(
+            diagnosis.passed() ? "ok" : "failed",
+            report.exitCode().word()
+                + ": "
+                + Objects.requireNonNullElse(
+                    report.summary().reason(), report.results().getFirst().summary()));
+        diagnosis.advice().forEach(advice -> line(diagnosis.passed() ? "note" : "advice", advice));
+        if (!diagnosis.passed()) {
+          out().println("report    " + ShellCommand.portable(report.directory().reportHtml()));
+        }
+        return diagnosis.passed() ? ExitCode.VALID : ExitCode.NOT_READY;
+      }
+    }
+  }
+
+  private void line(String label, String text) {
+    ScreenText.wrap(String.format("%-10s", label), text, RunOutput.columns())
+        .forEach(out()::println);
+    out().flush();
+  }
+
+  private int checkMachine() {
     List<Finding> findings = new ArrayList<>();
     findings.add(java(Runtime.version()));
     findings.add(signals());
@@ -81,8 +159,7 @@ final class DoctorCommand extends FaultlineCommand {
     findings.add(linuxPrograms());
     int width = RunOutput.columns();
     for (Finding finding : findings) {
-      String level = String.format("%-10s", finding.level().name().toLowerCase(Locale.ROOT));
-      ScreenText.wrap(level, finding.what(), width).forEach(out()::println);
+      line(finding.level().name().toLowerCase(Locale.ROOT), finding.what());
       if (finding.level() != Level.OK) {
         ScreenText.wrap(" ".repeat(12), finding.remedy(), width).forEach(out()::println);
       }

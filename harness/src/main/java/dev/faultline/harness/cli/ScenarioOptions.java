@@ -9,9 +9,11 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.HostSettings;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.WorkloadCatalog;
+import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -39,7 +42,20 @@ final class ScenarioOptions {
           "run", List.of(),
           "hunt", List.of(ClusterSettings.LINKS, ClusterSettings.TLS),
           "compare", List.of(ClusterSettings.SYSTEM, ClusterSettings.DEVIATION),
-          "campaign", List.of(Scenario.NAME));
+          "campaign", List.of(Scenario.NAME),
+          "doctor",
+              List.of(
+                  Scenario.NAME,
+                  LoadSettings.DURATION,
+                  FaultSettings.FAULTS,
+                  FaultSettings.EVERY,
+                  FaultSettings.FOR,
+                  FaultSettings.PLAN,
+                  FaultSettings.WIPE_ON_RESTART));
+
+  /** The keys that the help of {@code doctor} lists. It refers to {@code run} for the others. */
+  private static final List<ScenarioKey<?>> LISTED_BY_DOCTOR =
+      List.of(ClusterSettings.SYSTEM, ClusterSettings.CLUSTER, Workloads.WORKLOAD);
 
   /**
    * Keys that mean nothing in a simulation. {@code hunt} accepts them, but hides and ignores them.
@@ -65,14 +81,19 @@ final class ScenarioOptions {
     if (leftOut == null) {
       return;
     }
-    List<ScenarioKey<?>> hidden = command.name().equals("hunt") ? IGNORED_BY_HUNT : List.of();
+    Predicate<ScenarioKey<?>> hidden =
+        switch (command.name()) {
+          case "hunt" -> IGNORED_BY_HUNT::contains;
+          case "doctor" -> key -> !LISTED_BY_DOCTOR.contains(key);
+          default -> key -> false;
+        };
     SequencedMap<String, List<ScenarioKey<?>>> bySubject = Scenario.keysBySubject();
     bySubject.put("Options of workloads in plugins", ofPlugins);
     bySubject.forEach((subject, keys) -> {
       ArgGroupSpec.Builder group = ArgGroupSpec.builder().heading(subject).validate(false);
       for (ScenarioKey<?> key : keys) {
         if (!leftOut.contains(key)) {
-          group.addArg(option(command, key).hidden(hidden.contains(key)).build());
+          group.addArg(option(command, key).hidden(hidden.test(key)).build());
         }
       }
       if (!group.args().isEmpty()) {
@@ -96,6 +117,9 @@ final class ScenarioOptions {
   private static String help(String command, ScenarioKey<?> key) {
     if (key.equals(Scenario.SEED) && !command.equals("run")) {
       return "Seed from which the seeds of all runs are derived. Default: random.";
+    }
+    if (command.equals("doctor") && key.equals(ClusterSettings.SYSTEM)) {
+      return "Test the set-up of this system, system file or Docker Compose file instead of the machine.";
     }
     if (command.equals("hunt") && key.equals(ClusterSettings.SYSTEM)) {
       return key.help().replace("system or Docker Compose file", "system file");

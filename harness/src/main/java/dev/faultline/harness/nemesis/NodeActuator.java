@@ -93,7 +93,14 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     Act kill = new Act("kill", () -> cluster.kill(node));
     Act pause = new Act("pause", () -> cluster.pause(node));
     Act resume = new Act("resume", () -> cluster.resume(node));
-    Act start = new Act("start", () -> cluster.start(node), () -> runner.restarted(node));
+    Act start =
+        new Act(
+            "start",
+            () ->
+                runner.wipesOnRestart && observed == NodeCondition.DOWN
+                    ? cluster.startEmpty(node)
+                    : cluster.start(node),
+            () -> runner.restarted(node));
     return switch (wanted) {
       case DOWN, EXITED, ABSENT -> List.of(kill);
       case PAUSED -> observed == NodeCondition.DOWN ? List.of(start, pause) : List.of(pause);

@@ -70,6 +70,9 @@ public final class PlanRunner {
   /** The state in which each node was last observed before an action changed it. */
   final Map<String, NodeCondition> found = new HashMap<>();
 
+  /** Whether a node that a fault has crashed loses all of its data before it is restarted. */
+  boolean wipesOnRestart;
+
   private final FaultPlan plan;
   private final LeaderFinder.Watch watch;
   private final Map<String, StepRun> runs = new LinkedHashMap<>();
@@ -104,6 +107,11 @@ public final class PlanRunner {
     this.leaders = new LeaderFinder(this);
     this.reconciler = new ClusterReconciler(this);
     this.watch = new LeaderFinder.Watch(loop, leaders, () -> observed(new Trigger.LeaderChanged()));
+  }
+
+  /** Makes every node that a fault crashes restart without its data. Call before {@link #begin}. */
+  public void wipeOnRestart() {
+    wipesOnRestart = true;
   }
 
   /**

@@ -120,6 +120,9 @@ final class RunLifecycle {
         new FaultReporter(
             scheduler, this.recorder, environment::note, this::tell, this::foundExited);
     this.nemesis = new PlanRunner(scheduler, cluster, own, request.plan(), faults);
+    if (request.scenario().faults().wipeOnRestart()) {
+      nemesis.wipeOnRestart();
+    }
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
             ? new CommandLoad(

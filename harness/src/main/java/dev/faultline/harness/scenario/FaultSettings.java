@@ -20,7 +20,11 @@ import java.util.Set;
  * explicit plan.
  */
 public record FaultSettings(
-    List<FaultSpec> kinds, Duration every, Duration lasting, Optional<Path> plan) {
+    List<FaultSpec> kinds,
+    Duration every,
+    Duration lasting,
+    Optional<Path> plan,
+    boolean wipeOnRestart) {
 
   /**
    * Returns whether faults are off by default. An existing cluster gets faults only on explicit
@@ -73,7 +77,12 @@ public record FaultSettings(
           (given, unused) -> given.optional().map(Path::of),
           plan -> plan.map(file -> ScenarioKey.quoted(file.toString())).orElse(""));
 
-  static final List<ScenarioKey<?>> KEYS = List.of(FAULTS, EVERY, FOR, PLAN);
+  public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
+      ScenarioKey.onOff(
+          "wipe-on-restart",
+          "Erase the data of a killed node before restarting it. Few systems tolerate this; 'doctor --system' uses it to check that a test detects data loss.");
+
+  static final List<ScenarioKey<?>> KEYS = List.of(FAULTS, EVERY, FOR, PLAN, WIPE_ON_RESTART);
 
   /**
    * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where

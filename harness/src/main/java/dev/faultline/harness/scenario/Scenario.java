@@ -331,7 +331,8 @@ public record Scenario(
         get(FaultSettings.FAULTS),
         get(FaultSettings.EVERY),
         get(FaultSettings.FOR),
-        get(FaultSettings.PLAN));
+        get(FaultSettings.PLAN),
+        get(FaultSettings.WIPE_ON_RESTART));
   }
 
   /** Returns the sources that report faults injected by an external tool. */

@@ -115,8 +115,8 @@ public interface ClusterNode {
   }
 
   /**
-   * Starts the node so that it joins {@code members}, which includes the node itself. Does nothing
-   * if it is already running.
+   * Starts the node so that it joins {@code members}, which includes the node itself. An empty list
+   * starts it as a founding member. Does nothing if it is already running.
    */
   default void join(List<String> members) throws IOException {
     throw new UnsupportedOperationException("this node cannot be replaced");

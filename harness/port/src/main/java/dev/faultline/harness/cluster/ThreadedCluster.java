@@ -201,6 +201,16 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   @Override
+  public CompletionStage<Void> startEmpty(String node) {
+    return act(
+        node,
+        one -> {
+          one.erase();
+          one.join(List.of());
+        });
+  }
+
+  @Override
   public CompletionStage<Void> pause(String node) {
     return act(node, ClusterNode::pause);
   }

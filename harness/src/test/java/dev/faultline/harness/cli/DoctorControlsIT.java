@@ -1,0 +1,37 @@
+package dev.faultline.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DoctorControlsIT {
+
+  @TempDir Path out;
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @ValueSource(strings = {"process"})
+  void theBundledServerPassesBothControls(String cluster) {
+    Ran ran =
+        CommandLineFixture.run(
+            "doctor",
+            "--system",
+            "raft",
+            "--cluster",
+            cluster,
+            "--nodes",
+            "1",
+            "--out",
+            out.toString());
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
+    assertThat(ran.out())
+        .containsSubsequence("VALID", "INVALID", "Both controls passed")
+        .doesNotContain("note");
+  }
+}
