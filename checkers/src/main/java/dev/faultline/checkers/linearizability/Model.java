@@ -60,7 +60,7 @@ public interface Model<S> {
    * Returns whether {@code call} completed {@code ok} but with a negative result, such as a
    * compare-and-set that returned false. Such a call is treated as if it had failed with {@code
    * compare-failed}. The call is passed as recorded in the history, before it is {@linkplain
-   * #understood normalized}.
+   * #normalize normalized}.
    */
   default boolean isRefused(Call call) {
     return false;
@@ -99,11 +99,31 @@ public interface Model<S> {
    * @param call the function, argument and result as recorded in the history
    * @param process the process that invoked the call
    */
+  default Call normalize(Call call, int process) {
+    return understood(call, process);
+  }
+
+  /**
+   * The former name of {@link #normalize}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #normalize} instead.
+   */
+  @Deprecated
   default Call understood(Call call, int process) {
     return call;
   }
 
-  /** Returns whether the result of {@link #understood} depends on the calling process. */
+  /** Returns whether the result of {@link #normalize} depends on the calling process. */
+  default boolean dependsOnProcess() {
+    return asksWhoCalled();
+  }
+
+  /**
+   * The former name of {@link #dependsOnProcess}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #dependsOnProcess} instead.
+   */
+  @Deprecated
   default boolean asksWhoCalled() {
     return false;
   }
@@ -161,6 +181,16 @@ public interface Model<S> {
    * strings that are not a prefix of anything that a read returned. This speeds up the search,
    * which explores the merged state only once.
    */
+  default Model<?> specializeTo(List<Call> calls) {
+    return knowing(calls);
+  }
+
+  /**
+   * The former name of {@link #specializeTo}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #specializeTo} instead.
+   */
+  @Deprecated
   default Model<?> knowing(List<Call> calls) {
     return this;
   }

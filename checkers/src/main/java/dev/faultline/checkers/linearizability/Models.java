@@ -165,7 +165,7 @@ public final class Models {
    * model} does not support the call under any of its synonyms, or null if the call is valid.
    */
   public static @Nullable String problem(Model<?> model, Call call, int process) {
-    return model.problem(KeyHistory.understood(model, call, process));
+    return model.problem(KeyHistory.normalize(model, call, process));
   }
 
   /** Returns the names of all models, for listings and spelling suggestions. */

@@ -78,16 +78,36 @@ public interface NondeterministicModel<S> {
   }
 
   /**
-   * Normalizes {@code call}; see {@link Model#understood}.
+   * Normalizes {@code call}; see {@link Model#normalize}.
    *
    * <p>The deterministic model delegates to this method, because normalization does not depend on
    * the state.
    */
+  default Call normalize(Call call, int process) {
+    return understood(call, process);
+  }
+
+  /**
+   * The former name of {@link #normalize}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #normalize} instead.
+   */
+  @Deprecated
   default Call understood(Call call, int process) {
     return call;
   }
 
-  /** Returns whether the result of {@link #understood} depends on the calling process. */
+  /** Returns whether the result of {@link #normalize} depends on the calling process. */
+  default boolean dependsOnProcess() {
+    return asksWhoCalled();
+  }
+
+  /**
+   * The former name of {@link #dependsOnProcess}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #dependsOnProcess} instead.
+   */
+  @Deprecated
   default boolean asksWhoCalled() {
     return false;
   }
@@ -163,13 +183,27 @@ public interface NondeterministicModel<S> {
     }
 
     @Override
-    public Call understood(Call call, int process) {
-      return object.understood(call, process);
+    public Call normalize(Call call, int process) {
+      return object.normalize(call, process);
     }
 
     @Override
+    public boolean dependsOnProcess() {
+      return object.dependsOnProcess();
+    }
+
+    @Deprecated
+    @Override
+    @SuppressWarnings("InlineMeSuggester")
+    public Call understood(Call call, int process) {
+      return normalize(call, process);
+    }
+
+    @Deprecated
+    @Override
+    @SuppressWarnings("InlineMeSuggester")
     public boolean asksWhoCalled() {
-      return object.asksWhoCalled();
+      return dependsOnProcess();
     }
 
     @Override

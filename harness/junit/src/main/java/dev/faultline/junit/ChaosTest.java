@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * void keepsWhatItAcknowledged(Cluster cluster, RecordedHistory history) {
  *   try (var client = new MyClient(cluster.endpoints())) {
  *     history.run("write", "x", 1, () -> client.put("x", 1));
- *     cluster.strike("kill:leader");
+ *     cluster.inject("kill:leader");
  *     cluster.heal();
  *     history.call("read", "x", null, () -> client.get("x"));
  *   }

@@ -29,7 +29,7 @@ import javax.net.ssl.SSLContext;
  * <pre>{@code
  * try (Cluster cluster = Faultline.start(scenario -> scenario.system("etcd").nodes(3))) {
  *   var client = new MyClient(cluster.endpoints().values());
- *   cluster.strike("partition:isolate-leader");
+ *   cluster.inject("partition:isolate-leader");
  *   client.put("x", "1");
  *   cluster.heal();
  * }
@@ -126,17 +126,28 @@ public final class Cluster implements AutoCloseable {
    * @throws IllegalArgumentException if the fault is unknown, or this cluster does not support it
    * @throws IllegalStateException if the fault had no observable effect, so nothing would be tested
    */
-  public List<String> strike(String fault) {
-    FaultRecord struck;
+  public List<String> inject(String fault) {
+    FaultRecord injected;
     try {
-      struck = cluster.strike(FaultSpec.parse(fault));
+      injected = cluster.strike(FaultSpec.parse(fault));
     } catch (PlanException e) {
       throw new IllegalArgumentException(e.getMessage() + ". " + e.remedy(), e);
     }
-    if (struck.effect() != Effect.EFFECTIVE) {
-      throw new IllegalStateException(fault + " had no observable effect: " + struck.detail());
+    if (injected.effect() != Effect.EFFECTIVE) {
+      throw new IllegalStateException(fault + " had no observable effect: " + injected.detail());
     }
-    return struck.targets();
+    return injected.targets();
+  }
+
+  /**
+   * The former name of {@link #inject}.
+   *
+   * @deprecated Use {@link #inject} instead.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public List<String> strike(String fault) {
+    return inject(fault);
   }
 
   /**

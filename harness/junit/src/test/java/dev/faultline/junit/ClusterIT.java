@@ -21,18 +21,18 @@ class ClusterIT {
   @ChaosTest(options = "nodes=3")
   void anotherNodeLeadsOnceTheLeaderIsCutOff(Cluster cluster) {
     String old = cluster.leader().orElseThrow();
-    assertThat(cluster.strike("partition:isolate-leader")).contains(old);
+    assertThat(cluster.inject("partition:isolate-leader")).contains(old);
     await().until(() -> cluster.leader().filter(leader -> !leader.equals(old)).isPresent());
     cluster.heal();
 
-    assertThat(cluster.strike("kill:leader")).hasSize(1).doesNotContain(old);
+    assertThat(cluster.inject("kill:leader")).hasSize(1).doesNotContain(old);
     cluster.heal();
     cluster.heal(); // Does no harm.
 
-    assertThatThrownBy(() -> cluster.strike("kill:leadr"))
+    assertThatThrownBy(() -> cluster.inject("kill:leadr"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("kill:leader");
-    assertThatThrownBy(() -> cluster.strike("disconnect"))
+    assertThatThrownBy(() -> cluster.inject("disconnect"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot");
   }
@@ -41,7 +41,7 @@ class ClusterIT {
   @ChaosTest(cluster = "docker", options = "nodes=3")
   void containersAreBrokenAlike(Cluster cluster) {
     String old = cluster.leader().orElseThrow();
-    assertThat(cluster.strike("disconnect:leader")).containsExactly(old);
+    assertThat(cluster.inject("disconnect:leader")).containsExactly(old);
     await().until(() -> cluster.leader().filter(leader -> !leader.equals(old)).isPresent());
     cluster.heal();
   }
@@ -63,7 +63,7 @@ class ClusterIT {
     try (Cluster cluster = Faultline.start(scenario -> scenario.nodes(1))) {
       page = cluster.directory().resolve("report.html");
       cluster.history().on("n1").run("write", "x", 1, () -> {});
-      cluster.strike("kill");
+      cluster.inject("kill");
       cluster.heal();
       cluster.history().assertLinearizable("register");
       Thread.currentThread().interrupt(); // As a timeout does.
@@ -77,7 +77,7 @@ class ClusterIT {
   void aFileAmongTheResourcesDescribesASystemThatOnlyTheTestSpeaksTo(Cluster cluster)
       throws IOException {
     assertThat(lives(cluster)).isEqualTo(1);
-    cluster.strike("kill");
+    cluster.inject("kill");
     cluster.heal();
     assertThat(lives(cluster)).isEqualTo(2);
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A model of one key of a string store with the operations {@code get}, {@code put s} and {@code
  * append s} (Porcupine's {@code kv} model). The initial value is the empty string.
  */
-public record AppendKv() implements Model<String> {
+public record AppendKv() implements BuiltInModel<String> {
 
   static final String GET = "get";
   static final String PUT = "put";
@@ -41,7 +41,7 @@ public record AppendKv() implements Model<String> {
   }
 
   @Override
-  public Model<?> knowing(List<Call> calls) {
+  public Model<?> specializeTo(List<Call> calls) {
     return new FoundTexts(this, calls);
   }
 

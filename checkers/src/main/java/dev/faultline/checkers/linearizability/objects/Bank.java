@@ -3,7 +3,6 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param total the sum of all balances, or {@link Json#NULL} to infer it from the first read
  */
 public record Bank(String name, Json total, boolean overdraft)
-    implements Model<Json>, ObjectAlgorithm {
+    implements BuiltInModel<Json>, ObjectAlgorithm {
 
   private static final String READ = "read";
   private static final String TRANSFER = "transfer";

@@ -3,7 +3,6 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param answer how to interpret a number returned by {@code add}
  */
-public record Counter(Answer answer) implements Model<Long>, ObjectAlgorithm {
+public record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
 
   /**
    * What {@code add} returns: nothing meaningful, the sum before the addition, or the sum after it.
@@ -53,7 +52,7 @@ public record Counter(Answer answer) implements Model<Long>, ObjectAlgorithm {
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     return isReadOnly(call) && call.answer() == Call.Answer.OK && call.result() instanceof Json.Null
         ? new Call(call.f(), call.argument(), Json.of(0), call.answer())
         : call;

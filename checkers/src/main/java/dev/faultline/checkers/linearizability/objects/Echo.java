@@ -3,7 +3,6 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A model of a stateless echo server, as in Maelstrom's {@code echo} workload. The result must be
  * either the argument itself or a message whose {@code echo} member is the argument.
  */
-public record Echo() implements Model<Json> {
+public record Echo() implements BuiltInModel<Json> {
 
   private static final String ECHO = "echo";
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * revision by one. A completion's {@code meta.revision} is the revision after the transaction, and
  * so reveals its position in the linearization.
  */
-public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
+public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
   private static final String TXN = "txn";
   static final String GET = "get";
@@ -127,7 +127,7 @@ public record EtcdKv() implements Model<EtcdKv.Store>, ObjectAlgorithm {
   }
 
   @Override
-  public Model<?> knowing(List<Call> calls) {
+  public Model<?> specializeTo(List<Call> calls) {
     return new ToldStore(this, calls);
   }
 

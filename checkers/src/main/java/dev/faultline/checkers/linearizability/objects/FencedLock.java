@@ -42,7 +42,7 @@ public record FencedLock() implements Lock<FencedLock.State> {
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     boolean releases = call.f().equals(RELEASE);
     Json told = releases ? call.argument() : call.result();
     Json token = FencingToken.in(told);

@@ -1,7 +1,6 @@
 package dev.faultline.checkers.linearizability.objects;
 
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Refusals;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The common interface of lock models, whose operations are {@code acquire} and {@code release}.
  * Neither is read-only.
  */
-interface Lock<S> extends Model<S>, ObjectAlgorithm {
+interface Lock<S> extends BuiltInModel<S>, ObjectAlgorithm {
 
   String ACQUIRE = "acquire";
   String RELEASE = "release";

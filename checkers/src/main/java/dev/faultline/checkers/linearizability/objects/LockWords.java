@@ -41,11 +41,11 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
   }
 
   static LockWords of(Semaphore lock) {
-    boolean isOne = lock.permits() == 1 || (lock.asksWhoCalled() && lock.owners() == 1);
+    boolean isOne = lock.permits() == 1 || (lock.dependsOnProcess() && lock.owners() == 1);
     if (isOne) {
-      return ofLock(lock.asksWhoCalled() ? "without holding it" : "when it was free", false);
+      return ofLock(lock.dependsOnProcess() ? "without holding it" : "when it was free", false);
     }
-    String free = lock.asksWhoCalled() ? "without holding one" : "when none was held";
+    String free = lock.dependsOnProcess() ? "without holding one" : "when none was held";
     return new LockWords("a permit", "one", "when none was left", free, false);
   }
 

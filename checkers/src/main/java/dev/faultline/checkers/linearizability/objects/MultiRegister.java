@@ -4,7 +4,6 @@ import dev.faultline.checkers.history.EventWords;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * its completion fills in the values read. {@code read} and {@code get} are accepted for {@code r},
  * and {@code write} and {@code set} for {@code w}. The function may have any name.
  */
-public record MultiRegister(Json initialValue) implements Model<Map<Json, Json>> {
+public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>> {
 
   private static final String TXN = "txn";
   private static final int PARTS = 3;
@@ -37,7 +36,7 @@ public record MultiRegister(Json initialValue) implements Model<Map<Json, Json>>
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     return call.f().equals(TXN) || !isFine(call.argument())
         ? call
         : new Call(TXN, call.argument(), call.result(), call.answer());

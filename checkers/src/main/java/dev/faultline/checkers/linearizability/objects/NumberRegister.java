@@ -2,7 +2,6 @@ package dev.faultline.checkers.linearizability.objects;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param counter the counter model that interprets the results of additions
  */
-public record NumberRegister(Counter counter) implements Model<Json> {
+public record NumberRegister(Counter counter) implements BuiltInModel<Json> {
 
   private static final Register REGISTER = new Register("number-register", true, Json.of(0));
   private static final int MAX_DIGITS = 18;
@@ -31,8 +30,8 @@ public record NumberRegister(Counter counter) implements Model<Json> {
   }
 
   @Override
-  public Call understood(Call call, int process) {
-    Call known = REGISTER.understood(call, process);
+  public Call normalize(Call call, int process) {
+    Call known = REGISTER.normalize(call, process);
     boolean asks = known.f().equals("read");
     return new Call(
         known.f(),

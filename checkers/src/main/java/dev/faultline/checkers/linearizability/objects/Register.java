@@ -6,7 +6,6 @@ import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.RegisterAccess;
 import dev.faultline.checkers.linearizability.operations.KeyHistory;
 import dev.faultline.checkers.linearizability.operations.Operation;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param deleted the value after a deletion
  */
 public record Register(String name, boolean withCas, Json initial, Json deleted)
-    implements Model<Json> {
+    implements BuiltInModel<Json> {
 
   private static final String READ = "read";
   private static final String WRITE = "write";
@@ -41,7 +40,7 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     return call.f().equals(DELETE) ? new Call(WRITE, deleted, call.result(), call.answer()) : call;
   }
 

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * release} returns one.
  *
  * @param name the model's name
- * @param asksWhoCalled whether only the owner of a permit may release it, the owner being the
+ * @param dependsOnProcess whether only the owner of a permit may release it, the owner being the
  *     process that acquired it. If false, all processes count as one owner
  * @param owners the maximum number of owners that hold permits at the same time
  * @param holds the maximum number of permits that one owner may hold
  * @param permits the total number of permits
  */
-public record Semaphore(String name, boolean asksWhoCalled, int owners, int holds, int permits)
+public record Semaphore(String name, boolean dependsOnProcess, int owners, int holds, int permits)
     implements Lock<Map<Json, Integer>> {
 
   public static final int UNLIMITED = Integer.MAX_VALUE;
@@ -63,15 +63,15 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
   }
 
   @Override
-  public Call understood(Call call, int process) {
-    return asksWhoCalled
+  public Call normalize(Call call, int process) {
+    return dependsOnProcess
         ? new Call(call.f(), Json.of((long) process), Json.NULL, call.answer())
         : call;
   }
 
   @Override
   public @Nullable Map<Json, Integer> step(Map<Json, Integer> holders, Call call) {
-    Json owner = asksWhoCalled ? call.argument() : Json.NULL;
+    Json owner = dependsOnProcess ? call.argument() : Json.NULL;
     int held = holders.getOrDefault(owner, 0);
     Map<Json, Integer> after = new HashMap<>(holders);
     if (call.f().equals(RELEASE)) {
@@ -90,7 +90,9 @@ public record Semaphore(String name, boolean asksWhoCalled, int owners, int hold
 
   @Override
   public Conclusion decide(Operations operations) {
-    return asksWhoCalled ? decideByOwner(operations) : new LockOrder(operations, permits).decide();
+    return dependsOnProcess
+        ? decideByOwner(operations)
+        : new LockOrder(operations, permits).decide();
   }
 
   @Override

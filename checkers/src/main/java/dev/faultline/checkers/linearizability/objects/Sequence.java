@@ -2,7 +2,6 @@ package dev.faultline.checkers.linearizability.objects;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     stack)
  */
 public record Sequence(String name, String put, String take, boolean fromTheFront)
-    implements Model<List<Json>>, ObjectAlgorithm {
+    implements BuiltInModel<List<Json>>, ObjectAlgorithm {
 
   public static final Sequence QUEUE = new Sequence("queue", "enqueue", "dequeue", true);
   public static final Sequence STACK = new Sequence("stack", "push", "pop", false);

@@ -3,7 +3,6 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If {@code add} or {@code remove} returns a boolean, it indicates whether the set changed.
  */
-public record SetOfValues() implements Model<Set<Json>>, ObjectAlgorithm {
+public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
 
   static final String ADD = "add";
   private static final String WRITE = "write";
@@ -48,7 +47,7 @@ public record SetOfValues() implements Model<Set<Json>>, ObjectAlgorithm {
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     boolean findsNothing = call.answer() == Call.Answer.OK && call.result() instanceof Json.Null;
     return switch (call.f()) {
       case WRITE -> new Call(ADD, call.argument(), call.result(), call.answer());

@@ -2,7 +2,6 @@ package dev.faultline.checkers.linearizability.objects;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A model of an ID generator whose only operation, {@code generate}, must never return the same ID
  * twice (Jepsen's {@code unique-ids}).
  */
-public record UniqueIds() implements Model<Set<Json>>, ObjectAlgorithm {
+public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
 
   private static final String GENERATE = "generate";
 

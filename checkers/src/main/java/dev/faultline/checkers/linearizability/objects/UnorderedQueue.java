@@ -4,7 +4,6 @@ import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     repeatedly, as when a message that one consumer did not acknowledge is redelivered to another
  */
 public record UnorderedQueue(boolean redelivers)
-    implements Model<Map<Json, Integer>>, ObjectAlgorithm {
+    implements BuiltInModel<Map<Json, Integer>>, ObjectAlgorithm {
 
   private static final String ENQUEUE = "enqueue";
   private static final String DEQUEUE = "dequeue";
@@ -50,7 +49,7 @@ public record UnorderedQueue(boolean redelivers)
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     return switch (call.f()) {
       case "push" -> new Call(ENQUEUE, call.argument(), call.result(), call.answer());
       case "pop" -> new Call(DEQUEUE, call.argument(), call.result(), call.answer());

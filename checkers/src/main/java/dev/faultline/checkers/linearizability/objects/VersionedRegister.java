@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * plain register result.
  */
 public record VersionedRegister()
-    implements ForwardingModel<VersionedRegister.State>, ObjectAlgorithm {
+    implements ForwardingModel<VersionedRegister.State>,
+        BuiltInModel<VersionedRegister.State>,
+        ObjectAlgorithm {
 
   private static final String READ = "read";
   private static final String WRITE = "write";
@@ -42,7 +44,7 @@ public record VersionedRegister()
   }
 
   @Override
-  public Call understood(Call call, int process) {
+  public Call normalize(Call call, int process) {
     return call.argument() instanceof Json.Array(List<Json> pair)
             && pair.size() == 2
             && pair.getFirst() instanceof Json.Null

@@ -104,7 +104,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     Json observed =
         answer == Call.Answer.OK ? model.observed(value, history.meta(completion)) : Json.NULL;
     Call told = new Call(history.f(invocation), history.value(invocation), observed, answer);
-    Call call = understood(model, told, history.process(invocation));
+    Call call = normalize(model, told, history.process(invocation));
     boolean tellsNothing = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
     return new Operation(
         invocation,
@@ -130,14 +130,14 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    * Normalizes a call by {@code process} for {@code model}. If the model does not support the call
    * as recorded, tries the function's {@linkplain Synonyms canonical name}.
    */
-  public static Call understood(Model<?> model, Call call, int process) {
-    Call own = model.understood(call, process);
+  public static Call normalize(Model<?> model, Call call, int process) {
+    Call own = model.normalize(call, process);
     String usual = Synonyms.usual(call.f());
     if (usual.equals(call.f()) || model.problem(own) == null) {
       return own;
     }
     Json argument = Synonyms.argument(call.f(), call.argument());
-    Call other = model.understood(new Call(usual, argument, call.result(), call.answer()), process);
+    Call other = model.normalize(new Call(usual, argument, call.result(), call.answer()), process);
     return model.problem(other) == null ? other : own;
   }
 }

@@ -54,12 +54,12 @@ public final class ModelSpace<S> implements StateSpace {
   }
 
   @Override
-  public ModelSpace<?> knowing(IntStream some) {
-    Model<?> knowing = model.knowing(some.mapToObj(calls::get).toList());
-    if (knowing.equals(model)) {
+  public ModelSpace<?> specializeTo(IntStream some) {
+    Model<?> specialized = model.specializeTo(some.mapToObj(calls::get).toList());
+    if (specialized.equals(model)) {
       return this;
     }
-    ModelSpace<?> space = new ModelSpace<>(knowing);
+    ModelSpace<?> space = new ModelSpace<>(specialized);
     calls.forEach(space::number);
     return space;
   }

@@ -165,10 +165,10 @@ public record Operations(
    * distinguish.
    */
   public Operations withFewerStates() {
-    StateSpace knowing = space.knowing(Arrays.stream(calls).distinct());
-    return knowing.equals(space)
+    StateSpace specialized = space.specializeTo(Arrays.stream(calls).distinct());
+    return specialized.equals(space)
         ? this
-        : new Operations(knowing, invocations, completions, calls, limits);
+        : new Operations(specialized, invocations, completions, calls, limits);
   }
 
   /** Returns a copy in which each call number is mapped through {@code other}. */

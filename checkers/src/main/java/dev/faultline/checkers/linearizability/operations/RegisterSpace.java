@@ -113,7 +113,7 @@ public final class RegisterSpace implements StateSpace {
   }
 
   @Override
-  public StateSpace knowing(IntStream some) {
+  public StateSpace specializeTo(IntStream some) {
     return this; // Only values that occur in calls are states.
   }
 

@@ -45,7 +45,7 @@ public sealed interface StateSpace permits RegisterSpace, ModelSpace {
    * Returns a state space that merges the states that {@code calls} cannot distinguish. All calls
    * keep their numbers.
    */
-  StateSpace knowing(IntStream calls);
+  StateSpace specializeTo(IntStream calls);
 
   long bytes();
 }

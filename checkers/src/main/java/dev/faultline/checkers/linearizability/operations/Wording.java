@@ -155,7 +155,7 @@ public final class Wording {
 
   private String called(Call call) {
     // If the model depends on the process, the argument only identifies the caller.
-    boolean asks = call.argument() instanceof Json.Null || model.asksWhoCalled();
+    boolean asks = call.argument() instanceof Json.Null || model.dependsOnProcess();
     if (asks && tells(call) && call.f().equals("read")) {
       return "read " + text(call.result());
     }

@@ -15,7 +15,7 @@ class StoreChaosTest {
         var client = new StoreClient(cluster.endpoints().get(node).getPort());
         threads.submit(() -> work(client, node, history));
       }
-      cluster.strike("kill"); // returns once a node is down; the clients keep running
+      cluster.inject("kill"); // returns once a node is down; the clients keep running
       cluster.heal(); // returns once all nodes serve requests again
     } // waits for the clients to finish
     history.assertLinearizable("register");
