@@ -11,7 +11,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.raft.log.DiskDirectory;
 import dev.faultline.raft.node.NodeRuntime;
 import java.io.File;
@@ -91,6 +93,21 @@ class SimulationArchitectureTest {
           .accessTargetWhere(
               describe(
                   "makes a set or map of no order", SimulationArchitectureTest::makesUnordered));
+
+  /** Everything else asks the {@code Simulator} that was chosen there. */
+  @ArchTest
+  static final ArchRule THE_SIMULATOR_IS_CHOSEN_IN_ONE_PLACE =
+      noClasses()
+          .that()
+          .doNotHaveSimpleName("SimulatorChoice")
+          .should(
+              ArchCondition.from(
+                  describe(
+                      "test whether a system is a SimulatedSystem",
+                      (JavaClass type) ->
+                          type.getInstanceofChecks().stream()
+                              .anyMatch(check ->
+                                  check.getRawType().isAssignableTo(SimulatedSystem.class)))));
 
   private static boolean makesUnordered(JavaAccess<?> access) {
     if (!(access.getTarget() instanceof CodeUnitAccessTarget target)) {

@@ -9,9 +9,9 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.WorldOptions;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
 import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.lab.SimulationBenchmark.Cost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +88,7 @@ public final class LinuxBenchmark extends LabCommand {
     List<String> words =
         new ArrayList<>(List.of(system, Integer.toString(nodes), Integer.toString(runs), beside));
     return new ProcessBuilder(
-            UnmodifiedServers.find()
+            PatchedJvm.find()
                 .orElseThrow()
                 .command(LinuxBenchmark.class.getName(), words, Compilers.BOTH))
         .inheritIO()

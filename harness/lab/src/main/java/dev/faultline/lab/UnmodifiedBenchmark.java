@@ -6,8 +6,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.lab.SimulationBenchmark.Cost;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -53,7 +53,7 @@ public final class UnmodifiedBenchmark extends LabCommand {
   @Override
   public Integer call() throws EnvironmentException, IOException {
     List<String> command =
-        UnmodifiedServers.find()
+        PatchedJvm.find()
             .orElseThrow()
             .command(
                 UnmodifiedBenchmark.class.getName(),

@@ -117,8 +117,9 @@ final class CompareCommand extends FaultlineCommand {
     SlowdownLimits limits = limits(given);
     ComparisonPlan plan =
         ComparisonPlan.of(systems.stream().map(ComparedSystem::parse).toList(), given);
-    if (plan.areHunted() && !OtherJvm.isHere()) {
-      return OtherJvm.run(spec); // One JVM for all runs, so classes are loaded and compiled once.
+    if (plan.needsPatchedJvm()) {
+      return PatchedJvmCommand.run(
+          spec); // One JVM for all runs, so classes are loaded and compiled once.
     }
     int rounds = runs == null && plan.areHunted() ? ROUNDS_OF_A_HUNT : rounds();
     Path directory = directory(plan.name());

@@ -2,7 +2,6 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
-import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.hunt.CodeFile;
@@ -18,8 +17,9 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
@@ -146,26 +146,26 @@ final class HuntCommand extends FaultlineCommand {
     HuntFile begun = resume ? resumed() : fresh();
     GivenOptions given = ScenarioOptions.given(begun.options(), begun.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
-    refuseWhatCannotBeSimulated(common);
-    boolean unmodified = RunSetup.ask(common, OtherJvm::isUnmodified);
+    boolean unmodified = RunSetup.askSimulator(common, Simulator::runsPrograms);
+    boolean needsPatchedJvm = PatchedJvmCommand.isNeededFor(common);
     if (beside != null) {
       Scenario other = Scenario.resolve(given.with(ClusterSettings.SYSTEM, beside));
-      refuseWhatCannotBeSimulated(other);
-      if (!unmodified || !RunSetup.ask(other, OtherJvm::isUnmodified)) {
+      needsPatchedJvm |= PatchedJvmCommand.isNeededFor(other);
+      if (!RunSetup.askSimulator(other, Simulator::runsPrograms) || !unmodified) {
         throw mistake(
             "--baseline requires that both it and --system are unmodified servers, such as zookeeper:3.9.3");
       }
     }
-    long inThisJvm = unmodified ? Math.min(runs, lastInThisJvm(begun)) : runs;
+    long inThisJvm = PatchedJvmCommand.isChild() ? Math.min(runs, lastInThisJvm(begun)) : runs;
     HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), begun, out);
     Hunt hunt =
         new Hunt(given, begun.seed(), new Hunt.Limits(time, inThisJvm, untilFound), screen::ended);
-    if (unmodified && !OtherJvm.isHere()) {
-      if (hunt.lacksFaults()) {
-        screen.line(
-            "note: the system file disables faults, so none are injected; use --faults to enable some");
-      }
-      return huntElsewhere(time, OtherJvm.compilers(common, runs, time));
+    if (unmodified && !PatchedJvmCommand.isChild() && hunt.lacksFaults()) {
+      screen.line(
+          "note: the system file disables faults, so none are injected; use --faults to enable some");
+    }
+    if (needsPatchedJvm) {
+      return huntInPatchedJvms(time, PatchedJvmCommand.compilers(common, runs, time));
     }
     ignored.forEach(new RunOutput(err())::note);
     keep(begun, out);
@@ -193,7 +193,7 @@ final class HuntCommand extends FaultlineCommand {
       hunt.run(unmodified ? 1 : threads, part, begun.record().totals().last(), begun.leads());
       screen.end();
       if (unmodified) {
-        new CodeFile(out).add(UnmodifiedServers.find().orElseThrow().methods());
+        new CodeFile(out).add(PatchedJvm.find().orElseThrow().methods());
       }
       HuntRecord.Totals totals = begun.record().totals();
       if (totals.runs() == 0 && !part.whole()) {
@@ -203,22 +203,13 @@ final class HuntCommand extends FaultlineCommand {
                 + ". Raise --runs, or use --time-limit instead.");
       }
       if (totals.last() == inThisJvm && inThisJvm < runs && !(untilFound && totals.broken() > 0)) {
-        return OtherJvm.GO_ON;
+        return PatchedJvmCommand.CONTINUE;
       }
       List<String> limits = interrupted.get() ? limits() : List.of();
       boolean isInHurry = interrupted.get() || (unmodified && hunt.isOutOfTime());
       return new HuntReport(this, begun, given, out, limits, isInHurry, json)
           .show(new RegressionFile(regressions))
           .status();
-    }
-  }
-
-  private static void refuseWhatCannotBeSimulated(Scenario scenario) {
-    Optional<String> refusal =
-        RunSetup.ask(
-            scenario, system -> RunSetup.whyNotSimulated(system, scenario.cluster().options()));
-    if (refusal.isPresent()) {
-      throw new UserError("cluster", refusal.get());
     }
   }
 
@@ -253,8 +244,8 @@ final class HuntCommand extends FaultlineCommand {
 
   /**
    * Returns whether this hunt repeats {@code run} from the regression file. If the run is for any
-   * version of the hunted system, it is modified to use the hunted version. Unmodified servers need
-   * a separate JVM, so their runs are repeated only by a hunt of the same server.
+   * version of the hunted system, it is modified to use the hunted version. Unmodified servers may
+   * need a separate JVM, so their runs are repeated only by a hunt of the same server.
    */
   private static boolean isRepeated(
       SequencedMap<ScenarioKey<?>, String> run, String hunted, boolean unmodified) {
@@ -264,14 +255,12 @@ final class HuntCommand extends FaultlineCommand {
       run.replace(ClusterSettings.SYSTEM, hunted);
       return true;
     }
-    return !unmodified
-        && before.system().file().isEmpty()
-        && !RunSetup.ask(before, OtherJvm::isUnmodified);
+    return !unmodified && before.system().file().isEmpty() && RunSetup.isSimulatedInProcess(before);
   }
 
   private static long lastInThisJvm(HuntFile begun) {
     long last = begun.record().totals().last();
-    for (int i = 0; i < OtherJvm.MAX_RUNS; i++) {
+    for (int i = 0; i < PatchedJvmCommand.MAX_RUNS; i++) {
       last = Corpus.next(last, begun.part());
     }
     return last;
@@ -281,11 +270,11 @@ final class HuntCommand extends FaultlineCommand {
    * Runs a hunt of unmodified servers in a series of child JVMs, each of which resumes where the
    * previous one stopped. Returns the last exit status.
    */
-  private int huntElsewhere(Duration time, Compilers compilers)
+  private int huntInPatchedJvms(Duration time, Compilers compilers)
       throws EnvironmentException, IOException {
     long endNanos = System.nanoTime() + time.toNanos();
-    int status = OtherJvm.run(spec, compilers);
-    while (status == OtherJvm.GO_ON) {
+    int status = PatchedJvmCommand.run(spec, compilers);
+    while (status == PatchedJvmCommand.CONTINUE) {
       long left = Math.max(1, TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime()));
       List<String> words =
           new ArrayList<>(List.of("hunt", "--resume", "--time-limit=" + left + "s"));
@@ -302,7 +291,7 @@ final class HuntCommand extends FaultlineCommand {
       if (beside != null) {
         words.add("--baseline=" + beside);
       }
-      status = OtherJvm.run(words, compilers);
+      status = PatchedJvmCommand.run(words, compilers);
     }
     return status;
   }
@@ -423,8 +412,8 @@ final class HuntCommand extends FaultlineCommand {
       HuntFile whole = HuntFile.merge(parts);
       whole.follow(out);
       GivenOptions given = ScenarioOptions.given(whole.options(), whole.scenario().orElse(null));
-      if (RunSetup.ask(Scenario.resolve(given), OtherJvm::isUnmodified) && !OtherJvm.isHere()) {
-        return OtherJvm.run(spec);
+      if (PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
+        return PatchedJvmCommand.run(spec);
       }
       keep(whole, out);
       ExitCode code =

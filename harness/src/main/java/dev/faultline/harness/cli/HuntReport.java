@@ -13,9 +13,8 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.SimulatedCluster;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
-import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
@@ -73,12 +72,9 @@ record HuntReport(
     }
     Scenario common = Scenario.resolve(given);
     List<String> points =
-        RunSetup.ask(
-            common,
-            system ->
-                system instanceof SimulatedSystem simulated
-                    ? SimulatedCluster.momentsOf(simulated)
-                    : List.of());
+        RunSetup.isSimulatedInProcess(common)
+            ? RunSetup.askSimulator(common, Simulator::coveragePoints)
+            : List.of();
     HuntSummary summary = new HuntSummary(hunt, points, findings);
     if (json) {
       command.print(JsonFiles.text(summary.document()));

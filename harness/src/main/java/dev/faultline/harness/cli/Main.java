@@ -90,7 +90,7 @@ public final class Main {
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
       System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
       System.setErr(TerminalWriter.filter(System.err));
-      System.exit(OtherJvm.told(executeAnyhow(out, err, args)));
+      System.exit(PatchedJvmCommand.exitStatus(executeAnyhow(out, err, args)));
     } catch (Throwable e) {
       try {
         System.err.println(e);

@@ -80,8 +80,8 @@ final class RunCommand extends FaultlineCommand {
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
     try (RunSetup preparation = RunSetup.of(scenario, out, again)) {
       RunRequest request = preparation.request().keepingData(keepData);
-      if (request.needsOtherJvm()) {
-        return OtherJvm.run(spec);
+      if (request.needsPatchedJvm()) {
+        return PatchedJvmCommand.run(spec);
       }
       List<String> remarks = new ArrayList<>(scenario.unused(given.keySet()));
       remarks.addAll(preparation.remarks());

@@ -106,12 +106,11 @@ final class ShrinkCommand extends FaultlineCommand {
     }
     StoredFinding finding = StoredFinding.read(directory());
     boolean simulated = finding.isSimulated();
-    if (simulated
-        && !OtherJvm.isHere()
-        && RunSetup.ask(finding.scenario(), OtherJvm::isUnmodified)) {
-      return OtherJvm.run(spec);
+    if (simulated && PatchedJvmCommand.isNeededFor(finding.scenario())) {
+      return PatchedJvmCommand.run(spec);
     }
-    String usual = !simulated ? "15m" : OtherJvm.isHere() ? "5m" : "1m";
+    String usual =
+        !simulated ? "15m" : RunSetup.isSimulatedInProcess(finding.scenario()) ? "1m" : "5m";
     Duration most = read("--time-limit", time == null ? usual : time, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
     output.line("minimizing: " + finding.report().summary().reason());

@@ -16,7 +16,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
@@ -83,7 +83,7 @@ public record ComparisonPlan(
   private static Optional<ScenarioGenerator> drawer(
       List<ComparedSystem> systems, GivenOptions options, List<Scenario> scenarios) {
     int first = 0;
-    while (first < systems.size() && !isAsReleased(scenarios.get(first))) {
+    while (first < systems.size() && !simulatesPrograms(scenarios.get(first))) {
       first++;
     }
     if (first == systems.size()) {
@@ -98,9 +98,17 @@ public record ComparisonPlan(
     return Optional.of(drawer);
   }
 
-  private static boolean isAsReleased(Scenario scenario) {
-    return RunSetup.ask(
-        scenario, system -> UnmodifiedServers.areIn(scenario.cluster().kind(), system));
+  /** Returns whether any system requires a patched JVM, and this JVM is not one. */
+  public boolean needsPatchedJvm() {
+    return areHunted()
+        && systems.values().stream()
+            .map(system -> Scenario.resolve(system.in(options)))
+            .anyMatch(scenario -> RunSetup.askSimulator(scenario, Simulator::needsPatchedJvm));
+  }
+
+  private static boolean simulatesPrograms(Scenario scenario) {
+    return scenario.cluster().kind() == ClusterKind.SIMULATED
+        && !RunSetup.isSimulatedInProcess(scenario);
   }
 
   /**

@@ -9,7 +9,7 @@ import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.results.ExitCode;
@@ -111,7 +111,7 @@ public final class ComparisonRunner {
           execute(round, planned, system, runs);
         } catch (EnvironmentException e) {
           notReady = e;
-          if (e instanceof UnmodifiedServers.StandstillException) {
+          if (e instanceof Simulator.HangException) {
             planned = 0; // This JVM cannot execute any more runs.
             break;
           }

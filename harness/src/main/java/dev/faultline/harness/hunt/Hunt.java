@@ -14,8 +14,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.results.campaign.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -161,8 +160,7 @@ public final class Hunt {
       throws IOException, EnvironmentException {
     // Unmodified servers need the JVM to themselves, so their runs never overlap, and each is
     // planned after the previous one has finished.
-    boolean alone =
-        RunSetup.ask(Scenario.resolve(given), system -> !(system instanceof SimulatedSystem));
+    boolean alone = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
     int behind = alone ? 1 : Corpus.BEHIND;
     end.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
     series.make(
@@ -218,7 +216,7 @@ public final class Hunt {
             ? RunSetup.of(scenario)
             : RunSetup.of(scenario, how.runs(), how.again().apply(number, options))) {
       RunRequest request = preparation.request();
-      if (request.system() instanceof SimulatedSystem) {
+      if (!request.simulatesPrograms()) {
         return make(number, options, () -> SimulatedRun.of(request, end), false)
             .map(run -> run.of(request));
       }
@@ -252,7 +250,7 @@ public final class Hunt {
       throws IOException, EnvironmentException {
     try {
       return way.carryOut().map(run -> new HuntedRun(number, options, run));
-    } catch (UnmodifiedServers.StandstillException e) {
+    } catch (Simulator.HangException e) {
       throw e;
     } catch (EnvironmentException e) {
       return Optional.of(HuntedRun.neverReady(number, options, e, isUnmodified));

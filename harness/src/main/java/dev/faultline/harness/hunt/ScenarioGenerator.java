@@ -13,9 +13,9 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.system.PeerRouting;
-import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.time.Duration;
@@ -153,10 +153,9 @@ public record ScenarioGenerator(
     }
     GivenOptions given = ofSystem.overlaidWith(asked);
     List<String> variants =
-        RunSetup.ask(
-            scenario,
-            system ->
-                system instanceof SimulatedSystem simulated ? simulated.variants() : List.of());
+        RunSetup.isSimulatedInProcess(scenario)
+            ? RunSetup.askSimulator(scenario, Simulator::variants)
+            : List.of();
     GivenOptions simulated = asked.with(ClusterSettings.CLUSTER, "simulated");
     boolean changesMembers =
         isPossible(asked, Scenario.resolve(simulated.with(FaultSettings.FAULTS, MEMBER)));

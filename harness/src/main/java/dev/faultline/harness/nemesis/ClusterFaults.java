@@ -1,15 +1,13 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
-import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
-import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -83,7 +81,7 @@ public final class ClusterFaults implements CustomFaults {
   public ClusterFaults(
       Scheduler loop,
       ManagedCluster cluster,
-      ClusterKind kind,
+      Platform platform,
       SystemUnderTest system,
       List<FaultProvider> providers,
       Consumer<String> ledger) {
@@ -91,34 +89,34 @@ public final class ClusterFaults implements CustomFaults {
     this.cluster = cluster;
     this.ledger = ledger;
     for (FaultProvider provider : providers) {
-      OfferedFault offer = offer(provider, kind, system);
+      OfferedFault offer = offer(provider, platform, system);
       known.put(offer.fault(), new Known(provider, offer, new TreeMap<>()));
     }
   }
 
   /** Returns the faults that such a cluster of {@code system} supports, including custom faults. */
   public static SupportedFaults supported(
-      ClusterSettings cluster,
+      int nodes,
+      Platform platform,
       Set<Capability> capabilities,
       SystemUnderTest system,
       List<FaultProvider> providers) {
     return new SupportedFaults(
-        cluster.nodes(),
+        nodes,
         capabilities,
-        providers.stream().map(provider -> offer(provider, cluster.kind(), system)).toList());
+        providers.stream().map(provider -> offer(provider, platform, system)).toList());
   }
 
   private static OfferedFault offer(
-      FaultProvider provider, ClusterKind kind, SystemUnderTest system) {
-    boolean isMadeUp = kind == ClusterKind.SIMULATED && system instanceof SimulatedSystem;
+      FaultProvider provider, Platform platform, SystemUnderTest system) {
     return new OfferedFault(
         new CustomFault(provider.name()),
         provider.description(),
         provider.reach(),
         provider.endsNodes(),
-        isMadeUp
+        platform == Platform.IN_PROCESS_SIMULATOR
             ? Optional.of("nothing from outside reaches the simulated nodes of " + system.name())
-            : provider.refusal(kind.word()));
+            : provider.refusal(platform.kind().word()));
   }
 
   @Override

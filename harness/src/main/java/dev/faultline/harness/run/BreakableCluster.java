@@ -1,15 +1,17 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.CapabilityTable;
+import dev.faultline.harness.cluster.CapabilityTable.Requirement;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FailingDisks;
 import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SimulatedSystem;
@@ -37,12 +39,14 @@ import java.util.stream.Stream;
  * Determines which faults a scenario's cluster supports, and selects its link backend and fault
  * plan.
  *
+ * @param simulator runs the cluster; empty if the cluster is real
  * @param faults the custom faults that the system and plugins provide
  * @param given the user's fault plan; empty if one is to be generated
  */
 record BreakableCluster(
     Scenario scenario,
     SystemUnderTest system,
+    Optional<Simulator> simulator,
     List<FaultProvider> faults,
     Optional<FaultPlan> given) {
 
@@ -58,16 +62,48 @@ record BreakableCluster(
    */
   static BreakableCluster of(
       Scenario scenario, SystemUnderTest system, LoadedSystem loaded, boolean anyFault) {
-    BreakableCluster ours = new BreakableCluster(scenario, system, List.of(), loaded.plan());
+    Optional<Simulator> simulator =
+        scenario.cluster().kind() == ClusterKind.SIMULATED
+            ? Optional.of(SimulatorChoice.of(system, scenario.cluster().options()))
+            : Optional.empty();
+    BreakableCluster ours =
+        new BreakableCluster(scenario, system, simulator, List.of(), loaded.plan());
     List<? extends FaultKind> asked = ours.asked().toList();
     return anyFault || asked.stream().anyMatch(CustomFault.class::isInstance)
-        ? new BreakableCluster(scenario, system, loaded.faults(system, asked), loaded.plan())
+        ? new BreakableCluster(
+            scenario, system, simulator, loaded.faults(system, asked), loaded.plan())
         : ours;
   }
 
-  private SupportedFaults supported(LinkBackend links) {
+  Platform platform() {
+    return simulator
+        .map(Simulator::platform)
+        .orElseGet(() -> Platform.ofReal(scenario.cluster().kind()));
+  }
+
+  private CapabilityTable table(LinkBackend links) {
+    return new CapabilityTable(
+        platform(), links, system, scenario.cluster().hosts().clocksMayBeSet());
+  }
+
+  /** Returns the faults that the cluster supports with {@code links}. */
+  SupportedFaults supported(LinkBackend links) {
+    Set<Capability> capabilities = table(links).capabilities();
+    // Not every host's kernel can slow down links, so a randomly chosen partition must not need it.
+    if (platform() == Platform.SSH && !wantsSlowLinks()) {
+      capabilities.removeAll(List.of(Capability.SLOW, Capability.BANDWIDTH));
+    }
     return ClusterFaults.supported(
-        scenario.cluster(), capabilities(scenario, links, system), system, faults);
+        scenario.cluster().nodes(), platform(), capabilities, system, faults);
+  }
+
+  private boolean wantsSlowLinks() {
+    return scenario.faults().plan().isPresent()
+        || scenario.faults().kinds().stream()
+            .anyMatch(spec ->
+                spec.kind() == StandardFault.SLOW
+                    || spec.kind() == StandardFault.BANDWIDTH
+                    || spec.variant().equals(Optional.of(PartitionShape.LAGGING_LEADER)));
   }
 
   LinkBackend links() {
@@ -108,15 +144,8 @@ record BreakableCluster(
           "cluster",
           "--cluster existing requires --endpoints, for example --endpoints 10.0.0.1:2379");
     }
-    if (cluster.kind() == ClusterKind.SIMULATED) {
-      Optional<String> refusal = RunSetup.whyNotSimulated(system, cluster.options());
-      if (refusal.isPresent()) {
-        throw new UserError("cluster", refusal.get());
-      }
-    }
-    if (cluster.kind() != ClusterKind.SIMULATED
-        && system instanceof SimulatedSystem simulated
-        && simulated.isOnlySimulated()) {
+    if (simulator.isEmpty()
+        && SimulatorChoice.inProcess(system).filter(SimulatedSystem::isOnlySimulated).isPresent()) {
       throw new UserError(
           "cluster", system.name() + " runs only in simulation; use --cluster simulated");
     }
@@ -156,8 +185,7 @@ record BreakableCluster(
       return plan;
     } catch (PlanException e) {
       throw new UserError(
-          given.isPresent() ? "plan" : "faults",
-          String.join(" ", explained(e.advice(), links, supported.capabilities())));
+          given.isPresent() ? "plan" : "faults", String.join(" ", explained(e.advice(), links)));
     }
   }
 
@@ -165,7 +193,8 @@ record BreakableCluster(
    * Returns {@code advice} followed by any known reasons why the cluster does not support the
    * requested faults.
    */
-  private List<String> explained(String advice, LinkBackend links, Set<Capability> capabilities) {
+  private List<String> explained(String advice, LinkBackend links) {
+    CapabilityTable table = table(links);
     List<String> sentences = new ArrayList<>(List.of(advice));
     if (links == LinkBackend.DIRECT
         && system.peerRouting() == PeerRouting.DIRECT
@@ -178,18 +207,23 @@ record BreakableCluster(
                   ? "."
                   : ", and specify an image with --image."));
     }
-    if (RunSetup.isAskedFor(StandardFault.MEMBER, scenario)
-        && !system.changesMembers()
-        && !(system instanceof SimulatedSystem)) {
+    List<Requirement> forMembers =
+        RunSetup.isAskedFor(StandardFault.MEMBER, scenario)
+            ? table.unmet(Capability.MEMBERS)
+            : List.of();
+    if (forMembers.contains(Requirement.ETCD_SERVER)) {
+      sentences.add("Among simulated Linux programs, only etcd can change its membership.");
+    }
+    if (forMembers.contains(Requirement.MEMBERSHIP)
+        && SimulatorChoice.inProcess(system).isEmpty()) {
       sentences.add(
           "%s does not define how to change its membership: add 'members' to its system file, or membership() to its driver."
               .formatted(system.name()));
     }
-    if (RunSetup.isAskedFor(StandardFault.CLOCK, scenario) && !capabilities.containsAll(CLOCKS)) {
+    if (RunSetup.isAskedFor(StandardFault.CLOCK, scenario)
+        && !table.capabilities().containsAll(CLOCKS)) {
       boolean wantsConsent =
-          scenario.cluster().kind() == ClusterKind.SSH
-              && system.timekeeping().asksTheMachine()
-              && !scenario.cluster().hosts().clocksMayBeSet();
+          table.unmet(Capability.CLOCK_SET).equals(List.of(Requirement.SET_CLOCKS));
       sentences.add(
           wantsConsent
               ? "Changing the clocks of SSH hosts requires --set-clocks."
@@ -197,7 +231,7 @@ record BreakableCluster(
                   .formatted(system.name(), system.timekeeping().reason()));
     }
     if (RunSetup.isAskedFor(StandardFault.DISK, scenario)
-        && !capabilities.contains(Capability.DISK)) {
+        && table.unmet(Capability.DISK).contains(Requirement.FUSE)) {
       FailingDisks.missing(scenario.cluster().kind())
           .ifPresent(what -> sentences.add("Disk faults require " + what + "."));
     }
@@ -222,52 +256,10 @@ record BreakableCluster(
                 faults.every(),
                 faults.lasting(),
                 scenario.load().duration(),
-                UnmodifiedServers.areIn(scenario.cluster().kind(), system)));
+                simulator.filter(Simulator::runsPrograms).isPresent()));
     if (!drawn.leftOut().isEmpty()) {
       remarks.add("these faults do not fit into --duration and are skipped: " + drawn.leftOut());
     }
     return drawn.plan();
-  }
-
-  /**
-   * Returns the fault injection capabilities of the cluster in {@code scenario}, which must already
-   * have been validated.
-   */
-  static Set<Capability> capabilities(
-      Scenario scenario, LinkBackend links, SystemUnderTest system) {
-    ClusterSettings cluster = scenario.cluster();
-    if (UnmodifiedServers.areIn(cluster.kind(), system)) {
-      try {
-        return UnmodifiedServers.find().orElseThrow().capabilities(system, cluster.options());
-      } catch (EnvironmentException e) {
-        throw new IllegalStateException(e);
-      }
-    }
-    Set<Capability> all = cluster.kind().capabilities(links, system);
-    return cluster.kind() == ClusterKind.SSH ? ofHosts(scenario, all, system) : all;
-  }
-
-  /**
-   * Restricts or extends the capabilities of a cluster of SSH hosts. Not every kernel can slow down
-   * links, so that capability is offered only on request, and a randomly chosen partition never
-   * depends on it. Setting the hosts' clocks requires the user's consent.
-   */
-  private static Set<Capability> ofHosts(
-      Scenario scenario, Set<Capability> all, SystemUnderTest system) {
-    Set<Capability> offered = EnumSet.copyOf(all);
-    boolean wantsSlowLinks =
-        scenario.faults().plan().isPresent()
-            || scenario.faults().kinds().stream()
-                .anyMatch(spec ->
-                    spec.kind() == StandardFault.SLOW
-                        || spec.kind() == StandardFault.BANDWIDTH
-                        || spec.variant().equals(Optional.of(PartitionShape.LAGGING_LEADER)));
-    if (!wantsSlowLinks) {
-      offered.removeAll(List.of(Capability.SLOW, Capability.BANDWIDTH));
-    }
-    if (scenario.cluster().hosts().clocksMayBeSet() && system.timekeeping().asksTheMachine()) {
-      offered.add(Capability.CLOCK_SET);
-    }
-    return offered;
   }
 }

@@ -297,9 +297,9 @@ record LoadedSystem(
 
   private static ClientFactory clients(SystemUnderTest system, Scenario scenario) {
     Duration timeout = scenario.load().timeout();
-    if (scenario.cluster().kind() == ClusterKind.SIMULATED
-        && system instanceof SimulatedSystem simulated) {
-      return simulated.simulatedClients(Map.of(), timeout);
+    Optional<SimulatedSystem> inProcess = SimulatorChoice.inProcess(system);
+    if (scenario.cluster().kind() == ClusterKind.SIMULATED && inProcess.isPresent()) {
+      return inProcess.get().simulatedClients(Map.of(), timeout);
     }
     InetSocketAddress nowhere = Loopback.at(0);
     return system.clients(Maps.toMap(scenario.cluster().nodeNames(), node -> nowhere), timeout);

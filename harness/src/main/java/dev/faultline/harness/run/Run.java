@@ -60,10 +60,10 @@ public final class Run {
    * @throws IOException if its history cannot be read
    */
   public RunReport execute() throws EnvironmentException, IOException {
-    if (request.needsOtherJvm()) {
+    if (request.needsPatchedJvm()) {
       listener.phase("simulating");
       try {
-        return RunElsewhere.execute(request, interruptions);
+        return PatchedJvmRun.execute(request, interruptions);
       } finally {
         listener.ended();
       }

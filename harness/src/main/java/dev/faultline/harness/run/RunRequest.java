@@ -6,7 +6,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 /**
  * The fully resolved configuration of a run.
  *
+ * @param simulator runs the cluster; empty if the cluster is real
  * @param faults the custom faults that the system and plugins provide
  * @param links the backend that injects network faults
  * @param runs the parent directory of run directories
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
 public record RunRequest(
     Scenario scenario,
     SystemUnderTest system,
+    Optional<Simulator> simulator,
     List<FaultProvider> faults,
     LinkBackend links,
     Workload workload,
@@ -49,19 +51,23 @@ public record RunRequest(
     again = List.copyOf(again);
   }
 
-  /**
-   * Returns whether the run simulates unmodified servers and the current JVM is not set up for
-   * that.
-   */
-  public boolean needsOtherJvm() {
-    return UnmodifiedServers.areIn(scenario.cluster().kind(), system)
-        && !UnmodifiedServers.find().orElseThrow().isReady();
+  /** Returns whether the run requires a JVM with patched JDK classes, and this JVM is not one. */
+  public boolean needsPatchedJvm() {
+    return simulator.filter(Simulator::needsPatchedJvm).isPresent();
+  }
+
+  /** Returns whether the run simulates unmodified programs. */
+  public boolean simulatesPrograms() {
+    return simulator.filter(Simulator::runsPrograms).isPresent();
+  }
+
+  private BreakableCluster breakable() {
+    return new BreakableCluster(scenario, system, simulator, faults, Optional.empty());
   }
 
   /** Returns the faults that the cluster would support with the link backend {@code other}. */
   public SupportedFaults supportedFaults(LinkBackend other) {
-    return ClusterFaults.supported(
-        scenario.cluster(), BreakableCluster.capabilities(scenario, other, system), system, faults);
+    return breakable().supported(other);
   }
 
   /**
@@ -72,7 +78,7 @@ public record RunRequest(
   CustomFaults ownFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
     return faults.isEmpty()
         ? CustomFaults.NONE
-        : new ClusterFaults(loop, cluster, scenario.cluster().kind(), system, faults, ledger);
+        : new ClusterFaults(loop, cluster, breakable().platform(), system, faults, ledger);
   }
 
   public RunRequest with(FaultPlan other) {
@@ -91,6 +97,7 @@ public record RunRequest(
     return new RunRequest(
         scenario,
         system,
+        simulator,
         faults,
         links,
         workload,

@@ -13,11 +13,10 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.WorkloadCatalog;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.NodeWatch;
-import dev.faultline.harness.system.SimulatedSystem;
-import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.FaultCommands;
 import dev.faultline.harness.system.machine.RunCertificates;
@@ -42,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A validated run with all of its settings resolved, before anything has started. Invalid scenarios
@@ -123,13 +123,14 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
             .orElseGet(() -> cluster.plan(links, remarks));
     Workload workload = workload(chosen.workload(), system);
     refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
-    scenario.load().commands().ifPresent(folder -> checkCommands(folder, scenario, system));
+    scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
     ChaosSource.check(scenario);
     checkFaultCommands(cluster, plan, runs);
     RunRequest request =
         new RunRequest(
             scenario,
             system,
+            cluster.simulator(),
             cluster.faults(),
             links,
             workload,
@@ -232,18 +233,37 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
     }
   }
 
-  /** Returns the reason why {@code system} cannot be simulated; empty if it can. */
-  public static Optional<String> whyNotSimulated(SystemUnderTest system, SystemOptions options) {
-    if (system instanceof SimulatedSystem) {
-      return Optional.empty();
-    }
-    return UnmodifiedServers.find()
-        .map(servers -> servers.refusal(system, options))
-        .orElse(Optional.of("faultline-unmodified is not on the class path"))
-        .map(why -> system.name() + " cannot be simulated: " + why);
+  /**
+   * Applies {@code question} to the simulator for the system of {@code scenario}, whichever kind of
+   * cluster the scenario names.
+   *
+   * @throws UserError if the system cannot be simulated
+   */
+  public static <T> T askSimulator(Scenario scenario, Function<Simulator, T> question) {
+    return ask(
+        scenario,
+        system -> question.apply(SimulatorChoice.of(system, scenario.cluster().options())));
   }
 
-  private static void checkCommands(Path folder, Scenario scenario, SystemUnderTest system) {
+  /** Returns whether the system of {@code scenario} can be simulated, and passes {@code test}. */
+  public static boolean hasSimulator(Scenario scenario, Predicate<Simulator> test) {
+    try {
+      return askSimulator(scenario, test::test);
+    } catch (UserError unused) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether the system of {@code scenario} is written for simulation. Unlike {@link
+   * #askSimulator}, this does not check whether this machine can run the system's program.
+   */
+  public static boolean isSimulatedInProcess(Scenario scenario) {
+    return ask(scenario, system -> SimulatorChoice.inProcess(system).isPresent());
+  }
+
+  private static void checkCommands(Path folder, BreakableCluster cluster) {
+    Scenario scenario = cluster.scenario();
     if (!scenario.workload().equals(CommandsWorkload.NAME)) {
       throw new UserError(
           "workload",
@@ -251,9 +271,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
               + scenario.workload()
               + " or --commands");
     }
-    if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
-      checkSimulatedCommands(system);
-    }
+    cluster.simulator().ifPresent(simulator -> checkSimulatedCommands(simulator, cluster.system()));
     if (!Files.isDirectory(folder)) {
       throw new UserError("commands", folder + " is not a directory");
     }
@@ -266,8 +284,8 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
     }
   }
 
-  private static void checkSimulatedCommands(SystemUnderTest system) {
-    if (system instanceof SimulatedSystem) {
+  private static void checkSimulatedCommands(Simulator simulator, SystemUnderTest system) {
+    if (!simulator.runsPrograms()) {
       throw new UserError(
           "commands",
           "the simulated nodes of "
@@ -276,7 +294,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
               + (system instanceof RaftSystem ? ", or --system raft-server" : ""));
     }
     try {
-      UnmodifiedServers.find().orElseThrow().checkForLinuxPrograms();
+      NodePrograms.require("").checkMachine();
     } catch (EnvironmentException e) {
       throw new UserError(
           "commands",

@@ -17,17 +17,13 @@ import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.loop.WatchedLoop;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.WorldOptions;
-import dev.faultline.harness.simulation.Branch;
-import dev.faultline.harness.simulation.ClusterEffort;
-import dev.faultline.harness.simulation.SimulatedCluster;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
-import dev.faultline.harness.system.SimulatedSystem;
-import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
@@ -46,7 +42,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +88,7 @@ public record SimulatedRun(
    */
   public static Optional<SimulatedRun> of(RunRequest request, CompletableFuture<?> end)
       throws EnvironmentException, IOException {
-    if (request.system() instanceof SimulatedSystem) {
+    if (!request.simulatesPrograms()) {
       return of(request, new SimulatedEnvironment(request, Path.of(""), end), end).map(Seen::run);
     }
     Path logs = Files.createTempDirectory("faultline-logs");
@@ -168,34 +163,21 @@ public record SimulatedRun(
 
   /**
    * The simulated environment of a run. Virtual time jumps from one event to the next while the
-   * caller blocks, and the scenario's seed determines everything. The nodes are either written for
-   * the simulator or unmodified servers.
+   * caller blocks, and the scenario's seed determines everything.
    */
   static final class SimulatedEnvironment implements RunEnvironment {
-
-    /**
-     * The CPU time after which a node's handling of one event counts as a hang. It normally takes
-     * microseconds.
-     */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final RunRequest request;
     private final Path logs;
     private final CompletableFuture<?> end;
-    private final boolean isUnmodified;
+    private final Simulator simulator;
     private final VirtualScheduler scheduler = new VirtualScheduler();
 
-    /** The cluster, if its nodes are written for the simulator; empty for unmodified servers. */
-    private volatile Optional<SimulatedCluster> cluster = Optional.empty();
-
-    /** The cluster, of either kind. */
-    private @Nullable ManagedCluster created;
+    /** The most recently created cluster; empty until there is one. */
+    private volatile Optional<VirtualCluster> cluster = Optional.empty();
 
     private Optional<CommandFiles> commands = Optional.empty();
     private List<CommandRunner> places = List.of();
-    private Runnable unleash = () -> {};
-    private Runnable healing = () -> {};
-    private Supplier<ClusterEffort> effort = () -> new ClusterEffort(0, 0, 0, 0, 0);
 
     /**
      * Creates an environment.
@@ -215,7 +197,7 @@ public record SimulatedRun(
       this.request = request;
       this.logs = logs;
       this.end = end;
-      this.isUnmodified = !(request.system() instanceof SimulatedSystem);
+      this.simulator = request.simulator().orElseThrow();
     }
 
     @Override
@@ -238,8 +220,8 @@ public record SimulatedRun(
       CompletableFuture<Boolean> closed = new CompletableFuture<>();
       scheduler.post(() -> { // The cluster is confined to the scheduler.
         try {
-          if (created != null) {
-            created.close();
+          if (cluster.isPresent()) {
+            cluster.get().close();
           }
           closed.complete(true);
         } catch (IOException e) {
@@ -252,13 +234,7 @@ public record SimulatedRun(
     }
 
     private void runUntil(BooleanSupplier isOver) throws EnvironmentException {
-      if (isUnmodified) {
-        UnmodifiedServers.find().orElseThrow().runUntil(scheduler, isOver);
-      } else {
-        new WatchedLoop(
-                scheduler, PATIENCE, trace -> cluster.flatMap(live -> live.endOfLoop(trace)))
-            .runUntil(isOver);
-      }
+      simulator.runUntil(scheduler, () -> cluster, isOver);
     }
 
     @Override
@@ -272,7 +248,7 @@ public record SimulatedRun(
      */
     @Override
     public InstantSource wallClock() {
-      Instant begin = isUnmodified ? UnmodifiedServers.EPOCH : Instant.EPOCH;
+      Instant begin = simulator.epoch();
       return () -> begin.plusNanos(scheduler.nowNanos());
     }
 
@@ -284,7 +260,7 @@ public record SimulatedRun(
     private WorldSettings settings() {
       WorldSettings drawn = drawnSettings();
       WorldSettings settings =
-          isUnmodified && request.plan().steps().isEmpty() ? drawn.calm() : drawn;
+          simulator.runsPrograms() && request.plan().steps().isEmpty() ? drawn.calm() : drawn;
       WorldOptions options = request.scenario().world();
       return settings.with(options.added()).without(options.spared());
     }
@@ -307,59 +283,29 @@ public record SimulatedRun(
     public ManagedCluster createCluster(ClusterEvents events)
         throws EnvironmentException, IOException {
       Scenario scenario = request.scenario();
-      SystemOptions options = scenario.cluster().options();
       List<String> nodes = scenario.cluster().nodeNames();
-      if (!(request.system() instanceof SimulatedSystem system)) {
-        UnmodifiedServers.Cluster released =
-            UnmodifiedServers.find()
-                .orElseThrow()
-                .create(
-                    request.system(),
-                    options,
-                    nodes,
-                    new UnmodifiedServers.Surroundings(
-                        scheduler,
-                        scenario.seed(),
-                        scenario.world().branches(),
-                        settings(),
-                        events,
-                        request.watch(),
-                        logs,
-                        inputs(scenario),
-                        request.plan().needs(nodes.size()).contains(Capability.DISK)));
-        created = released;
-        Optional<Path> folder = scenario.load().commands();
-        if (folder.isPresent()) {
-          CommandFiles files =
-              new CommandFiles(
-                  folder.get(), CommandFiles.addresses(released.clientEndpoints()), logs);
-          commands = Optional.of(files);
-          places = List.of(released.commands(files));
-        }
-        unleash = released::unleash;
-        healing = released::healing;
-        effort = released::effort;
-        return released;
-      }
-      SimulatedCluster simulated =
-          new SimulatedCluster(
-              system,
-              options,
+      VirtualCluster created =
+          simulator.create(
               nodes,
-              scheduler,
-              Branch.along(
+              new Surroundings(
                   scheduler,
-                  scenario.seed().fork("machines").random(),
-                  scenario.world().branches()),
-              settings(),
-              events,
-              request.watch());
-      created = simulated;
-      cluster = Optional.of(simulated);
-      unleash = simulated::unleash;
-      healing = simulated::healing;
-      effort = simulated::effort;
-      return simulated;
+                  scenario.seed(),
+                  scenario.world().branches(),
+                  settings(),
+                  events,
+                  request.watch(),
+                  logs,
+                  simulator.runsPrograms() ? inputs(scenario) : List.of(),
+                  request.plan().needs(nodes.size()).contains(Capability.DISK)));
+      cluster = Optional.of(created);
+      Optional<Path> folder = scenario.load().commands();
+      if (folder.isPresent()) {
+        CommandFiles files =
+            new CommandFiles(folder.get(), CommandFiles.addresses(created.clientEndpoints()), logs);
+        commands = Optional.of(files);
+        places = List.of(created.commands(files));
+      }
+      return created;
     }
 
     @Override
@@ -384,12 +330,12 @@ public record SimulatedRun(
 
     @Override
     public void begins() {
-      unleash.run();
+      cluster.orElseThrow().unleash();
     }
 
     @Override
     public void heals() {
-      healing.run();
+      cluster.orElseThrow().healing();
     }
 
     @Override
@@ -399,7 +345,7 @@ public record SimulatedRun(
 
     @Override
     public LogTail log(String node) {
-      return isUnmodified
+      return simulator.runsPrograms()
           ? LogTail.in(logs.resolve(node))
           : LogTail.of(
               "this simulation", cluster.flatMap(created -> created.death(node)).stream().toList());
@@ -407,7 +353,7 @@ public record SimulatedRun(
 
     @Override
     public String hint() {
-      return (isUnmodified ? "The nodes' logs are in " + logs + ". " : "")
+      return (simulator.runsPrograms() ? "The nodes' logs are in " + logs + ". " : "")
           + "The same seed reproduces this failure.";
     }
 
@@ -421,12 +367,12 @@ public record SimulatedRun(
 
     /** Returns the hit count of each coverage point that the nodes declare, if any. */
     SortedMap<String, Long> moments() {
-      return cluster.map(SimulatedCluster::moments).orElseGet(TreeMap::new);
+      return cluster.map(VirtualCluster::moments).orElseGet(TreeMap::new);
     }
 
     @Override
     public Map<RunFigure, Double> figures(History history) {
-      return RunFigures.of(history, effort.get());
+      return RunFigures.of(history, cluster.orElseThrow().effort());
     }
 
     /**
@@ -434,7 +380,7 @@ public record SimulatedRun(
      * other.
      */
     SortedMap<String, Long> combinations() {
-      return cluster.map(SimulatedCluster::combinations).orElseGet(TreeMap::new);
+      return cluster.map(VirtualCluster::combinations).orElseGet(TreeMap::new);
     }
   }
 }

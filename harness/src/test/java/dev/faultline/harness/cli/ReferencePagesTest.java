@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.file.EtcdSystem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ class ReferencePagesTest {
   void faults(@TempDir Path directory) throws IOException {
     assumeTrue(EtcdSystem.PROGRAM.onPath().isPresent(), "etcd is not installed");
     try {
-      UnmodifiedServers.find().orElseThrow().checkForLinuxPrograms();
+      NodePrograms.require("").checkMachine();
     } catch (EnvironmentException e) {
       abort(e.what());
     }

@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.nio.file.Files;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,10 +152,8 @@ class ScenarioGeneratorTest {
   void halfOfTheRunsOfAReleasedSystemWithLeasesAreAboutThem() throws Exception {
     GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, "etcd"));
     Scenario scenario = Scenario.resolve(given);
-    Optional<String> refusal =
-        RunSetup.ask(
-            scenario, system -> RunSetup.whyNotSimulated(system, scenario.cluster().options()));
-    assumeTrue(refusal.isEmpty(), () -> refusal.orElseThrow());
+    assumeTrue(
+        RunSetup.hasSimulator(scenario, Simulator::runsPrograms), "etcd cannot be simulated");
     ScenarioGenerator drawer = ScenarioGenerator.of(given);
     int runs = 0;
     for (int i = 0; i < DRAWS; i++) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.Loopback;
-import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.FaultProvider;
@@ -159,7 +159,7 @@ class ClusterFaultsTest {
         loop,
         cluster,
         new ClusterFaults(
-            loop, managed(), ClusterKind.PROCESS, new RaftSystem(), List.of(fault), ledger::add),
+            loop, managed(), Platform.PROCESS, new RaftSystem(), List.of(fault), ledger::add),
         new FaultPlan(List.of(steps)),
         new FaultLog() {
           @Override

@@ -87,6 +87,7 @@ class ClusterPhaseTest {
       return new RunRequest(
           scenario,
           new MemorySystem(),
+          request.simulator(),
           List.of(),
           request.links(),
           request.workload(),

@@ -3,11 +3,12 @@ package dev.faultline.harness.existing;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.DirectLinks;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeProbes;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
@@ -136,7 +137,8 @@ public final class ExistingCluster implements ManagedCluster {
 
   @Override
   public Set<Capability> capabilities() {
-    return ClusterKind.EXISTING.capabilities(layout.links(), layout.system());
+    return new CapabilityTable(Platform.EXISTING, layout.links(), layout.system(), false)
+        .capabilities();
   }
 
   /** Returns the node as a custom fault sees it, with only its name and address. */

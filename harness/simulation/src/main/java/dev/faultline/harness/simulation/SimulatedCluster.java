@@ -3,11 +3,10 @@ package dev.faultline.harness.simulation;
 import static dev.faultline.nemeses.NodeCondition.ABSENT;
 
 import dev.faultline.checkers.About;
+import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.ClusterEvents;
-import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.LinkBackend;
-import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.ClientEndpoint;
@@ -19,11 +18,6 @@ import dev.faultline.harness.system.SimulatedNode;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Capability;
-import dev.faultline.nemeses.ClockReading;
-import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.DiskState;
-import dev.faultline.nemeses.Link;
-import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import java.io.IOException;
@@ -53,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Killing a node simulates a power failure. Unlike killing a real process, it loses unsynced
  * writes.
  */
-public final class SimulatedCluster implements ManagedCluster {
+public final class SimulatedCluster extends VirtualCluster {
 
   private static final int EXIT_BY_ITSELF = 1;
 
@@ -98,9 +92,7 @@ public final class SimulatedCluster implements ManagedCluster {
   private @Nullable SimulatedHost isolated;
 
   // State shared by the hosts.
-  final Scheduler scheduler;
   final RandomGenerator random;
-  final SimulatedNetwork network;
   final Ambush ambush;
   final Blackouts blackouts;
   final Invariants promises = new Invariants();
@@ -129,14 +121,13 @@ public final class SimulatedCluster implements ManagedCluster {
       WorldSettings world,
       ClusterEvents events,
       NodeWatch watch) {
+    super(scheduler, new SimulatedNetwork(scheduler, random, world.calm()));
     this.system = system;
     this.options = options;
     this.random = random;
-    this.scheduler = scheduler;
     this.world = world;
     this.events = events;
     this.watch = watch;
-    this.network = new SimulatedNetwork(scheduler, random, world.calm());
     this.ambush = new Ambush(this, options.electionTimeout());
     this.blackouts = new Blackouts(this);
     this.coups = new Coups(this, options.electionTimeout());
@@ -191,7 +182,7 @@ public final class SimulatedCluster implements ManagedCluster {
     }
   }
 
-  /** Enables background faults. Called when the cluster is up and clients are about to start. */
+  @Override
   public void unleash() {
     become(world);
     members.unleash();
@@ -210,6 +201,7 @@ public final class SimulatedCluster implements ManagedCluster {
    * of the cases, it then checks that a majority can {@linkplain QuorumLivenessCheck make progress
    * on its own}, with background faults suspended.
    */
+  @Override
   public void healing() {
     world = world.without(STROKES);
     become(world);
@@ -288,12 +280,7 @@ public final class SimulatedCluster implements ManagedCluster {
     }
   }
 
-  /**
-   * Returns a task that fails the node whose code the loop's thread is stuck in, or empty if the
-   * thread is not executing a node.
-   *
-   * @param trace the stack trace of that thread
-   */
+  @Override
   public Optional<Runnable> endOfLoop(StackTraceElement[] trace) {
     return Optional.ofNullable(acting.get()).map(life -> () -> life.endLoop(trace));
   }
@@ -307,6 +294,11 @@ public final class SimulatedCluster implements ManagedCluster {
     return Objects.requireNonNull(hosts.get(node), node);
   }
 
+  @Override
+  protected Node node(String name) {
+    return host(name);
+  }
+
   private static SimulatedNode running(SimulatedHost host) {
     return Objects.requireNonNull(host.node());
   }
@@ -317,21 +309,18 @@ public final class SimulatedCluster implements ManagedCluster {
         : cause.toString();
   }
 
-  /**
-   * Returns whether {@code node} was stopped because it violated an invariant or detected a
-   * violation.
-   */
+  @Override
   public boolean hasBrokenPromise(String node) {
     return deaths.get(node) instanceof BrokenPromiseException;
   }
 
-  /** Returns the reason why {@code node} exited unexpectedly, or empty if it did not. */
+  @Override
   public Optional<String> death(String node) {
     return Optional.ofNullable(deaths.get(node)).map(SimulatedCluster::reason);
   }
 
   /** Returns the names of the coverage points that a cluster of {@code system} can reach. */
-  public static List<String> momentsOf(SimulatedSystem system) {
+  static List<String> momentsOf(SimulatedSystem system) {
     List<String> moments = new ArrayList<>(system.moments());
     if (!moments.isEmpty() && system.tellsStatus()) {
       moments.add(REPLACED_MEANWHILE);
@@ -339,20 +328,17 @@ public final class SimulatedCluster implements ManagedCluster {
     return moments;
   }
 
-  /** Returns how often the nodes have reached each coverage point. */
+  @Override
   public SortedMap<String, Long> moments() {
     return moments.counts();
   }
 
-  /**
-   * Returns the time at which each pair of coverage points first occurred in close succession,
-   * keyed by both names.
-   */
+  @Override
   public SortedMap<String, Long> combinations() {
     return moments.combinations();
   }
 
-  /** Returns the work that the cluster has done so far, as reported by its nodes. */
+  @Override
   public ClusterEffort effort() {
     return promises
         .shared(ClusterEffort.Tally.class, ClusterEffort.Tally::new)
@@ -366,7 +352,7 @@ public final class SimulatedCluster implements ManagedCluster {
 
   @Override
   public Set<Capability> capabilities() {
-    return ClusterKind.SIMULATED.capabilities(LinkBackend.SIMULATED, system);
+    return CapabilityTable.ofSimulator(Platform.IN_PROCESS_SIMULATOR, system);
   }
 
   @Override
@@ -383,37 +369,22 @@ public final class SimulatedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> leave(String node) {
-    return members.leave(node).orElseGet(() -> ManagedCluster.super.leave(node));
+    return members.leave(node).orElseGet(() -> super.leave(node));
   }
 
   @Override
   public CompletionStage<Void> join(String node) {
-    return members.join(node).orElseGet(() -> ManagedCluster.super.join(node));
-  }
-
-  @Override
-  public CompletionStage<Void> startAll() {
-    return done(() -> hosts.values().forEach(SimulatedHost::start));
+    return members.join(node).orElseGet(() -> super.join(node));
   }
 
   @Override
   public CompletionStage<Void> start(String node) {
-    return done(() -> members.start(node));
-  }
-
-  @Override
-  public CompletionStage<Void> kill(String node) {
-    return done(() -> host(node).crash(NodeCondition.DOWN));
-  }
-
-  @Override
-  public CompletionStage<Void> pause(String node) {
-    return done(() -> host(node).pause());
+    return perform(() -> members.start(node));
   }
 
   @Override
   public CompletionStage<Void> resume(String node) {
-    return done(() -> {
+    return perform(() -> {
       goesOn(host(node));
       host(node).resume();
     });
@@ -427,47 +398,6 @@ public final class SimulatedCluster implements ManagedCluster {
     if (host.leads() && hosts.values().stream().anyMatch(other -> other != host && other.leads())) {
       moments.reached(REPLACED_MEANWHILE, scheduler.nowNanos());
     }
-  }
-
-  @Override
-  public CompletionStage<Void> unplug(String node) {
-    return done(() -> host(node).unplug(true));
-  }
-
-  @Override
-  public CompletionStage<Void> plugIn(String node) {
-    return done(() -> host(node).unplug(false));
-  }
-
-  @Override
-  public CompletionStage<Void> setClock(String node, ClockState state) {
-    return done(() -> host(node).clock.become(state, scheduler.nowNanos()));
-  }
-
-  @Override
-  public CompletionStage<ClockReading> readClock(String node) {
-    return CompletableFuture.completedFuture(host(node).clock.read(scheduler.nowNanos()));
-  }
-
-  @Override
-  public CompletionStage<Void> setDisk(String node, DiskState state) {
-    return done(() -> host(node).disk.become(state));
-  }
-
-  @Override
-  public CompletionStage<DiskState> tryDisk(String node) {
-    return CompletableFuture.completedFuture(host(node).disk.planned());
-  }
-
-  @Override
-  public CompletionStage<Long> shapeLinks(Map<Link, LinkState> states) {
-    network.shape(states);
-    return CompletableFuture.completedFuture(0L);
-  }
-
-  private static CompletionStage<Void> done(Runnable act) {
-    act.run();
-    return CompletableFuture.completedFuture(null);
   }
 
   @Override
@@ -487,21 +417,6 @@ public final class SimulatedCluster implements ManagedCluster {
     }
     return new HostConnection(host(node), Runnable::run, scheduler)
         .ask(running -> CompletableFuture.completedFuture(running.status()));
-  }
-
-  /**
-   * Probes a link. Unlike a normal message, a probe is exempt from background faults, so it
-   * reflects only the link's planned state.
-   */
-  @Override
-  public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    return network.probe(
-        link, payloadBytes, () -> isReachable(link.to()) && isReachable(link.from()));
-  }
-
-  private boolean isReachable(String node) {
-    SimulatedHost host = host(node);
-    return host.condition() == NodeCondition.RUNNING && !host.isUnplugged();
   }
 
   @Override

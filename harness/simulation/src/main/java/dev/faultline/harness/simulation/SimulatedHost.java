@@ -4,6 +4,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.SimulatedNode;
+import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated machine that runs one node across restarts. Its pending tasks are delayed while it is
  * paused, and discarded when it crashes.
  */
-final class SimulatedHost {
+final class SimulatedHost implements VirtualCluster.Node {
 
   private static final String CAME_BACK = "it began anew";
   private static final String WENT_ON = "it went on after a pause";
@@ -67,7 +68,8 @@ final class SimulatedHost {
             : null);
   }
 
-  NodeCondition condition() {
+  @Override
+  public NodeCondition condition() {
     return condition;
   }
 
@@ -76,12 +78,34 @@ final class SimulatedHost {
     return condition == NodeCondition.RUNNING && !heldBack && !unplugged;
   }
 
-  boolean isUnplugged() {
+  @Override
+  public boolean isUnplugged() {
     return unplugged;
   }
 
-  void unplug(boolean out) {
+  @Override
+  public void unplug(boolean out) {
     unplugged = out;
+  }
+
+  @Override
+  public void kill() {
+    crash(NodeCondition.DOWN);
+  }
+
+  @Override
+  public SimulatedClock clock() {
+    return clock;
+  }
+
+  @Override
+  public void setDisk(DiskState state) {
+    disk.become(state);
+  }
+
+  @Override
+  public DiskState disk() {
+    return disk.planned();
   }
 
   /** Returns the node's current incarnation, or null if it is down. */
@@ -95,7 +119,8 @@ final class SimulatedHost {
     return node != null && node.status().claimsLeadership();
   }
 
-  void start() {
+  @Override
+  public void start() {
     if (life != null) {
       return;
     }
@@ -173,13 +198,15 @@ final class SimulatedHost {
     cluster.died(name, cause);
   }
 
-  void pause() {
+  @Override
+  public void pause() {
     if (condition == NodeCondition.RUNNING) {
       condition = NodeCondition.PAUSED;
     }
   }
 
-  void resume() {
+  @Override
+  public void resume() {
     if (condition == NodeCondition.PAUSED) {
       condition = NodeCondition.RUNNING;
       goOn();

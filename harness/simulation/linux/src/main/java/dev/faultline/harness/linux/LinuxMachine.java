@@ -7,7 +7,7 @@ import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.linux.trace.SharedPage;
-import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;

@@ -6,7 +6,7 @@ import dev.faultline.harness.linux.fs.PrivateDirectories;
 import dev.faultline.harness.linux.syscalls.Syscalls;
 import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.linux.trace.SharedPage;
-import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;

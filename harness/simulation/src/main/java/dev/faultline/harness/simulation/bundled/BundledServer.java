@@ -6,7 +6,6 @@ import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
-import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.TlsFiles;
@@ -115,9 +114,14 @@ abstract class BundledServer extends EtcdServer {
   @Override
   public List<KnownBug> deviations() {
     return protocol.deviations().stream()
-        .filter(deviation -> !deviation.needsThreads() || !(this instanceof SimulatedSystem))
+        .filter(deviation -> !deviation.needsThreads() || hasThreads())
         .map(deviation -> new KnownBug(deviation.flag(), deviation.summary()))
         .toList();
+  }
+
+  /** Returns whether the server has its threads in simulation too, rather than only its core. */
+  boolean hasThreads() {
+    return true;
   }
 
   @Override

@@ -76,6 +76,11 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
   }
 
   @Override
+  boolean hasThreads() {
+    return false;
+  }
+
+  @Override
   public Optional<EtcdServer> withTls(SSLContext context) {
     return Optional.of(new BundledSystem(protocol, context));
   }

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
@@ -26,6 +26,21 @@ public interface NodePrograms {
       return Optional.empty();
     }
     return ServiceLoader.load(NodePrograms.class, NodePrograms.class.getClassLoader()).findFirst();
+  }
+
+  /**
+   * Returns the implementation on the class path.
+   *
+   * @param context a prefix for the error message
+   * @throws EnvironmentException if there is none
+   */
+  static NodePrograms require(String context) throws EnvironmentException {
+    return find()
+        .orElseThrow(() ->
+            new EnvironmentException(
+                context
+                    + "simulating Linux programs requires Java 25 and faultline-linux on the class path",
+                "Use the 'faultline' command with a JDK 25, or --cluster process."));
   }
 
   /**

@@ -1,6 +1,9 @@
 /**
- * The types that the simulators for unmodified Java servers and for Linux programs share. Start
- * with {@link dev.faultline.harness.simulation.programs.NodeMachine}.
+ * Simulated clusters of unmodified programs. {@link
+ * dev.faultline.harness.simulation.programs.ProgramCluster} manages the nodes for both the Java and
+ * the Linux simulator, which supply a {@link dev.faultline.harness.simulation.programs.NodeMachine}
+ * for each node. Clients and probes run on a {@link
+ * dev.faultline.harness.simulation.programs.ClientHost}.
  */
 @NullMarked
 package dev.faultline.harness.simulation.programs;

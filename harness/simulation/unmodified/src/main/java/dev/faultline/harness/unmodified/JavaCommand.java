@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.CompiledSource;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.simulation.programs.PatchedJvm.OtherProgramException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.Program;
 import java.io.File;
@@ -111,7 +112,7 @@ record JavaCommand(
   static JavaCommand of(Launch launch) throws EnvironmentException {
     List<String> words = launch.words();
     if (!isJava(launch)) {
-      throw new OtherProgramException(
+      throw otherProgram(
           "nodes are started by '" + program(launch) + "', which is not a java command");
     }
     Map<String, String> properties = new LinkedHashMap<>();
@@ -131,7 +132,7 @@ record JavaCommand(
         String[] pair = word.substring(2).split("=", 2);
         properties.put(pair[0], pair.length == 1 ? "" : pair[1]);
       } else if (word.equals("-m") || word.equals("--module") || word.startsWith("-javaagent")) {
-        throw new OtherProgramException(
+        throw otherProgram(
             "nodes are started with '" + word + "', which the Java simulator does not support");
       } else {
         options.add(WITH_VALUE.contains(word) ? word + "=" + value(words, ++next) : word);
@@ -148,7 +149,7 @@ record JavaCommand(
           release);
     }
     if (next < words.size() && words.get(next).startsWith("@")) {
-      throw new OtherProgramException(
+      throw otherProgram(
           "nodes are started with the argument file "
               + words.get(next)
               + ", which the Java simulator does not support");
@@ -299,14 +300,9 @@ record JavaCommand(
     return words.get(index);
   }
 
-  /** Thrown for a command that may be valid but cannot be run as a Java program inside this JVM. */
-  static final class OtherProgramException extends EnvironmentException {
-
-    private static final long serialVersionUID = 1;
-
-    OtherProgramException(String what) {
-      super(what, REMEDY);
-    }
+  /** Returns the error for a command that might still run as a Linux program. */
+  private static OtherProgramException otherProgram(String what) {
+    return new OtherProgramException(what, REMEDY);
   }
 
   private static EnvironmentException refusal(String why) {

@@ -1,7 +1,7 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.nemeses.DiskState;

@@ -1,9 +1,9 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.simulation.UnmodifiedServers;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.programs.ProgramCluster;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.unmodified.hooks.Hooks;
@@ -525,7 +525,7 @@ final class JavaWorld implements Hooks.World {
 
   @Override
   public long currentTimeMillis() {
-    return UnmodifiedServers.EPOCH.toEpochMilli()
+    return ProgramCluster.EPOCH.toEpochMilli()
         + TimeUnit.NANOSECONDS.toMillis(running().process.clock().wallAt(now()));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.faultline.harness.simulation.programs.ScratchFolder;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

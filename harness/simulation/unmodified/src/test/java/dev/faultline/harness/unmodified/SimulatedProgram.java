@@ -6,8 +6,9 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.simulation.UnmodifiedServers.Surroundings;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.JavaSystem;
@@ -104,7 +105,7 @@ final class SimulatedProgram {
                 Integer.toString(times)));
     told.addAll(List.of(arguments));
     Path output = logs.resolve("output");
-    List<String> command = new JavaServers().command(SimulatedProgram.class.getName(), told);
+    List<String> command = new PatchedJvmLauncher().command(SimulatedProgram.class.getName(), told);
     command.add(command.indexOf("-cp"), "-Xmx" + MEMORY_BYTES);
     Process jvm =
         new ProcessBuilder(command)
@@ -156,13 +157,12 @@ final class SimulatedProgram {
             Path.of(told[2]),
             List.of(),
             false);
-    JavaServers servers = new JavaServers();
-    AtomicReference<UnmodifiedServers.Cluster> made = new AtomicReference<>();
+    Simulator simulator =
+        new JavaSimulator(new OneProgram(program, arguments), SystemOptions.STANDARD);
+    AtomicReference<VirtualCluster> made = new AtomicReference<>();
     scheduler.post(() -> {
       try {
-        var cluster =
-            servers.create(
-                new OneProgram(program, arguments), SystemOptions.STANDARD, nodes, around);
+        var cluster = simulator.create(nodes, around);
         made.set(cluster);
         cluster.unleash();
         cluster.startAll();
@@ -177,7 +177,7 @@ final class SimulatedProgram {
         throw new IllegalStateException(e);
       }
     });
-    servers.runUntil(scheduler, () -> alive.get() == 0);
+    simulator.runUntil(scheduler, Optional::empty, () -> alive.get() == 0);
     made.get().close();
   }
 

@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
 
 import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.simulation.SimulatedClock;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.programs.ProgramCluster;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +19,7 @@ public final class LinuxClock {
   private static final long INITIAL_UPTIME_NANOS = Duration.ofSeconds(1000).toNanos();
 
   private static final long EPOCH_NANOS =
-      TimeUnit.SECONDS.toNanos(UnmodifiedServers.EPOCH.getEpochSecond());
+      TimeUnit.SECONDS.toNanos(ProgramCluster.EPOCH.getEpochSecond());
 
   /**
    * CPU time is reported as an eighth of world time, because the real value is not deterministic.

@@ -3,7 +3,7 @@
  * dev.faultline.harness.unmodified.JavaPatch} adds these classes to {@code java.base}, so that JDK
  * classes can call them too.
  *
- * <p>{@code IsolationIT} and {@code JavaServersIT} test this package.
+ * <p>{@code IsolationIT} and {@code PatchedJvmLauncherIT} test this package.
  */
 @NullMarked
 package dev.faultline.harness.unmodified.hooks;

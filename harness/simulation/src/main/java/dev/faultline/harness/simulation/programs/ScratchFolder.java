@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * file descriptor in {@code /proc/self/fd}, a path that is independent of the user and of
  * concurrent simulations. Other nodes use its real path, which is derived from the seed.
  */
-final class ScratchFolder implements AutoCloseable {
+public final class ScratchFolder implements AutoCloseable {
 
   private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -45,7 +45,7 @@ final class ScratchFolder implements AutoCloseable {
    * The fixed path. Its descriptor number is higher than any that a JVM has used when simulation
    * begins.
    */
-  private static final Path NAME = JavaDisk.OPEN_FILES.resolve("500");
+  private static final Path NAME = Path.of("/proc/self/fd/500");
 
   /** The channels that hold the directory's lock and its fixed descriptor until this JVM exits. */
   private static final List<FileChannel> HELD = new ArrayList<>();
@@ -82,7 +82,8 @@ final class ScratchFolder implements AutoCloseable {
     this.around = around;
   }
 
-  static synchronized ScratchFolder open() throws IOException {
+  /** Opens the directory for Java nodes, which reach it through the fixed path. */
+  public static synchronized ScratchFolder open() throws IOException {
     if (own == null) {
       Path place = place();
       Kept first = free(number -> place.resolve(PREFIX + number), FIRST);
@@ -107,7 +108,7 @@ final class ScratchFolder implements AutoCloseable {
     int first = FIRST_OF_SEEDS + Math.floorMod(seed.value(), SEEDS);
     Kept around = free(number -> ofSeed(place, number), first);
     latest = around.folder;
-    return new ScratchFolder(empty(around.folder), around);
+    return new ScratchFolder(empty(around.folder).toRealPath(), around);
   }
 
   private static Path empty(Path around) throws IOException {
@@ -243,7 +244,7 @@ final class ScratchFolder implements AutoCloseable {
    * path. This works because open(2) returns the lowest free number.
    */
   private static Path named(Path folder) throws IOException {
-    if (!JavaDisk.HAS_OPEN_FILES || Files.exists(NAME)) {
+    if (!Files.isDirectory(NAME.resolveSibling("")) || Files.exists(NAME)) {
       return folder;
     }
     List<FileChannel> before = new ArrayList<>();

@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -8,8 +8,6 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.simulation.SimulatedClock;
-import dev.faultline.harness.simulation.programs.NodeMachine;
-import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,14 +2,13 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.process.ParentDeath;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.simulation.UnmodifiedServers.Compilers;
-import dev.faultline.harness.system.ProgramKind;
-import dev.faultline.harness.system.SimulatedSystem;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,24 +16,24 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Re-executes a command line in a child JVM whose JDK classes are instrumented. Unmodified servers
- * can be simulated only in such a JVM.
+ * Re-executes a command line in a child JVM whose JDK classes are patched. The child shares the
+ * terminal, and reports its result through its exit code.
  */
-final class OtherJvm {
+final class PatchedJvmCommand {
 
   /** Internal exit code by which a hunt asks to be continued in a new JVM. Users never see it. */
-  static final int GO_ON = 75;
+  static final int CONTINUE = 75;
 
   /**
    * The child's exit code for {@link ExitCode#INVALID}. The usual code is ambiguous, because a JVM
    * that fails to start exits with it too.
    */
-  private static final int BROKEN_PROMISE = 76;
+  private static final int INVALID_IN_CHILD = 76;
 
   /** The exit code of a process killed by SIGKILL, for example by the OOM killer. */
   private static final int KILLED = 137;
 
-  /** Maximum number of runs of unmodified servers per JVM, since each run leaks some memory. */
+  /** Maximum number of runs per patched JVM, since each run leaks some memory. */
   static final int MAX_RUNS = 100;
 
   /**
@@ -56,15 +55,7 @@ final class OtherJvm {
     }
   }
 
-  private OtherJvm() {}
-
-  /**
-   * Returns whether {@code system} is simulated as an unmodified program, as opposed to in-process
-   * through {@code SimulatedSystem}.
-   */
-  static boolean isUnmodified(SystemUnderTest system) {
-    return !(system instanceof SimulatedSystem);
-  }
+  private PatchedJvmCommand() {}
 
   /**
    * Chooses the JIT compilers (C1 only, or C1 and C2) for a hunt that is limited to {@code runs}
@@ -78,28 +69,26 @@ final class OtherJvm {
   }
 
   private static boolean takesLinuxPrograms(Scenario scenario) {
-    UnmodifiedServers servers = UnmodifiedServers.find().orElseThrow();
-    return RunSetup.ask(
-        scenario,
-        system -> {
-          try {
-            return servers.kind(system, scenario.cluster().options()) == ProgramKind.LINUX;
-          } catch (EnvironmentException unused) {
-            return false; // The child JVM reports the error.
-          }
-        });
+    return RunSetup.askSimulator(
+        scenario, simulator -> simulator.platform() == Platform.LINUX_SIMULATOR);
   }
 
-  static boolean isHere() {
-    return UnmodifiedServers.find().filter(UnmodifiedServers::isReady).isPresent();
+  /** Returns whether this JVM is the patched child. */
+  static boolean isChild() {
+    return PatchedJvm.find().filter(PatchedJvm::isCurrent).isPresent();
+  }
+
+  /** Returns whether the command must be re-executed in order to simulate {@code scenario}. */
+  static boolean isNeededFor(Scenario scenario) {
+    return RunSetup.hasSimulator(scenario, Simulator::needsPatchedJvm);
   }
 
   /**
    * Returns the code that this JVM must exit with for {@code status}. In a child JVM, INVALID is
    * mapped to an internal code, which the parent maps back.
    */
-  static int told(int status) {
-    return status == ExitCode.INVALID.status() && isHere() ? BROKEN_PROMISE : status;
+  static int exitStatus(int status) {
+    return status == ExitCode.INVALID.status() && isChild() ? INVALID_IN_CHILD : status;
   }
 
   static int run(CommandSpec command) throws EnvironmentException, IOException {
@@ -112,10 +101,10 @@ final class OtherJvm {
   }
 
   static int run(List<String> words, Compilers compilers) throws EnvironmentException, IOException {
-    UnmodifiedServers servers = UnmodifiedServers.find().orElseThrow();
+    PatchedJvm patched = PatchedJvm.find().orElseThrow();
     Process jvm =
         new ProcessBuilder(
-                ParentDeath.endsInOrder(servers.command(Main.class.getName(), words, compilers)))
+                ParentDeath.endsInOrder(patched.command(Main.class.getName(), words, compilers)))
             .inheritIO()
             .start();
     // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
@@ -126,7 +115,7 @@ final class OtherJvm {
             "the simulator's JVM exited unexpectedly with code " + status,
             "It may have run out of memory. FAULTLINE_HEAP sets its heap size, such as 4g.");
       }
-      return status == BROKEN_PROMISE ? ExitCode.INVALID.status() : status;
+      return status == INVALID_IN_CHILD ? ExitCode.INVALID.status() : status;
     }
   }
 }

@@ -2,13 +2,13 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.simulation.UnmodifiedServers;
-import dev.faultline.harness.system.ProgramKind;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.unmodified.hooks.Hooks;
-import dev.faultline.nemeses.Capability;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -23,18 +23,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/**
- * The simulator for unmodified servers. It builds the command line of a patched JVM, and creates
- * simulated clusters inside that JVM.
- */
-public final class JavaServers implements UnmodifiedServers {
+/** Builds the command line of a patched JVM, and is the main class of that JVM. */
+public final class PatchedJvmLauncher implements PatchedJvm {
 
   /**
    * The JDK feature release whose private members the patch relies on. Later releases may differ.
@@ -55,38 +49,23 @@ public final class JavaServers implements UnmodifiedServers {
       List.of("-Xm", "-XX:TieredStopAtLevel=", "-XX:CompileThresholdScaling=");
 
   /** Creates an instance. Called by ServiceLoader. */
-  public JavaServers() {}
+  public PatchedJvmLauncher() {}
 
   @Override
-  public Optional<String> refusal(SystemUnderTest system, SystemOptions options) {
-    try {
-      ProgramChoice.of(system, options);
-      return Optional.empty();
-    } catch (EnvironmentException e) {
-      return Optional.of(e.what());
-    }
-  }
-
-  @Override
-  public Set<Capability> capabilities(SystemUnderTest system, SystemOptions options)
-      throws EnvironmentException {
-    return ProgramChoice.of(system, options).capabilities(system);
-  }
-
-  @Override
-  public void checkForLinuxPrograms() throws EnvironmentException {
-    ProgramChoice.programs("").checkMachine();
-  }
-
-  @Override
-  public boolean isReady() {
+  public boolean isCurrent() {
     return Hooks.definer != null;
   }
 
   @Override
-  public ProgramKind kind(SystemUnderTest system, SystemOptions options)
+  public Simulator simulator(SystemUnderTest system, SystemOptions options, Launch launch)
       throws EnvironmentException {
-    return ProgramChoice.of(system, options).kind();
+    JavaCommand.of(launch);
+    return new JavaSimulator(system, options);
+  }
+
+  @Override
+  public ClientHost.Provider clientThreads() {
+    return JavaClientHost.PROVIDER;
   }
 
   @Override
@@ -150,7 +129,7 @@ public final class JavaServers implements UnmodifiedServers {
         .forEach(command::add);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
-    command.add(JavaServers.class.getName());
+    command.add(PatchedJvmLauncher.class.getName());
     command.add(main);
     command.addAll(arguments);
     return command;
@@ -267,23 +246,5 @@ public final class JavaServers implements UnmodifiedServers {
         own.flush();
       }
     }
-  }
-
-  @Override
-  public Cluster create(
-      SystemUnderTest system, SystemOptions options, List<String> nodes, Surroundings around)
-      throws EnvironmentException, IOException {
-    if (!isReady()) {
-      throw new EnvironmentException(
-          "this command cannot simulate " + system.name() + ", because it is an unmodified server",
-          "Use 'run', 'hunt' or 'shrink', or --cluster process.");
-    }
-    return ProgramCluster.create(system, options, nodes, around);
-  }
-
-  @Override
-  public void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver)
-      throws EnvironmentException {
-    Loop.runUntil(scheduler, isOver);
   }
 }

@@ -1,9 +1,9 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.unmodified.HangDetector.State;
-import dev.faultline.harness.unmodified.HangDetector.Task;
+import dev.faultline.harness.simulation.programs.HangDetector.State;
+import dev.faultline.harness.simulation.programs.HangDetector.Task;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

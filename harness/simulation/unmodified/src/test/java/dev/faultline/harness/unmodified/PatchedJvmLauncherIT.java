@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class JavaServersIT {
+class PatchedJvmLauncherIT {
 
   /** Maven sets those of tests from a file, so that no option of the JVM shows them. */
   @Test
@@ -13,7 +13,8 @@ class JavaServersIT {
     String name = "faultline.set-at-run-time";
     System.setProperty(name, "a value");
     try {
-      assertThat(new JavaServers().command("Main", List.of())).contains("-D" + name + "=a value");
+      assertThat(new PatchedJvmLauncher().command("Main", List.of()))
+          .contains("-D" + name + "=a value");
     } finally {
       System.clearProperty(name);
     }

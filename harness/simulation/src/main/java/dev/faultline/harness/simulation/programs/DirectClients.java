@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import com.google.protobuf.Message;
 import dev.faultline.harness.system.DrivenSystem;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * Creates clients for nodes that implement etcd's API. These clients run directly on the event loop
  * and need no threads.
  */
-record DirectClients(ClientLoop loop, Map<String, InetSocketAddress> nodes, Duration timeout)
+public record DirectClients(ClientLoop loop, Map<String, InetSocketAddress> nodes, Duration timeout)
     implements ClientFactory {
 
   @Override
@@ -46,17 +46,17 @@ record DirectClients(ClientLoop loop, Map<String, InetSocketAddress> nodes, Dura
   public void close() {}
 
   /** Returns the driver of {@code system} if it is an etcd driver, or else empty. */
-  static Optional<EtcdDriver> etcd(SystemUnderTest system) {
+  public static Optional<EtcdDriver> etcd(SystemUnderTest system) {
     SystemDriver driver = system instanceof DrivenSystem driven ? driven.driver() : system;
     return driver instanceof EtcdDriver etcd ? Optional.of(etcd) : Optional.empty();
   }
 
   /** Makes etcd RPCs to the nodes over one persistent connection per node. */
-  static final class Calls implements EtcdCalls {
+  public static final class Calls implements EtcdCalls {
 
     private final Map<String, GrpcTransport> nodes = new LinkedHashMap<>();
 
-    Calls(ClientLoop loop, Map<String, InetSocketAddress> nodes) {
+    public Calls(ClientLoop loop, Map<String, InetSocketAddress> nodes) {
       nodes.forEach(
           (name, address) -> this.nodes.put(name, new GrpcTransport(loop, address, Duration.ZERO)));
     }

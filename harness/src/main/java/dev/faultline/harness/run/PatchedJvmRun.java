@@ -9,7 +9,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.process.ParentDeath;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.nemeses.plan.PlanJson;
 import java.io.File;
 import java.io.IOException;
@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes a simulated run of unmodified servers in a child JVM, for when the current JVM cannot
- * simulate them. This is transparent to callers such as campaigns and tests.
+ * Executes one simulated run in a patched child JVM, on behalf of a caller whose JVM is not
+ * patched, such as a campaign or a JUnit test. The two JVMs exchange files.
  */
-final class RunElsewhere {
+final class PatchedJvmRun {
 
   private static final String SCENARIO = "scenario.yaml";
   private static final String PLAN = "plan.json";
@@ -39,7 +39,7 @@ final class RunElsewhere {
   private static final String MADE = "made";
   private static final String REFUSED = "refused";
 
-  private RunElsewhere() {}
+  private PatchedJvmRun() {}
 
   static RunReport execute(RunRequest request, Interruptions interruptions)
       throws EnvironmentException, IOException {
@@ -51,22 +51,22 @@ final class RunElsewhere {
       words.add(work.toString());
       words.add(request.runs().toString());
       words.addAll(request.again());
-      File said = work.resolve("said").toFile();
+      File output = work.resolve("output").toFile();
       Process jvm =
           new ProcessBuilder(
                   ParentDeath.endsInOrder(
-                      UnmodifiedServers.find()
+                      PatchedJvm.find()
                           .orElseThrow()
-                          .command(RunElsewhere.class.getName(), words)))
+                          .command(PatchedJvmRun.class.getName(), words)))
               .redirectErrorStream(true)
-              .redirectOutput(said)
+              .redirectOutput(output)
               .start();
       interruptions.elsewhere(jvm);
       int status = jvm.onExit().join().exitValue();
       if (status != 0 || !Files.exists(work.resolve(OUTCOME))) {
         throw new EnvironmentException(
             "the JVM that simulated the servers exited with code " + status,
-            "Its output: " + Files.readString(said.toPath()).strip());
+            "Its output: " + Files.readString(output.toPath()).strip());
       }
       String[] outcome = Files.readString(work.resolve(OUTCOME)).split("\n", 3);
       if (outcome[0].equals(REFUSED)) {

@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.simulation.programs.DelegateThread;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

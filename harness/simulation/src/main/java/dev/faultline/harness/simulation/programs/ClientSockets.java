@@ -1,4 +1,4 @@
-package dev.faultline.harness.unmodified;
+package dev.faultline.harness.simulation.programs;
 
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
@@ -18,7 +18,7 @@ import java.util.Queue;
 /**
  * Gives event-driven clients, which need no threads, sockets and timers on the simulated network.
  */
-record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop {
+public record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop {
 
   private static final int MAX_BYTES = 1 << 16;
 

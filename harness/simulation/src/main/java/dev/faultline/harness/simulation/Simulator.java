@@ -1,0 +1,77 @@
+package dev.faultline.harness.simulation;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.loop.VirtualScheduler;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Runs clusters of one system in virtual time. There are three simulators: {@link
+ * InProcessSimulator}, one for unmodified Java servers, and one for unmodified Linux programs. The
+ * choice is made once, when a run is prepared. Instances are immutable.
+ */
+public interface Simulator {
+
+  /** Thrown if a node's thread never yields. The JVM cannot execute further runs afterwards. */
+  final class HangException extends EnvironmentException {
+
+    private static final long serialVersionUID = 1;
+
+    /** Creates an exception from a description of the hang and a suggested remedy. */
+    public HangException(String what, String remedy) {
+      super(what, remedy);
+    }
+  }
+
+  /** Returns this simulator's entry in the capability table. */
+  Platform platform();
+
+  /**
+   * Returns whether the nodes are unmodified programs. These write logs and data to real files, and
+   * their runs must not overlap within a JVM.
+   */
+  default boolean runsPrograms() {
+    return platform() != Platform.IN_PROCESS_SIMULATOR;
+  }
+
+  /** Returns whether runs require a JVM with patched JDK classes, and this JVM is not one. */
+  boolean needsPatchedJvm();
+
+  /** Returns the wall-clock time at which every run starts. */
+  Instant epoch();
+
+  /** Returns the coverage points that the nodes can reach, each as a short description. */
+  default List<String> coveragePoints() {
+    return List.of();
+  }
+
+  /** Returns alternative node arguments, of which a hunt picks one for each run. */
+  default List<String> variants() {
+    return List.of();
+  }
+
+  /**
+   * Creates a cluster without starting its nodes.
+   *
+   * @throws EnvironmentException if the system's nodes cannot be simulated
+   */
+  VirtualCluster create(List<String> nodes, Surroundings surroundings)
+      throws EnvironmentException, IOException;
+
+  /**
+   * Runs the event loop until {@code isOver} returns true. An exception from a task is rethrown.
+   *
+   * @param cluster supplies the run's cluster, once it exists; called from any thread
+   * @throws EnvironmentException if the run cannot continue, for example because it hangs
+   */
+  void runUntil(
+      VirtualScheduler scheduler,
+      Supplier<Optional<VirtualCluster>> cluster,
+      BooleanSupplier isOver)
+      throws EnvironmentException;
+}

@@ -1,0 +1,45 @@
+package dev.faultline.harness.simulation;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterEvents;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.system.NodeWatch;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * The environment of one simulated run.
+ *
+ * @param scheduler the run's event loop, on which everything executes
+ * @param seed the seed from which all randomness is derived
+ * @param branches the points at which the run diverges from its seed
+ * @param settings the latencies and background fault rates
+ * @param events notified of nodes that exit unexpectedly
+ * @param watch receives the nodes' trace events
+ * @param logs the directory in which each program gets a log directory
+ * @param inputs the directories of the system file and of test commands, which programs must be
+ *     able to read wherever they are located
+ * @param breaksDisks whether the fault plan includes disk faults
+ */
+public record Surroundings(
+    VirtualScheduler scheduler,
+    Seed seed,
+    List<Branch> branches,
+    WorldSettings settings,
+    ClusterEvents events,
+    NodeWatch watch,
+    Path logs,
+    List<Path> inputs,
+    boolean breaksDisks) {
+
+  /**
+   * Returns an independent random number generator for the component {@code name}, which follows
+   * the run's branches.
+   */
+  public RandomGenerator chance(String name) {
+    List<Branch> forked =
+        branches.stream().map(branch -> new Branch(branch.at(), branch.seed().fork(name))).toList();
+    return Branch.along(scheduler, seed.fork(name).random(), forked);
+  }
+}

@@ -1,0 +1,225 @@
+package dev.faultline.harness.simulation;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.commands.CommandFiles;
+import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.ClockReading;
+import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.LinkState;
+import dev.faultline.nemeses.NodeCondition;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A cluster in virtual time, as created by a {@link Simulator}. This class applies planned faults
+ * to the nodes and the network; a subclass supplies the nodes. Unlike a real cluster, it is
+ * confined to the thread that runs the scheduler.
+ */
+public abstract class VirtualCluster implements ManagedCluster {
+
+  /** A node, as the target of planned faults. Every operation is idempotent. */
+  public interface Node {
+
+    /** Returns whether the node is running, paused or down. */
+    NodeCondition condition();
+
+    /** Starts the node with its existing data. */
+    void start() throws IOException;
+
+    /** Stops the node immediately. */
+    void kill() throws IOException;
+
+    /** Suspends the node if it is running. */
+    void pause();
+
+    /** Resumes the node if it is paused. */
+    void resume();
+
+    /** Disconnects the node from its peers and clients, or reconnects it. */
+    void unplug(boolean isUnplugged);
+
+    /** Returns whether the node is disconnected. */
+    boolean isUnplugged();
+
+    /** Returns the node's clock, which persists across restarts. */
+    SimulatedClock clock();
+
+    /** Applies a disk fault from the fault plan. */
+    void setDisk(DiskState state);
+
+    /** Returns the disk state that the fault plan has set. */
+    DiskState disk();
+  }
+
+  /** An operation on a node. */
+  protected interface Action {
+    void run() throws IOException;
+  }
+
+  protected final Scheduler scheduler;
+  protected final SimulatedNetwork network;
+
+  protected VirtualCluster(Scheduler scheduler, SimulatedNetwork network) {
+    this.scheduler = scheduler;
+    this.network = network;
+  }
+
+  /** Returns the node called {@code name}, which must exist. */
+  protected abstract Node node(String name);
+
+  /** Enables background faults. Called when the cluster is up and clients are about to start. */
+  public abstract void unleash();
+
+  /** Stops background faults on machines. Called just before all planned faults are healed. */
+  public abstract void healing();
+
+  /** Returns the work that the cluster has done so far. */
+  public abstract ClusterEffort effort();
+
+  /**
+   * Returns a runner for test commands, which run in the cluster's virtual time and reach its nodes
+   * as clients do.
+   *
+   * @throws EnvironmentException if this host cannot simulate such programs
+   * @throws UnsupportedOperationException unless the nodes are {@linkplain Simulator#runsPrograms
+   *     programs}
+   */
+  public CommandRunner commands(CommandFiles files) throws EnvironmentException, IOException {
+    throw new UnsupportedOperationException("the nodes have no sockets for test commands");
+  }
+
+  /**
+   * Returns whether {@code node} was stopped because it violated an invariant or detected a
+   * violation.
+   */
+  public boolean hasBrokenPromise(String node) {
+    return false;
+  }
+
+  /** Returns why {@code node} exited unexpectedly, if it did and has no log file to say so. */
+  public Optional<String> death(String node) {
+    return Optional.empty();
+  }
+
+  /** Returns how often the nodes have reached each coverage point. */
+  public SortedMap<String, Long> moments() {
+    return new TreeMap<>();
+  }
+
+  /**
+   * Returns the time at which each pair of coverage points first occurred in close succession,
+   * keyed by both names.
+   */
+  public SortedMap<String, Long> combinations() {
+    return new TreeMap<>();
+  }
+
+  /**
+   * Returns a task that fails the node whose code the loop's thread is stuck in, or empty if that
+   * is not possible. May be called from any thread.
+   *
+   * @param trace the stack trace of the loop's thread
+   */
+  public Optional<Runnable> endOfLoop(StackTraceElement[] trace) {
+    return Optional.empty();
+  }
+
+  /** Runs {@code action}, and returns its outcome as a completed stage. */
+  protected final CompletionStage<Void> perform(Action action) {
+    try {
+      action.run();
+      return CompletableFuture.completedFuture(null);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public final CompletionStage<Void> startAll() {
+    return perform(() -> {
+      for (String name : nodes()) {
+        node(name).start();
+      }
+    });
+  }
+
+  @Override
+  public CompletionStage<Void> start(String name) {
+    return perform(node(name)::start);
+  }
+
+  @Override
+  public final CompletionStage<Void> kill(String name) {
+    return perform(node(name)::kill);
+  }
+
+  @Override
+  public final CompletionStage<Void> pause(String name) {
+    return perform(node(name)::pause);
+  }
+
+  @Override
+  public CompletionStage<Void> resume(String name) {
+    return perform(node(name)::resume);
+  }
+
+  @Override
+  public final CompletionStage<Void> unplug(String name) {
+    return perform(() -> node(name).unplug(true));
+  }
+
+  @Override
+  public final CompletionStage<Void> plugIn(String name) {
+    return perform(() -> node(name).unplug(false));
+  }
+
+  @Override
+  public final CompletionStage<Void> setClock(String name, ClockState state) {
+    return perform(() -> node(name).clock().become(state, scheduler.nowNanos()));
+  }
+
+  @Override
+  public final CompletionStage<ClockReading> readClock(String name) {
+    return CompletableFuture.completedFuture(node(name).clock().read(scheduler.nowNanos()));
+  }
+
+  @Override
+  public final CompletionStage<Void> setDisk(String name, DiskState state) {
+    return perform(() -> node(name).setDisk(state));
+  }
+
+  @Override
+  public final CompletionStage<DiskState> tryDisk(String name) {
+    return CompletableFuture.completedFuture(node(name).disk());
+  }
+
+  @Override
+  public final CompletionStage<Long> shapeLinks(Map<Link, LinkState> states) {
+    network.shape(states);
+    return CompletableFuture.completedFuture(0L);
+  }
+
+  /**
+   * Probes a link. Unlike a normal message, a probe is exempt from background faults, so it
+   * reflects only the link's planned state.
+   */
+  @Override
+  public final CompletionStage<Long> probe(Link link, int payloadBytes) {
+    return network.probe(
+        link, payloadBytes, () -> isReachable(link.to()) && isReachable(link.from()));
+  }
+
+  private boolean isReachable(String name) {
+    Node node = node(name);
+    return node.condition() == NodeCondition.RUNNING && !node.isUnplugged();
+  }
+}

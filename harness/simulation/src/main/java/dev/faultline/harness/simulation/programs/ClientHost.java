@@ -1,0 +1,127 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulatedNetwork;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.Membership;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * The simulated host on which the clients and probes of a {@link ProgramCluster} run, and the
+ * network that connects it to the nodes. No faults are injected into it. All methods are called by
+ * tasks on the run's event loop, and their stages complete there.
+ */
+public abstract class ClientHost implements AutoCloseable {
+
+  /** The host's name in network links, logs and trace events. */
+  public static final String NAME = "harness";
+
+  /** Creates client hosts of one kind, and runs the event loop in the way that they require. */
+  public interface Provider {
+
+    /** Returns whether these hosts require a patched JVM, and this JVM is not one. */
+    boolean needsPatchedJvm();
+
+    /**
+     * Creates a host whose clients have not started yet.
+     *
+     * @throws EnvironmentException if this JVM cannot run such a host
+     */
+    ClientHost create(SystemUnderTest system, Surroundings surroundings)
+        throws EnvironmentException;
+
+    /** Runs the event loop; see {@link ProgramLoop#runToEnd}. */
+    void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver) throws EnvironmentException;
+  }
+
+  /**
+   * The configuration of the clients.
+   *
+   * @param clients each node's client address
+   * @param metrics each node's metrics address; empty if the system serves no metrics
+   * @param folder the directory to which clients may write, which need not exist
+   * @param environment the clients' environment variables
+   * @param log the file that receives their output
+   */
+  public record Setup(
+      Map<String, InetSocketAddress> clients,
+      Map<String, InetSocketAddress> metrics,
+      Path folder,
+      Map<String, String> environment,
+      Path log) {}
+
+  private final SimulatedNetwork links;
+  private final LoopbackNetwork network;
+
+  /**
+   * Creates the network.
+   *
+   * @param now returns the current virtual time in nanoseconds, including the time that the running
+   *     task has used
+   */
+  protected ClientHost(Surroundings surroundings, LongSupplier now) {
+    // Network deliveries run no program code.
+    Scheduler anyThread = surroundings.scheduler().forAnyThread();
+    this.links =
+        new SimulatedNetwork(
+            anyThread, surroundings.chance("network"), surroundings.settings().calm());
+    this.network = new LoopbackNetwork(anyThread, links, now);
+  }
+
+  final SimulatedNetwork links() {
+    return links;
+  }
+
+  /** Returns the network that the nodes share with each other and with this host. */
+  public final LoopbackNetwork network() {
+    return network;
+  }
+
+  /** Prepares the probes. Called once, before any of the methods below. */
+  public abstract void start(Setup setup) throws IOException;
+
+  /** Applies the background fault rates in {@code settings} to nodes that share this host's JVM. */
+  public void become(WorldSettings settings) {}
+
+  /** Returns the system's clients. Each of their calls completes within {@code timeout}. */
+  public abstract ClientFactory clients(Duration timeout);
+
+  /** Returns a client that changes the membership of the cluster of {@code nodes}. */
+  public abstract Membership membership(Map<String, NodeAddresses> nodes);
+
+  /** See {@link ProgramCluster#status}. */
+  public abstract CompletionStage<NodeStatus> status(String node);
+
+  /** See {@link ProgramCluster#checkHealth}. */
+  public abstract CompletionStage<Void> checkHealth(String node);
+
+  /** See {@link ProgramCluster#version}. */
+  public abstract CompletionStage<Optional<String>> version();
+
+  /** See {@link ProgramCluster#metrics}. */
+  public abstract CompletionStage<String> metrics(String node, Duration timeout);
+
+  /** Runs an action of a custom fault, which may block. */
+  public abstract <T> CompletionStage<T> carryOut(Callable<T> task);
+
+  /** Stops the clients and probes. May be called even if {@link #start} was not, or failed. */
+  @Override
+  public abstract void close() throws IOException;
+}

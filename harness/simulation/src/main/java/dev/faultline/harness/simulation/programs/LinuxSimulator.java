@@ -1,0 +1,67 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The simulator for unmodified Linux programs. {@link NodePrograms} runs the nodes.
+ *
+ * @param clients runs the system's clients and probes
+ * @param remark a message that explains to the user why this simulator was chosen
+ */
+public record LinuxSimulator(
+    SystemUnderTest system, SystemOptions options, ClientHost.Provider clients, String remark)
+    implements Simulator {
+
+  @Override
+  public Platform platform() {
+    return Platform.LINUX_SIMULATOR;
+  }
+
+  @Override
+  public boolean needsPatchedJvm() {
+    return clients.needsPatchedJvm();
+  }
+
+  @Override
+  public Instant epoch() {
+    return ProgramCluster.EPOCH;
+  }
+
+  @Override
+  public VirtualCluster create(List<String> nodes, Surroundings surroundings)
+      throws EnvironmentException, IOException {
+    ClientHost host = clients.create(system, surroundings);
+    ProgramCluster cluster =
+        new ProgramCluster(
+            system,
+            options,
+            platform(),
+            surroundings,
+            host,
+            ScratchFolder.open(surroundings.seed()));
+    cluster.prepare(nodes, setup -> cluster.linuxMachines().machine(setup), remark);
+    return cluster;
+  }
+
+  @Override
+  public void runUntil(
+      VirtualScheduler scheduler,
+      Supplier<Optional<VirtualCluster>> cluster,
+      BooleanSupplier isOver)
+      throws EnvironmentException {
+    clients.runUntil(scheduler, isOver);
+  }
+}

@@ -1,0 +1,610 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.cluster.CapabilityTable;
+import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.MemberChanges;
+import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.commands.CommandFiles;
+import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.simulation.ClusterEffort;
+import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.ClientEndpoint;
+import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.ProgramOutput;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated cluster of unmodified programs. Each node runs on a {@link NodeMachine}, and the
+ * system's clients and probes run on a {@link ClientHost}.
+ */
+public final class ProgramCluster extends VirtualCluster {
+
+  /** The wall-clock time at which every simulation of programs starts. */
+  public static final Instant EPOCH = Instant.parse("2024-01-01T00:00:00Z");
+
+  private static final int FIRST_PORT = 20_000;
+
+  /** The suffix of a program's output directory. Its data directory has no suffix. */
+  private static final String OUTPUT = ".output";
+
+  /** The delay before a membership change that the members have not accepted is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  /**
+   * The probability that each other node loses power together with the first one. One value is
+   * chosen at random per power failure.
+   */
+  private static final double[] POWER_OF_OTHERS = {0, 0, 0.5, 1};
+
+  private final SystemUnderTest system;
+  private final SystemOptions options;
+  private final Platform platform;
+  private final Surroundings around;
+  private final ClientHost clientHost;
+  private final ScratchFolder scratch;
+  private final Map<String, Path> assertions = new LinkedHashMap<>();
+  private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
+  private final RandomGenerator power;
+  private @Nullable MemberChanges members;
+  private WorldSettings settings;
+
+  /** The number of fsyncs by machines that have since been replaced. */
+  private long earlierSyncs;
+
+  /** The machines of Linux nodes and of test commands, or null until one is needed. */
+  private NodePrograms.@Nullable Machines linuxMachines;
+
+  /** The state of a node that persists across restarts. */
+  final class ProgramNode implements Node {
+
+    final NodeAddresses addresses;
+    final SimulatedClock clock;
+    final MachineFactory factory;
+    NodeMachine machine;
+
+    /** Whether the node has been wiped, and must join the cluster as a new member. */
+    boolean isReplaced;
+
+    NodeCondition condition = NodeCondition.DOWN;
+
+    /** The active faults that may legitimately make the node exit. */
+    final Set<String> excuses = new LinkedHashSet<>();
+
+    /**
+     * Whether the node has ever lost power. The lost data may cause a failure several restarts
+     * later.
+     */
+    boolean hadNoPower;
+
+    ProgramNode(NodeAddresses addresses, SimulatedClock clock, MachineFactory factory)
+        throws EnvironmentException, IOException {
+      this.addresses = addresses;
+      this.clock = clock;
+      this.factory = factory;
+      this.machine = factory.machine(machineSetup(addresses, clock));
+    }
+
+    boolean isOn() {
+      return condition == NodeCondition.RUNNING || condition == NodeCondition.PAUSED;
+    }
+
+    @Override
+    public NodeCondition condition() {
+      return condition;
+    }
+
+    @Override
+    public void start() throws IOException {
+      if (!isOn()) {
+        machine.start();
+        condition = NodeCondition.RUNNING;
+      }
+    }
+
+    @Override
+    public void kill() throws IOException {
+      machine.kill();
+      condition = NodeCondition.DOWN;
+    }
+
+    @Override
+    public void pause() {
+      if (isOn()) {
+        machine.pause();
+        condition = NodeCondition.PAUSED;
+      }
+    }
+
+    @Override
+    public void resume() {
+      if (condition == NodeCondition.PAUSED) {
+        condition = NodeCondition.RUNNING;
+        machine.resume();
+      }
+    }
+
+    @Override
+    public void unplug(boolean isUnplugged) {
+      clientHost.network().unplug(addresses.node(), isUnplugged);
+    }
+
+    @Override
+    public boolean isUnplugged() {
+      return clientHost.network().isUnplugged(addresses.node());
+    }
+
+    @Override
+    public SimulatedClock clock() {
+      return clock;
+    }
+
+    @Override
+    public void setDisk(DiskState state) {
+      machine.setDisk(state);
+    }
+
+    @Override
+    public DiskState disk() {
+      return machine.disk();
+    }
+  }
+
+  /**
+   * Creates a cluster that has no nodes until {@link #prepare} is called. It owns {@code
+   * clientHost} and {@code scratch}.
+   */
+  public ProgramCluster(
+      SystemUnderTest system,
+      SystemOptions options,
+      Platform platform,
+      Surroundings around,
+      ClientHost clientHost,
+      ScratchFolder scratch) {
+    super(around.scheduler(), clientHost.links());
+    this.system = system;
+    this.options = options;
+    this.platform = platform;
+    this.around = around;
+    this.clientHost = clientHost;
+    this.scratch = scratch;
+    this.settings = around.settings().calm();
+    this.power = around.chance("power");
+  }
+
+  /**
+   * Creates the nodes without starting them, and starts the client host. If that fails, the cluster
+   * is closed.
+   *
+   * @param remark tells the user how the nodes are simulated
+   * @throws EnvironmentException if the system's nodes cannot be simulated
+   */
+  public void prepare(List<String> names, MachineFactory factory, String remark)
+      throws EnvironmentException, IOException {
+    try {
+      Map<String, InetSocketAddress> clients = addresses(names, 0);
+      Map<String, InetSocketAddress> metrics = addresses(names, 2);
+      addNodes(names, clients, metrics, factory);
+      Set<String> remarks = new LinkedHashSet<>(List.of(remark));
+      nodes.values().forEach(node -> remarks.addAll(node.machine.differences()));
+      remarks.forEach(around.events()::progress);
+      clientHost.start(
+          new ClientHost.Setup(
+              clients,
+              system.servesMetrics() ? metrics : Map.of(),
+              scratch.path().resolve(ClientHost.NAME),
+              output(ClientHost.NAME),
+              log(ClientHost.NAME)));
+      members = capabilities().contains(Capability.MEMBERS) ? memberChanges() : null;
+    } catch (EnvironmentException | IOException | RuntimeException e) {
+      try {
+        close();
+      } catch (IOException | RuntimeException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  private void addNodes(
+      List<String> names,
+      Map<String, InetSocketAddress> clients,
+      Map<String, InetSocketAddress> metrics,
+      MachineFactory factory)
+      throws EnvironmentException, IOException {
+    Map<String, InetSocketAddress> peers = addresses(names, 1);
+    List<String> ports = List.copyOf(system.morePorts().keySet());
+    Map<String, Map<String, Integer>> more = // These follow the metrics port.
+        FirstStart.morePorts(
+            system,
+            names,
+            (port, node) -> FIRST_PORT + 10 * names.indexOf(node) + 3 + ports.indexOf(port));
+    for (String name : names) {
+      NodeAddresses addresses =
+          addresses(name, clients, peers, metrics, scratch.path().resolve(name))
+              .withMorePorts(more);
+      FirstStart.writeFiles(system, addresses, options);
+      Files.createDirectories(around.logs().resolve(name));
+      SimulatedClock clock =
+          new SimulatedClock(around.settings(), around.seed().fork("clock of " + name).random());
+      nodes.put(name, new ProgramNode(addresses, clock, factory));
+    }
+  }
+
+  private MemberChanges memberChanges() {
+    Map<String, NodeAddresses> addresses = new LinkedHashMap<>();
+    nodes.forEach((name, node) -> addresses.put(name, node.addresses));
+    return new MemberChanges(
+        nodes(),
+        clientHost.membership(addresses),
+        new Hosts(),
+        task -> scheduler.after(RETRY_DELAY.toNanos(), task));
+  }
+
+  private NodeMachine.Setup machineSetup(NodeAddresses node, SimulatedClock clock)
+      throws EnvironmentException, IOException {
+    String name = node.node();
+    return new NodeMachine.Setup(
+        name,
+        system.process(node, options).with(output(name)),
+        Path.of(node.dataDirectory()),
+        scratch.path().resolve(name + OUTPUT),
+        log(name),
+        clock,
+        code -> exited(name, code),
+        () -> scheduler.post(() -> flicker(name)));
+  }
+
+  NodePrograms.Machines linuxMachines() throws EnvironmentException {
+    if (linuxMachines == null) {
+      linuxMachines = NodePrograms.require("").begin(around, clientHost.network());
+    }
+    return linuxMachines;
+  }
+
+  @Override
+  public CommandRunner commands(CommandFiles commands) throws EnvironmentException, IOException {
+    return new SimulatedCommands(
+        commands,
+        linuxMachines(),
+        new SimulatedClock(
+            WorldSettings.CALM, around.seed().fork("clock of " + CommandFiles.NAME).random()),
+        Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)));
+  }
+
+  /**
+   * Creates the directory to which a program reports its observations, and returns the environment
+   * variables that point to it. Power failures do not affect this directory.
+   */
+  private Map<String, String> output(String program) throws IOException {
+    Path directory = scratch.path().resolve(program + OUTPUT);
+    Files.createDirectories(directory);
+    assertions.put(program, new ProgramOutput(directory).assertions());
+    return ProgramOutput.ofNode(directory.toString());
+  }
+
+  @Override
+  public Map<String, Path> assertions() {
+    return Collections.unmodifiableMap(assertions);
+  }
+
+  /**
+   * Returns an address for each node. Each node has a block of ten ports, in which {@code use} is
+   * the offset.
+   */
+  private static Map<String, InetSocketAddress> addresses(List<String> names, int use) {
+    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
+    for (String name : names) {
+      addresses.put(name, LoopbackNetwork.loopback(FIRST_PORT + 10 * addresses.size() + use));
+    }
+    return addresses;
+  }
+
+  private static NodeAddresses addresses(
+      String name,
+      Map<String, InetSocketAddress> clients,
+      Map<String, InetSocketAddress> peers,
+      Map<String, InetSocketAddress> metrics,
+      Path data) {
+    InetSocketAddress client = Objects.requireNonNull(clients.get(name));
+    return new NodeAddresses(
+        name,
+        client,
+        Objects.requireNonNull(peers.get(name)),
+        Objects.requireNonNull(metrics.get(name)),
+        client,
+        peers,
+        Optional.empty(),
+        data.toString(),
+        clients);
+  }
+
+  private Path log(String node) {
+    return around.logs().toAbsolutePath().resolve(node).resolve("node.log");
+  }
+
+  @Override
+  protected ProgramNode node(String name) {
+    return Objects.requireNonNull(nodes.get(name), name);
+  }
+
+  private static CompletionStage<Void> done() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  // Node lifecycle.
+
+  private final class Hosts implements MemberChanges.Hosts {
+
+    @Override
+    public CompletionStage<Void> mayEnd(String node, boolean may) {
+      return ProgramCluster.this.mayEnd(node, "member", may);
+    }
+
+    @Override
+    public CompletionStage<Void> erase(String name) {
+      ProgramNode node = node(name);
+      end(node, NodeCondition.DOWN);
+      node.isReplaced = true;
+      try {
+        FileTree.empty(Path.of(node.addresses.dataDirectory()));
+        return done();
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+
+    /**
+     * Starts a node. A replaced node is reconfigured with the current members before each start,
+     * until it has joined.
+     */
+    @Override
+    public CompletionStage<Void> startJoining(String name, List<String> all) {
+      ProgramNode node = node(name);
+      try {
+        if (node.isReplaced && !node.isOn()) {
+          earlierSyncs += node.machine.syncs();
+          NodeAddresses joining = node.addresses.joining(all);
+          FirstStart.writeFiles(system, joining, options);
+          node.machine = node.factory.machine(machineSetup(joining, node.clock));
+          node.machine.become(settings);
+        }
+        return start(name).thenCompose(unused -> resume(name));
+      } catch (EnvironmentException | IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> leave(String name) {
+    return members == null ? super.leave(name) : members.leave(name);
+  }
+
+  @Override
+  public CompletionStage<Void> join(String name) {
+    return members == null ? super.join(name) : members.join(name);
+  }
+
+  /**
+   * Handles a node's exit. An exit that the simulator may have caused is not reported as a crash of
+   * the system.
+   */
+  private void exited(String name, int code) {
+    ProgramNode node = node(name);
+    if (node.machine.hasDiskRefused() || !node.excuses.isEmpty()) {
+      // The node is restarted when the disk recovers or the fault ends.
+      end(node, NodeCondition.DOWN);
+      return;
+    }
+    end(node, NodeCondition.EXITED);
+    String missed = node.machine.missed();
+    if (missed == null) {
+      around
+          .events()
+          .exited(new NodeExit(name, code, node.hadNoPower ? "it had lost its power before" : ""));
+    } else {
+      around
+          .events()
+          .lost(
+              "%s exited with code %d, possibly because the simulator does not provide %s"
+                  .formatted(name, code, missed));
+    }
+  }
+
+  private static void end(ProgramNode node, NodeCondition after) {
+    try {
+      node.machine.kill();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    node.condition = after;
+  }
+
+  @Override
+  public CompletionStage<Void> mayEnd(String name, String fault, boolean may) {
+    var unused = may ? node(name).excuses.add(fault) : node(name).excuses.remove(fault);
+    return done();
+  }
+
+  @Override
+  public CompletionStage<FaultedNode> faulted(String name) {
+    boolean runs = node(name).isOn();
+    return CompletableFuture.completedFuture(
+        new FaultedNode(node(name).addresses, Map.of(), runs, Optional.empty()));
+  }
+
+  @Override
+  public <T> CompletionStage<T> carryOut(Callable<T> task) {
+    return clientHost.carryOut(task);
+  }
+
+  @Override
+  public CompletionStage<NodeCondition> condition(String name) {
+    return members == null || members.isSettled(name)
+        ? CompletableFuture.completedFuture(node(name).condition)
+        : members
+            .hasVote(name)
+            .thenApply(votes -> votes ? node(name).condition : NodeCondition.ABSENT);
+  }
+
+  /**
+   * Injects a brief power failure. The node, and possibly others too, may lose unsynced writes and
+   * restarts immediately.
+   */
+  private void flicker(String name) {
+    if (node(name).condition != NodeCondition.RUNNING) {
+      return;
+    }
+    double othersToo =
+        node(name).factory.sharesPowerFailures(settings)
+            ? POWER_OF_OTHERS[power.nextInt(POWER_OF_OTHERS.length)]
+            : 0;
+    List<String> hit =
+        nodes.keySet().stream()
+            .filter(each -> each.equals(name) || power.nextDouble() < othersToo)
+            .filter(each -> node(each).condition == NodeCondition.RUNNING)
+            .toList();
+    around.events().powerFailed(hit);
+    hit.forEach(this::losePower);
+    hit.forEach(this::start);
+  }
+
+  private void losePower(String name) {
+    ProgramNode node = node(name);
+    try {
+      node.machine.losePower();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    node.condition = NodeCondition.DOWN;
+    node.hadNoPower = true;
+  }
+
+  @Override
+  public void unleash() {
+    become(around.settings());
+  }
+
+  @Override
+  public void healing() {
+    become(
+        around
+            .settings()
+            .without(
+                EnumSet.of(
+                    WorldFault.FLICKER,
+                    WorldFault.ABSENCE,
+                    WorldFault.STATICS,
+                    WorldFault.BLACKOUT)));
+  }
+
+  @Override
+  public ClusterEffort effort() {
+    long syncs = nodes.values().stream().mapToLong(node -> node.machine.syncs()).sum();
+    return new ClusterEffort(network.sent(), earlierSyncs + syncs, 0, 0, 0);
+  }
+
+  private void become(WorldSettings next) {
+    settings = next;
+    network.become(next);
+    clientHost.become(next);
+    nodes.values().forEach(node -> node.machine.become(next));
+  }
+
+  // Queries and clients.
+
+  @Override
+  public List<String> nodes() {
+    return List.copyOf(nodes.keySet());
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return CapabilityTable.ofSimulator(platform, system);
+  }
+
+  @Override
+  public CompletionStage<NodeStatus> status(String name) {
+    if (members != null && !members.isSettled(name)) { // A request could make it exit.
+      return CompletableFuture.failedFuture(new IOException(name + " is no member"));
+    }
+    return clientHost.status(name);
+  }
+
+  @Override
+  public CompletionStage<Void> checkHealth(String name) {
+    return clientHost.checkHealth(name);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> version() {
+    return clientHost.version();
+  }
+
+  @Override
+  public CompletionStage<String> metrics(String name, Duration timeout) {
+    return clientHost.metrics(name, timeout);
+  }
+
+  @Override
+  public Map<String, ClientEndpoint> clientEndpoints() {
+    Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
+    nodes.forEach(
+        (name, node) -> endpoints.put(name, new ClientEndpoint.Address(node.addresses.client())));
+    return endpoints;
+  }
+
+  @Override
+  public ClientFactory clients(SystemUnderTest of, Duration timeout) {
+    return clientHost.clients(timeout);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (members != null) {
+      members.close();
+    }
+    nodes.values().forEach(node -> end(node, NodeCondition.DOWN));
+    clientHost.close();
+    if (linuxMachines != null) {
+      linuxMachines.close();
+    }
+    scratch.close();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.faultline.harness.simulation.programs;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.Simulator;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the event loop of a {@link ProgramCluster} on a separate thread, under a watchdog. A thread
+ * cannot be stopped from outside, so a run whose loop hangs is abandoned with an error.
+ */
+public class ProgramLoop implements Runnable {
+
+  /** The name of the threads that run the loop. */
+  protected static final String THREAD_NAME = "simulation";
+
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+
+  private final VirtualScheduler scheduler;
+  private final BooleanSupplier isOver;
+  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+  private volatile @Nullable Thread runner;
+  private volatile long tasks;
+
+  /** Creates a loop that runs the tasks of {@code scheduler} until {@code isOver} returns true. */
+  public ProgramLoop(VirtualScheduler scheduler, BooleanSupplier isOver) {
+    this.scheduler = scheduler;
+    this.isOver = isOver;
+  }
+
+  /**
+   * Runs the loop and blocks until it ends. An exception from a task is rethrown.
+   *
+   * @throws EnvironmentException if a task hangs, or there is no space left for files
+   * @throws IllegalStateException if the scheduler runs out of tasks first
+   */
+  public final void runToEnd() throws EnvironmentException {
+    continueOnNewThread();
+    HangDetector detector = new HangDetector();
+    while (true) {
+      try {
+        Uninterruptibles.getUninterruptibly(end, CHECK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        ScratchFolder.check();
+        return;
+      } catch (TimeoutException unused) {
+        checkProgress(detector);
+        ScratchFolder.check();
+      } catch (ExecutionException e) {
+        Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  /** Returns a daemon thread that runs this loop and has not been started. */
+  protected Thread newThread() {
+    return Thread.ofPlatform().daemon().name(THREAD_NAME).unstarted(this);
+  }
+
+  /** Describes the code that the loop is executing, for the message about a hang. */
+  protected String describeRunning() {
+    return "the harness";
+  }
+
+  /** Returns the frame of a stack trace at which the user should look for the cause of a hang. */
+  protected String describePlace(StackTraceElement[] trace) {
+    for (StackTraceElement frame : trace) {
+      if (frame.getModuleName() == null) {
+        return frame.toString();
+      }
+    }
+    return "native code";
+  }
+
+  /** Makes {@code next} the loop's thread. The present one exits when its task returns. */
+  protected final void handOverTo(Thread next) {
+    runner = next;
+  }
+
+  /** Hands the loop over to a new thread. */
+  protected final void continueOnNewThread() {
+    Thread next = newThread();
+    handOverTo(next);
+    next.start();
+  }
+
+  @Override
+  @SuppressWarnings("CatchThrowable") // It is rethrown on the waiting thread.
+  public final void run() {
+    Thread self = Thread.currentThread();
+    try {
+      for (long done = tasks; !isOver.getAsBoolean(); tasks = ++done) {
+        if (!scheduler.runNext()) {
+          throw new IllegalStateException(
+              "the simulated run is deadlocked: it is waiting, but no events are scheduled");
+        }
+        if (!self.equals(runner)) {
+          return;
+        }
+      }
+      end.complete(true);
+    } catch (Throwable e) {
+      end.completeExceptionally(e);
+    }
+  }
+
+  private void checkProgress(HangDetector detector) throws EnvironmentException {
+    Thread thread = Objects.requireNonNull(runner);
+    HangDetector.State state =
+        detector.look(
+            new HangDetector.Task(thread, tasks),
+            ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()),
+            LockSupport.getBlocker(thread) instanceof DelegateThread delegate
+                ? delegate.usedNanos()
+                : 0);
+    if (state != HangDetector.State.GETS_ON) {
+      throw new Simulator.HangException(
+          "the simulation hangs: "
+              + describeRunning()
+              + (state == HangDetector.State.IS_BUSY
+                  ? " is busy without yielding in "
+                  : " is blocked in ")
+              + describePlace(thread.getStackTrace()),
+          "The simulator switches threads only when they wait, yield or sleep. Use --cluster"
+              + " process for this system.");
+    }
+  }
+}

@@ -1,0 +1,262 @@
+package dev.faultline.harness.unmodified;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.NodeProbes;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.programs.ClientSockets;
+import dev.faultline.harness.simulation.programs.DirectClients;
+import dev.faultline.harness.system.ClientEndpoint;
+import dev.faultline.harness.system.Membership;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.unmodified.SharedLoader.OwnClients;
+import dev.faultline.harness.unmodified.hooks.Hooks;
+import dev.faultline.harness.unmodified.hooks.Statics;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.Client;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a system's client library and probes on the threads of a simulated Java process. It also
+ * holds the run's {@link JavaWorld}, of which a JVM has only one at a time.
+ */
+final class JavaClientHost extends ClientHost {
+
+  static final Provider PROVIDER =
+      new Provider() {
+        @Override
+        public boolean needsPatchedJvm() {
+          return Hooks.definer == null;
+        }
+
+        @Override
+        public ClientHost create(SystemUnderTest system, Surroundings surroundings)
+            throws EnvironmentException {
+          return JavaClientHost.create(system, surroundings);
+        }
+
+        @Override
+        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver)
+            throws EnvironmentException {
+          new Loop(scheduler, isOver).runToEnd();
+        }
+      };
+
+  private final SystemUnderTest system;
+  private final Surroundings surroundings;
+  private final JavaFiles files = new JavaFiles();
+  private final JavaWorld world;
+  private Map<String, InetSocketAddress> addresses = Map.of();
+
+  // Null until the host has started.
+  private @Nullable JavaProcess process;
+  private @Nullable NodeProbes probes;
+
+  private JavaClientHost(SystemUnderTest system, Surroundings surroundings) {
+    super(surroundings, () -> JavaWorld.current().now());
+    this.system = system;
+    this.surroundings = surroundings;
+    this.world =
+        new JavaWorld(
+            surroundings.scheduler(),
+            new JavaKernel(network(), files),
+            surroundings.chance("threads"),
+            surroundings.seed().fork("world").value(),
+            new Absences(surroundings.chance("absences")),
+            surroundings.watch());
+  }
+
+  static JavaClientHost create(SystemUnderTest system, Surroundings surroundings)
+      throws EnvironmentException {
+    if (PROVIDER.needsPatchedJvm()) {
+      throw new EnvironmentException(
+          "this command cannot simulate " + system.name() + ", because it is an unmodified server",
+          "Use 'run', 'hunt' or 'shrink', or --cluster process.");
+    }
+    return new JavaClientHost(system, surroundings);
+  }
+
+  JavaFiles files() {
+    return files;
+  }
+
+  JavaWorld world() {
+    return world;
+  }
+
+  private JavaProcess process() {
+    return Objects.requireNonNull(process);
+  }
+
+  private NodeProbes probes() {
+    return Objects.requireNonNull(probes);
+  }
+
+  @Override
+  public void start(Setup setup) throws IOException {
+    addresses = setup.clients();
+    JavaRandomness.begin(surroundings.seed().fork("chance").value());
+    Hooks.world = world;
+    Statics.countPlain = false; // Resets the setting of the previous simulation.
+    process =
+        new JavaProcess(
+            NAME,
+            JavaCommand.ofClassPath(System.getProperty("java.class.path"), setup.environment()),
+            setup.folder(),
+            null,
+            setup.log(),
+            new SimulatedClock(WorldSettings.CALM, surroundings.seed().fork("clock").random()),
+            unused -> {});
+    process.began(); // Keeps the process alive even when all client threads have exited.
+    JavaRandomness.beginPools();
+    Optional<SystemUnderTest.StatusProbe> threadless =
+        DirectClients.etcd(system)
+            .map(etcd -> etcd.statusProbe(new DirectClients.Calls(sockets(), addresses)));
+    probes =
+        runNow(() -> {
+          // Otherwise it would be created lazily, at an unpredictable time.
+          Objects.requireNonNull(process().commonPool());
+          SystemUnderTest isolated = OwnClients.of(system);
+          return threadless.isEmpty()
+              ? new NodeProbes(isolated, addresses, setup.metrics())
+              : new NodeProbes(isolated, addresses, setup.metrics(), threadless.get());
+        });
+  }
+
+  /** Runs a part of the cluster's preparation in the process, before any node has started. */
+  private <T> T runNow(Callable<T> task) {
+    T result = world.askNow(process(), task);
+    JavaRandomness.beginPools(); // The first run in a JVM creates additional pools.
+    return result;
+  }
+
+  private ClientSockets sockets() {
+    return new ClientSockets(network(), process());
+  }
+
+  private <T> CompletionStage<T> onThread(Callable<CompletionStage<T>> task) {
+    return world.ask(process(), task);
+  }
+
+  @Override
+  public void become(WorldSettings settings) {
+    world.become(settings);
+  }
+
+  @Override
+  public Membership membership(Map<String, NodeAddresses> nodes) {
+    return new SimulatedMembership(
+        runNow(() -> OwnClients.of(system).membership(addresses, nodes)), world, process());
+  }
+
+  @Override
+  public CompletionStage<NodeStatus> status(String node) {
+    return DirectClients.etcd(system).isPresent()
+        ? probes().status(node)
+        : onThread(() -> probes().status(node));
+  }
+
+  @Override
+  public CompletionStage<Void> checkHealth(String node) {
+    return onThread(() -> probes().checkHealth(node));
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> version() {
+    return onThread(probes()::version);
+  }
+
+  @Override
+  public CompletionStage<String> metrics(String node, Duration timeout) {
+    return onThread(() -> probes().metrics(node, timeout));
+  }
+
+  @Override
+  public <T> CompletionStage<T> carryOut(Callable<T> task) {
+    return onThread(() -> CompletableFuture.completedFuture(task.call()));
+  }
+
+  @Override
+  public ClientFactory clients(Duration timeout) {
+    if (DirectClients.etcd(system).isPresent()) {
+      return new DirectClients(sockets(), addresses, timeout);
+    }
+    Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
+    addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));
+    return new ThreadedClients(
+        world.askNow(process(), () -> OwnClients.of(system).clientsOf(endpoints, timeout)));
+  }
+
+  /** Runs the methods of a client factory, and those of its clients, on simulated threads. */
+  private final class ThreadedClients implements ClientFactory {
+
+    private final ClientFactory delegate;
+
+    ThreadedClients(ClientFactory delegate) {
+      this.delegate = delegate;
+    }
+
+    @Override
+    public Set<Class<? extends Operation>> supports() {
+      return delegate.supports();
+    }
+
+    @Override
+    public CompletionStage<Client> open(String node) {
+      return onThread(() -> delegate.open(node)).thenApply(ThreadedClient::new);
+    }
+
+    @Override
+    public void close() {
+      world.spawn(process(), "closing", delegate::close);
+    }
+  }
+
+  private final class ThreadedClient implements Client {
+
+    private final Client delegate;
+
+    ThreadedClient(Client delegate) {
+      this.delegate = delegate;
+    }
+
+    @Override
+    public CompletionStage<Outcome> invoke(Operation operation) {
+      return onThread(() -> delegate.invoke(operation));
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+      return onThread(delegate::close);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (process != null) {
+      process.kill();
+      files.forget(process);
+      world.forget(process);
+    }
+    Hooks.world = null;
+  }
+}

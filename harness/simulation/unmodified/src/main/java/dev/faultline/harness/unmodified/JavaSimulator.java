@@ -1,0 +1,80 @@
+package dev.faultline.harness.unmodified;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.programs.MachineFactory;
+import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.simulation.programs.ProgramCluster;
+import dev.faultline.harness.simulation.programs.ScratchFolder;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The simulator for unmodified Java servers. The nodes run in this JVM, and share its thread
+ * scheduler with the clients.
+ */
+record JavaSimulator(SystemUnderTest system, SystemOptions options) implements Simulator {
+
+  @Override
+  public Platform platform() {
+    return Platform.JAVA_SIMULATOR;
+  }
+
+  @Override
+  public boolean needsPatchedJvm() {
+    return JavaClientHost.PROVIDER.needsPatchedJvm();
+  }
+
+  @Override
+  public Instant epoch() {
+    return ProgramCluster.EPOCH;
+  }
+
+  @Override
+  public VirtualCluster create(List<String> nodes, Surroundings surroundings)
+      throws EnvironmentException, IOException {
+    JavaClientHost host = JavaClientHost.create(system, surroundings);
+    ProgramCluster cluster =
+        new ProgramCluster(system, options, platform(), surroundings, host, ScratchFolder.open());
+    cluster.prepare(
+        nodes,
+        new Machines(surroundings, host),
+        "nodes run as Java programs inside Faultline's JVM");
+    return cluster;
+  }
+
+  private record Machines(Surroundings surroundings, JavaClientHost host)
+      implements MachineFactory {
+
+    @Override
+    public NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
+      return new JavaMachine(setup, surroundings, host.files(), host.world());
+    }
+
+    @Override
+    public boolean sharesPowerFailures(WorldSettings settings) {
+      return settings.share(WorldFault.BLACKOUT) > 0;
+    }
+  }
+
+  @Override
+  public void runUntil(
+      VirtualScheduler scheduler,
+      Supplier<Optional<VirtualCluster>> cluster,
+      BooleanSupplier isOver)
+      throws EnvironmentException {
+    JavaClientHost.PROVIDER.runUntil(scheduler, isOver);
+  }
+}

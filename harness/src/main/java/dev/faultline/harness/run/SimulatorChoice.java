@@ -1,0 +1,77 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.simulation.InProcessSimulator;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.programs.LinuxSimulator;
+import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.programs.PatchedJvm.OtherProgramException;
+import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.ProgramKind;
+import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the simulator for a system. A {@link SimulatedSystem} runs in process. For any other,
+ * {@code --simulated-as} takes precedence over the system's preference. Without either, the nodes
+ * run as Java programs if their command allows it, and otherwise as Linux programs.
+ */
+final class SimulatorChoice {
+
+  private SimulatorChoice() {}
+
+  /**
+   * Returns the simulator for {@code system}.
+   *
+   * @throws UserError if it cannot be simulated, as far as that is known without running its nodes
+   */
+  static Simulator of(SystemUnderTest system, SystemOptions options) {
+    Optional<SimulatedSystem> inProcess = inProcess(system);
+    if (inProcess.isPresent()) {
+      return new InProcessSimulator(inProcess.get(), options);
+    }
+    PatchedJvm jvm =
+        PatchedJvm.find()
+            .orElseThrow(() -> refusal(system, "faultline-unmodified is not on the class path"));
+    try {
+      return ofPrograms(system, options, jvm);
+    } catch (EnvironmentException e) {
+      throw refusal(system, e.what());
+    }
+  }
+
+  /** Returns {@code system} if it is written for simulation, and otherwise empty. */
+  static Optional<SimulatedSystem> inProcess(SystemUnderTest system) {
+    return system instanceof SimulatedSystem simulated ? Optional.of(simulated) : Optional.empty();
+  }
+
+  private static Simulator ofPrograms(SystemUnderTest system, SystemOptions options, PatchedJvm jvm)
+      throws EnvironmentException {
+    Launch launch = system.process(FirstStart.nowhere(system, List.of("n1")), options);
+    Optional<ProgramKind> requested = options.simulatedAs().or(system::simulatedAs);
+    String whyNotJava = "";
+    if (requested.orElse(ProgramKind.JAVA) == ProgramKind.JAVA) {
+      try {
+        return jvm.simulator(system, options, launch);
+      } catch (OtherProgramException e) {
+        if (requested.isPresent()) {
+          throw e;
+        }
+        whyNotJava = e.what() + "; ";
+      }
+    }
+    NodePrograms.require(whyNotJava).check(launch);
+    return new LinuxSimulator(
+        system, options, jvm.clientThreads(), whyNotJava + "nodes run as Linux programs");
+  }
+
+  private static UserError refusal(SystemUnderTest system, String why) {
+    return new UserError("cluster", system.name() + " cannot be simulated: " + why);
+  }
+}

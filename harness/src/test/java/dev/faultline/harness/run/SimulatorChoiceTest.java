@@ -1,0 +1,87 @@
+package dev.faultline.harness.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.bundled.RaftSystem;
+import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.file.SystemFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SimulatorChoiceTest {
+
+  @TempDir Path directory;
+
+  @Test
+  void aSystemThatIsWrittenForSimulationRunsInProcess() {
+    Simulator simulator = SimulatorChoice.of(new RaftSystem(), SystemOptions.STANDARD);
+
+    assertThat(simulator.platform()).isEqualTo(Platform.IN_PROCESS_SIMULATOR);
+    assertThat(simulator.needsPatchedJvm()).isFalse();
+  }
+
+  @Test
+  void aJavaCommandRunsInAPatchedJvm() throws Exception {
+    Simulator simulator = simulator("'{java}'");
+
+    assertThat(simulator.platform()).isEqualTo(Platform.JAVA_SIMULATOR);
+    assertThat(simulator.needsPatchedJvm()).isTrue();
+  }
+
+  @Test
+  void anyOtherCommandRunsAsALinuxProgram() throws Exception {
+    assumeLinuxSimulator();
+
+    for (String program :
+        List.of("sh", "'{java}'\nsimulated-as: linux", "['{java}', '-javaagent:a.jar']")) {
+      assertThat(simulator(program).platform()).as(program).isEqualTo(Platform.LINUX_SIMULATOR);
+    }
+  }
+
+  @Test
+  void aRequestedSimulatorIsNeverReplacedByAnother() {
+    assertThatThrownBy(() -> simulator("sh\nsimulated-as: java"))
+        .isInstanceOf(UserError.class)
+        .hasMessageContaining("not a java command");
+    assertThatThrownBy(() -> simulator("['{java}', '-javaagent:a.jar']\nsimulated-as: java"))
+        .isInstanceOf(UserError.class)
+        .hasMessageContaining("'-javaagent:a.jar'");
+  }
+
+  private static void assumeLinuxSimulator() {
+    try {
+      NodePrograms.require("").checkMachine();
+    } catch (EnvironmentException e) {
+      abort(e.what());
+    }
+  }
+
+  private Simulator simulator(String program) throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("db.yaml"),
+            """
+            name: db
+            program: %s
+            arguments: [-cp, db.jar, Main, "{server.port}", "{cluster:SERVER}"]
+            peers: direct
+            ports: {server: 6379}
+            """
+                .formatted(program));
+    return SimulatorChoice.of(
+        SystemFile.read(
+            file, Optional.empty(), List.of(), SimulatorChoiceTest.class.getClassLoader()),
+        SystemOptions.STANDARD);
+  }
+}
