@@ -3,6 +3,9 @@ package dev.faultline.harness.simulation;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,6 +39,15 @@ public final class SimulatedClock {
   private ClockState fault = ClockState.RIGHT;
   private long faultSinceNanos;
 
+  private final Set<Listener> listeners = new LinkedHashSet<>();
+
+  /** Notified after a clock fault has begun or ended. */
+  public interface Listener {
+
+    /** Called with whether the wall clock was set, or only its rate changed. */
+    void changed(boolean wasSet);
+  }
+
   /** Creates clocks with a random drift within the limit that {@code world} sets. */
   public SimulatedClock(WorldSettings world, RandomGenerator random) {
     double drift = world.share(WorldFault.DRIFT);
@@ -66,19 +78,70 @@ public final class SimulatedClock {
 
   /** Returns the wall clock's value at the given simulation time. Both start at 0. */
   public long wallAt(long worldNanos) {
+    return wallWithoutOffsetAt(worldNanos)
+        + fault.aheadAfter(Duration.ofNanos(worldNanos - faultSinceNanos)).toNanos();
+  }
+
+  private long wallWithoutOffsetAt(long worldNanos) {
     long passedNanos = worldNanos - faultSinceNanos;
-    return worldNanos
-        + fault.aheadAfter(Duration.ofNanos(passedNanos)).toNanos()
-        + (fault.rate() == 1 ? 0 : (long) (passedNanos * (fault.rate() - 1)));
+    return worldNanos + (fault.rate() == 1 ? 0 : (long) (passedNanos * (fault.rate() - 1)));
+  }
+
+  /**
+   * Returns the earliest simulation time, from {@code worldNanos} on, at which the wall clock shows
+   * at least {@code wallNanos}, unless the clock fault changes.
+   */
+  public long whenWallShows(long wallNanos, long worldNanos) {
+    long offsetNanos = fault.ahead().toNanos();
+    if (fault.period().isZero()) {
+      return whenWallShows(wallNanos, offsetNanos, worldNanos);
+    }
+    // The offset alternates between two values. The larger one applies now or after the next jump.
+    long earliest = whenWallShows(wallNanos, Math.max(offsetNanos, 0), worldNanos);
+    if (wallAt(earliest) >= wallNanos) {
+      return earliest;
+    }
+    long halfNanos = Math.max(1, fault.period().toNanos() / 2);
+    long nextJump = earliest + halfNanos - (earliest - faultSinceNanos) % halfNanos;
+    return Math.min(nextJump, whenWallShows(wallNanos, Math.min(offsetNanos, 0), worldNanos));
+  }
+
+  private long whenWallShows(long wallNanos, long offsetNanos, long worldNanos) {
+    long dueNanos = Math.min(wallNanos, NEVER_NANOS) - offsetNanos;
+    long when = worldNanos;
+    while (wallWithoutOffsetAt(when) < dueNanos && when < NEVER_NANOS) {
+      long leftNanos = dueNanos - wallWithoutOffsetAt(when);
+      when +=
+          fault.rate() == 1
+              ? leftNanos
+              : Math.clamp((long) (leftNanos / fault.rate()), 1, NEVER_NANOS);
+    }
+    while (when > worldNanos && wallWithoutOffsetAt(when - 1) >= dueNanos) {
+      when--; // Rounding.
+    }
+    return when;
+  }
+
+  /** Notifies {@code listener} of each change of the clock fault, until it is removed. */
+  public void addListener(Listener listener) {
+    listeners.add(listener);
+  }
+
+  /** Removes a listener if it is registered. */
+  public void removeListener(Listener listener) {
+    listeners.remove(listener);
   }
 
   /** Applies a clock fault. The monotonic clock changes only its rate, and does not jump. */
   public void become(ClockState state, long worldNanos) {
+    long wallBefore = wallAt(worldNanos);
     aheadNanos = at(worldNanos);
     sinceNanos = worldNanos;
     rate = ownRate * state.rate();
     fault = state;
     faultSinceNanos = worldNanos;
+    boolean wasSet = wallAt(worldNanos) != wallBefore;
+    List.copyOf(listeners).forEach(listener -> listener.changed(wasSet));
   }
 
   /** Returns a reading of both clocks at the given simulation time. */

@@ -3,15 +3,21 @@ package dev.faultline.harness.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.nemeses.ClockState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -21,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConformanceIT {
 
   private static final long LIMIT_SECONDS = 60;
+
+  /** The number of schedules under which each program runs. */
+  private static final int SEEDS = Integer.getInteger("conformance.seeds", 4);
 
   @TempDir private Path folder;
 
@@ -49,23 +58,59 @@ class ConformanceIT {
         "transfers",
         "threads",
         "shared",
+        "realtime",
         "chance"
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {
-    Path program = compile(name);
+    assertConforms(compile(name));
+  }
+
+  /** Runs a program on the kernel, and then with several schedules, each in an empty directory. */
+  private void assertConforms(Path program) throws IOException, InterruptedException {
     Path expected = folder.resolve("expected");
     Process real =
         new ProcessBuilder(program.toString())
-            .directory(folder.toFile())
+            .directory(Files.createDirectory(folder.resolve("real")).toFile())
             .redirectErrorStream(true)
             .redirectOutput(expected.toFile())
             .start();
     assertThat(real.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
 
-    OneProgram simulated = OneProgram.run(folder, 1, program.toString());
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      OneProgram simulated =
+          OneProgram.run(
+              Files.createDirectory(folder.resolve("seed" + seed)), seed, program.toString());
 
-    assertThat(simulated.output()).isEqualTo(Files.readString(expected));
-    assertThat(simulated.status()).isEqualTo(real.exitValue() << 8);
+      assertThat(simulated.output()).as("seed %d", seed).isEqualTo(Files.readString(expected));
+      assertThat(simulated.status()).as("seed %d", seed).isEqualTo(real.exitValue() << 8);
+    }
+  }
+
+  /** A test must not set the host's clock, so the expected times come from clock_settime(2). */
+  @ParameterizedTest
+  @CsvSource({"-5, 150", "4, 60", "3600, 20"})
+  void absoluteWaitsFollowTheRealtimeClockWhenItIsSet(int jumpSeconds, int endTenths)
+      throws Exception {
+    var jump = Map.of(Duration.ofSeconds(2), ClockState.ahead(Duration.ofSeconds(jumpSeconds)));
+    var options = new OneProgram.Options(HostCheck.require(), List.of(), false, jump);
+
+    OneProgram waits =
+        OneProgram.run(folder, 1, NodeWatch.NONE, options, compile("realtime").toString(), "100");
+
+    assertThat(waits.output())
+        .isEqualTo(
+            """
+            sleep_until: Success after %1$d
+            semaphore: Connection timed out after %1$d
+            condition: Connection timed out after %1$d
+            timerfd_until: Success after %1$d
+            timer_until: Success after %1$d
+            sleep_for: Success after 100
+            timerfd_for: Success after 100
+            timer_for: Success after 100
+            timerfd_cancel: Operation canceled after 20
+            """
+                .formatted(endTenths));
   }
 
   private static Path copy(Path folder, String name) throws IOException {

@@ -17,6 +17,7 @@ import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The outcome of running one program in the simulator.
@@ -56,8 +58,18 @@ record OneProgram(String output, int status, Duration time) {
    *
    * @param inputs what it can read even below {@code /tmp}
    * @param losesPower whether all unsynced changes are undone after it has exited
+   * @param clockFaults the clock faults, by the virtual time at which each is applied
    */
-  record Options(Confinement confinement, List<Path> inputs, boolean losesPower) {}
+  record Options(
+      Confinement confinement,
+      List<Path> inputs,
+      boolean losesPower,
+      Map<Duration, ClockState> clockFaults) {
+
+    Options(Confinement confinement, List<Path> inputs, boolean losesPower) {
+      this(confinement, inputs, losesPower, Map.of());
+    }
+  }
 
   static OneProgram run(Path folder, long seed, NodeWatch watch, Options options, String... command)
       throws IOException {
@@ -72,6 +84,9 @@ record OneProgram(String output, int status, Duration time) {
             scheduler,
             new SimulatedNetwork(scheduler, chance.fork("network").random(), WorldSettings.CALM),
             scheduler::nowNanos);
+    SimulatedClock clock = new SimulatedClock(WorldSettings.CALM, chance.fork("clock").random());
+    options.clockFaults.forEach(
+        (time, state) -> scheduler.at(time.toNanos(), () -> clock.become(state, time.toNanos())));
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
@@ -82,7 +97,7 @@ record OneProgram(String output, int status, Duration time) {
               "n1",
               0,
               1,
-              new LinuxClock(new SimulatedClock(WorldSettings.CALM, chance.fork("clock").random())),
+              new LinuxClock(clock),
               chance.fork("chance").random(),
               disk,
               new FileSystemView(options.confinement, directories, List.of(folder), options.inputs),

@@ -51,6 +51,7 @@ public final class Errno {
   public static final int EHOSTUNREACH = 113;
   public static final int EALREADY = 114;
   public static final int EINPROGRESS = 115;
+  public static final int ECANCELED = 125;
 
   private static final Map<Integer, String> TEXTS = new LinkedHashMap<>();
 

@@ -28,7 +28,17 @@ public final class Time {
   // Size of struct timeval.
   public static final int SIZEOF_TIMEVAL = 16;
 
+  // The flag of timerfd_settime(2) that makes reads fail after the clock was set.
+  public static final int TFD_TIMER_CANCEL_ON_SET = 2;
+
   private Time() {}
+
+  /**
+   * Returns the clock that measures a timer. Setting CLOCK_REALTIME affects only absolute timers.
+   */
+  public static int timerClock(int clockId, boolean isAbsolute) {
+    return !isAbsolute && isRealtime(clockId) ? CLOCK_MONOTONIC : clockId;
+  }
 
   /** Returns whether a clock shows the wall-clock time, which can be set. */
   public static boolean isRealtime(int clockId) {

@@ -6,6 +6,7 @@ import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
 import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 
+import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxThread;
@@ -157,9 +158,12 @@ final class ClockCalls implements SyscallHandler {
       if (end <= time) {
         return 0;
       }
-      LinuxThread thread = (LinuxThread) call;
-      call.setDeadline(
-          isAbsolute || nanos > POLLING_SLEEP_NANOS ? end : thread.pollingSleepDeadline(end));
+      if (isAbsolute && Time.isRealtime(clockId)) {
+        call.setRealtimeDeadline(nanos);
+      } else {
+        boolean isPolling = !isAbsolute && nanos <= POLLING_SLEEP_NANOS;
+        call.setDeadline(isPolling ? ((LinuxThread) call).pollingSleepDeadline(end) : end);
+      }
       if (!isAbsolute && remainAddress != 0) {
         long due = clock.monotonic(time) + nanos;
         call.onCompletion(() -> writeRemaining(call, remainAddress, due));

@@ -1,7 +1,10 @@
 package dev.faultline.harness.linux.syscalls;
 
+import static dev.faultline.harness.linux.abi.Time.TFD_TIMER_ABSTIME;
+import static dev.faultline.harness.linux.abi.Time.TFD_TIMER_CANCEL_ON_SET;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 
+import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Descriptor;
@@ -15,7 +18,13 @@ final class TimerFd extends Descriptor {
 
   private final Scheduler scheduler;
   private final LinuxClock clock;
-  private final int clockId;
+  private final int createdClockId;
+
+  /** The clock that measures the current setting. */
+  private int clockId;
+
+  private Scheduler.@Nullable Timer cancelOnSet;
+  private boolean isCancelled;
   private Scheduler.@Nullable Timer timer;
 
   /** The next expiration on the timer's clock, or 0 if it is disarmed. */
@@ -30,6 +39,7 @@ final class TimerFd extends Descriptor {
     super(owner);
     this.scheduler = scheduler;
     this.clock = clock;
+    this.createdClockId = clockId;
     this.clockId = clockId;
   }
 
@@ -41,14 +51,33 @@ final class TimerFd extends Descriptor {
    * Arms or disarms the timer, and resets its expiration count.
    *
    * @param nanos the first expiration, or 0 to disarm
-   * @param isAbsolute whether {@code nanos} is a time on the timer's clock rather than a delay
+   * @param flags TFD_TIMER_ABSTIME and TFD_TIMER_CANCEL_ON_SET
    * @param intervalNanos the period, or 0 for a one-shot timer
    */
-  void set(long nanos, boolean isAbsolute, long intervalNanos) {
+  void set(long nanos, long flags, long intervalNanos) {
+    boolean isAbsolute = (flags & TFD_TIMER_ABSTIME) != 0;
+    clockId = Time.timerClock(createdClockId, isAbsolute);
+    stopWatchingClock();
+    if (Time.isRealtime(clockId) && (flags & TFD_TIMER_CANCEL_ON_SET) != 0) {
+      cancelOnSet = clock.onSet(this::cancel);
+    }
     this.intervalNanos = intervalNanos;
     expirations = 0;
     dueNanos = nanos == 0 ? 0 : isAbsolute ? nanos : now() + nanos;
     schedule();
+  }
+
+  private void cancel() {
+    isCancelled = true;
+    changed(POLLIN);
+  }
+
+  private void stopWatchingClock() {
+    isCancelled = false;
+    if (cancelOnSet != null) {
+      cancelOnSet.cancel();
+      cancelOnSet = null;
+    }
   }
 
   private void schedule() {
@@ -57,14 +86,13 @@ final class TimerFd extends Descriptor {
       timer = null;
     }
     if (dueNanos != 0) {
-      long now = scheduler.nowNanos();
-      timer = scheduler.at(clock.deadlineAt(clockId, dueNanos, now), this::expire);
+      timer = clock.schedule(scheduler, clockId, dueNanos, this::expire);
     }
   }
 
   private void expire() {
     timer = null;
-    if (now() < dueNanos) { // The clock was set back or has slowed down.
+    if (now() < dueNanos) { // The clock has slowed down.
       schedule();
       return;
     }
@@ -79,7 +107,7 @@ final class TimerFd extends Descriptor {
         dueNanos = 0;
         return;
       }
-      long missed = (now() - dueNanos) / intervalNanos;
+      long missed = Math.max(0, now() - dueNanos) / intervalNanos;
       expirations += missed;
       dueNanos += (missed + 1) * intervalNanos;
       schedule();
@@ -98,13 +126,18 @@ final class TimerFd extends Descriptor {
 
   @Override
   protected int events() {
-    return expirations > 0 ? POLLIN : 0;
+    return expirations > 0 || isCancelled ? POLLIN : 0;
   }
 
   @Override
   public int read(ByteBuffer to) {
     if (to.remaining() < Long.BYTES) {
       return -Errno.EINVAL;
+    }
+    if (isCancelled) {
+      isCancelled = false;
+      expirations = 0;
+      return -Errno.ECANCELED;
     }
     if (expirations == 0) {
       return -Errno.EAGAIN;
@@ -117,6 +150,7 @@ final class TimerFd extends Descriptor {
 
   @Override
   protected void closing() {
+    stopWatchingClock();
     if (timer != null) {
       timer.cancel();
     }

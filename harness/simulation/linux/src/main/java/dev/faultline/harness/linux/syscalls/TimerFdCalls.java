@@ -6,7 +6,6 @@ import static dev.faultline.harness.linux.abi.Time.CLOCK_BOOTTIME_ALARM;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
-import static dev.faultline.harness.linux.abi.Time.TFD_TIMER_ABSTIME;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.OpenDescriptor;
@@ -66,7 +65,7 @@ final class TimerFdCalls implements SyscallHandler {
     if (call.argument(3) != 0) {
       writeItimerspec(call, timer, call.argument(3));
     }
-    timer.set(initial, (call.argument(1) & TFD_TIMER_ABSTIME) != 0, interval);
+    timer.set(initial, call.argument(1), interval);
     return 0;
   }
 

@@ -38,6 +38,11 @@ public interface Call extends StoppedThread {
    */
   void setDeadline(long worldNanos);
 
+  /**
+   * Like {@link #setDeadline}, for a time on the node's CLOCK_REALTIME, which may be set meanwhile.
+   */
+  void setRealtimeDeadline(long timeNanos);
+
   /** Like {@link #setDeadline}, for a duration on the node's monotonic clock. */
   void setTimeout(long nanos);
 

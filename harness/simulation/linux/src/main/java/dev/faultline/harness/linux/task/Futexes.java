@@ -22,7 +22,6 @@ import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_BITSET;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_OP;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
-import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.TimeStructs;
@@ -154,14 +153,20 @@ final class Futexes implements SyscallHandler {
       LinuxClock clock = call.process().clock();
       boolean isAbsolute =
           (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) == FUTEX_WAIT_BITSET;
-      int clockId = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+
       long time = now.getAsLong();
       if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
         return -Errno.EAGAIN;
       }
-      long end =
-          isAbsolute ? clock.deadlineAt(clockId, nanos, time) : clock.deadlineAfter(nanos, time);
-      call.setDeadline(((LinuxThread) call).withSlack(end, TIMER_SLACK_NANOS));
+      if (isAbsolute && (operation & FUTEX_CLOCK_REALTIME) != 0) {
+        call.setRealtimeDeadline(nanos);
+      } else {
+        long end =
+            isAbsolute
+                ? clock.deadlineAt(CLOCK_MONOTONIC, nanos, time)
+                : clock.deadlineAfter(nanos, time);
+        call.setDeadline(((LinuxThread) call).withSlack(end, TIMER_SLACK_NANOS));
+      }
     } else if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
       return -Errno.EAGAIN;
     }

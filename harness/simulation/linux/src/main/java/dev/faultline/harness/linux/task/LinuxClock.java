@@ -1,13 +1,16 @@
 package dev.faultline.harness.linux.task;
 
 import static dev.faultline.harness.linux.abi.Time.CLOCK_PROCESS_CPUTIME_ID;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
 
 import dev.faultline.harness.linux.abi.Time;
+import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The POSIX clocks of one node, derived from world time. All values are in nanoseconds. The
@@ -71,6 +74,73 @@ public final class LinuxClock {
 
   /** Returns the world time at which a clock will reach {@code timeNanos}, at its current rate. */
   public long deadlineAt(int clockId, long timeNanos, long worldNanos) {
-    return deadlineAfter(timeNanos - read(clockId, worldNanos), worldNanos);
+    return Time.isRealtime(clockId)
+        ? clock.whenWallShows(timeNanos - EPOCH_NANOS, worldNanos)
+        : deadlineAfter(timeNanos - read(clockId, worldNanos), worldNanos);
+  }
+
+  /**
+   * Runs {@code task} when a clock reaches {@code timeNanos}. A timer on CLOCK_REALTIME follows
+   * that clock when it is set. See clock_settime(2).
+   */
+  public Scheduler.Timer schedule(Scheduler scheduler, int clockId, long timeNanos, Runnable task) {
+    return Time.isRealtime(clockId)
+        ? new RealtimeTimer(scheduler, timeNanos, task)
+        : scheduler.at(deadlineAt(clockId, timeNanos, scheduler.nowNanos()), task);
+  }
+
+  /** Runs {@code task} each time that CLOCK_REALTIME is set, until the result is cancelled. */
+  public Scheduler.Timer onSet(Runnable task) {
+    SimulatedClock.Listener listener =
+        wasSet -> {
+          if (wasSet) {
+            task.run();
+          }
+        };
+    clock.addListener(listener);
+    return () -> clock.removeListener(listener);
+  }
+
+  /** A timer for an absolute CLOCK_REALTIME, which is rescheduled when the clock fault changes. */
+  private final class RealtimeTimer implements Scheduler.Timer, SimulatedClock.Listener {
+
+    private final Scheduler scheduler;
+    private final long timeNanos;
+    private final Runnable task;
+    private Scheduler.@Nullable Timer next;
+
+    RealtimeTimer(Scheduler scheduler, long timeNanos, Runnable task) {
+      this.scheduler = scheduler;
+      this.timeNanos = timeNanos;
+      this.task = task;
+      clock.addListener(this);
+      reschedule();
+    }
+
+    @Override
+    public void changed(boolean wasSet) {
+      reschedule();
+    }
+
+    private void reschedule() {
+      if (next != null) {
+        next.cancel();
+      }
+      next =
+          scheduler.at(deadlineAt(CLOCK_REALTIME, timeNanos, scheduler.nowNanos()), this::expire);
+    }
+
+    private void expire() {
+      clock.removeListener(this);
+      task.run();
+    }
+
+    @Override
+    public void cancel() {
+      clock.removeListener(this);
+      if (next != null) {
+        next.cancel();
+      }
+    }
   }
 }

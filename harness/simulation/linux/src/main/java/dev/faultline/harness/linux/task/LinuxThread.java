@@ -4,6 +4,7 @@ import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
 import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.Confinement;
@@ -360,16 +361,23 @@ public final class LinuxThread implements Call {
     }
   }
 
+  @Override
+  public void setRealtimeDeadline(long timeNanos) {
+    if (!hasBlocked && deadline == null) {
+      deadline =
+          process
+              .clock()
+              .schedule(world.scheduler().forAnyThread(), CLOCK_REALTIME, timeNanos, this::timeOut);
+    }
+  }
+
   private Scheduler.Timer scheduleTimeout(long worldNanos) {
-    return world
-        .scheduler()
-        .forAnyThread()
-        .at(
-            worldNanos,
-            () -> {
-              isTimedOut = true;
-              wake();
-            });
+    return world.scheduler().forAnyThread().at(worldNanos, this::timeOut);
+  }
+
+  private void timeOut() {
+    isTimedOut = true;
+    wake();
   }
 
   @Override

@@ -16,6 +16,7 @@ import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
 import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEVAL;
 import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 
+import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
@@ -57,7 +58,12 @@ public final class SignalTimers implements SyscallHandler {
   final class Timer {
 
     private final LinuxProcess process;
-    private final int clock;
+    private final int createdClock;
+
+    /** The clock that measures the current setting. */
+    private int clock;
+
+    private long overruns;
     private final int signal;
     private final @Nullable LinuxThread thread;
     private long dueNanos;
@@ -72,6 +78,7 @@ public final class SignalTimers implements SyscallHandler {
      */
     Timer(LinuxProcess process, int clock, int signal, @Nullable LinuxThread thread) {
       this.process = process;
+      this.createdClock = clock;
       this.clock = clock;
       this.signal = signal;
       this.thread = thread;
@@ -86,8 +93,7 @@ public final class SignalTimers implements SyscallHandler {
       this.dueNanos = atNanos;
       this.intervalNanos = intervalNanos;
       if (atNanos != 0) {
-        long now = scheduler.nowNanos();
-        next = scheduler.at(process.clock().deadlineAt(clock, atNanos, now), this::expire);
+        next = process.clock().schedule(scheduler, clock, atNanos, this::expire);
       }
     }
 
@@ -95,7 +101,10 @@ public final class SignalTimers implements SyscallHandler {
       if (process.hasExited()) {
         return;
       }
-      set(intervalNanos == 0 ? 0 : dueNanos + intervalNanos, intervalNanos);
+      // Periods that the clock has jumped over send no signals of their own.
+      overruns =
+          intervalNanos == 0 ? 0 : Math.max(0, nowOf(process, clock) - dueNanos) / intervalNanos;
+      set(intervalNanos == 0 ? 0 : dueNanos + (overruns + 1) * intervalNanos, intervalNanos);
       if (signal != 0) {
         signals.sendFromTimer(process, thread, signal);
       }
@@ -215,6 +224,7 @@ public final class SignalTimers implements SyscallHandler {
         }
         writeItimerspec(call, call.argument(3), timer);
         boolean isAbsolute = (call.argument(1) & TIMER_ABSTIME) != 0;
+        timer.clock = Time.timerClock(timer.createdClock, isAbsolute);
         long from = isAbsolute ? 0 : nowOf(call.process(), timer.clock);
         timer.set(when == 0 ? 0 : from + when, interval);
       }
@@ -224,7 +234,7 @@ public final class SignalTimers implements SyscallHandler {
         timers(call).remove(id);
       }
       default -> {
-        // timer_getoverrun(2) always reports 0.
+        return Math.min(timer.overruns, Integer.MAX_VALUE);
       }
     }
     return 0;
