@@ -85,4 +85,14 @@ static void signals(void) { // A signal ends a wait, also one that only the wait
     sigset_t now; pthread_sigmask(SIG_BLOCK, 0, &now); printf("still held back: %d\n", sigismember(&now, SIGUSR1));
 }
 
-int main(void) { pipe(p); pipe(q); polls(); selects(); signals(); return 0; }
+static void invalid_timeouts(void) {
+    int e = epoll_create1(0); struct epoll_event event;
+    struct timespec invalid[] = {{-1, 0}, {0, -1}, {0, 1000000000}};
+    for (int i = 0; i < 3; i++) {
+        SHOW(ppoll(0, 0, &invalid[i], 0));
+        SHOW(pselect(0, 0, 0, 0, &invalid[i], 0));
+        SHOW(syscall(SYS_epoll_pwait2, e, &event, 1, &invalid[i], 0, 8));
+    }
+}
+
+int main(void) { pipe(p); pipe(q); polls(); selects(); signals(); invalid_timeouts(); return 0; }

@@ -3,6 +3,7 @@
 
 int main(void) {
     unsigned long long before = __builtin_ia32_rdtsc();
+    setpgid(0, 0); // Must not affect the emulation.
     sleep(1);
     unsigned long long after = __builtin_ia32_rdtsc();
     printf("%llu, %llu\n", before, after);

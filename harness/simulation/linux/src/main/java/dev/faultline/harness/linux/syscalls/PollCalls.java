@@ -69,9 +69,15 @@ final class PollCalls implements SyscallHandler {
         long timeoutNanos = millisTimeout((int) call.argument(3));
         yield epollWait(call, timeoutNanos <= 0 ? timeoutNanos : timeoutNanos + TIMER_SLACK_NANOS);
       }
-      case EPOLL_PWAIT2 -> epollWait(call, timespecTimeout(call, call.argument(3)));
+      case EPOLL_PWAIT2 ->
+          isInvalidTimespec(call, call.argument(3))
+              ? -Errno.EINVAL
+              : epollWait(call, timespecTimeout(call, call.argument(3)));
       case POLL -> poll(call, millisTimeout((int) call.argument(2)));
-      case PPOLL -> poll(call, timespecTimeout(call, call.argument(2)));
+      case PPOLL ->
+          isInvalidTimespec(call, call.argument(2))
+              ? -Errno.EINVAL
+              : poll(call, timespecTimeout(call, call.argument(2)));
       case SELECT ->
           select(
               call, call.argument(4) == 0 ? -1 : TimeStructs.readTimeval(call, call.argument(4)));
@@ -82,6 +88,10 @@ final class PollCalls implements SyscallHandler {
 
   private static long millisTimeout(int timeout) {
     return timeout < 0 ? -1 : TimeUnit.MILLISECONDS.toNanos(timeout);
+  }
+
+  private static boolean isInvalidTimespec(Call call, long address) throws BadAddressException {
+    return !call.isRetry() && address != 0 && TimeStructs.readTimespec(call, address) < 0;
   }
 
   private static long timespecTimeout(Call call, long address) throws BadAddressException {

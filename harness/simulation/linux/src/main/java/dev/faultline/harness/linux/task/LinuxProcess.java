@@ -256,7 +256,6 @@ public final class LinuxProcess {
   }
 
   public void setPgid(int pgid) {
-    this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
     this.pgid = pgid;
   }
 
