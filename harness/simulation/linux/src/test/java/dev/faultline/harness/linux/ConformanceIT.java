@@ -59,6 +59,7 @@ class ConformanceIT {
         "threads",
         "shared",
         "realtime",
+        "mutexes",
         "chance"
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {

@@ -34,5 +34,15 @@ public final class Futex {
   public static final int FUTEX_OP_CMP_GT = 4;
   public static final int FUTEX_OP_CMP_GE = 5;
 
+  // The parts of a robust futex word. See set_robust_list(2).
+  public static final int FUTEX_WAITERS = 0x80000000;
+  public static final int FUTEX_OWNER_DIED = 0x40000000;
+  public static final int FUTEX_TID_MASK = 0x3fffffff;
+
+  // Member offsets of struct robust_list_head, and the most entries that the kernel visits.
+  public static final int FUTEX_OFFSET = 8;
+  public static final int LIST_OP_PENDING = 16;
+  public static final int ROBUST_LIST_LIMIT = 2048;
+
   private Futex() {}
 }

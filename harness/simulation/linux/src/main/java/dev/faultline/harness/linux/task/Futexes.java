@@ -34,7 +34,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements futex(2) entirely in the simulator. Waiters are woken in FIFO order.
@@ -51,45 +50,24 @@ final class Futexes implements SyscallHandler {
    */
   private static final long TIMER_SLACK_NANOS = Duration.ofMillis(50).toNanos();
 
-  /**
-   * Identifies a futex word. A private futex belongs to one address space. A shared futex has
-   * address space 0 and is matched by virtual address across all processes of the node.
-   */
-  private record Key(LinuxNode node, int addressSpace, long address) {
-
-    /** Written by hand, because the generated method is slow under C1 and runs on every call. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Key key
-          && address == key.address
-          && addressSpace == key.addressSpace
-          && node == key.node; // Test commands have different nodes but share a slot.
-    }
-
-    @Override
-    public int hashCode() {
-      return 31 * (31 * node.slot() + addressSpace) + Long.hashCode(address);
-    }
-  }
-
   private static final class Waiter {
 
     final Call call;
     final int bitset;
-    Key key;
+    FutexWord word;
     boolean isWoken;
 
-    Waiter(Call call, int bitset, Key key) {
+    Waiter(Call call, int bitset, FutexWord word) {
       this.call = call;
       this.bitset = bitset;
-      this.key = key;
+      this.word = word;
     }
   }
 
   private final LongSupplier now;
 
   /** The wait queue of each futex, oldest waiter first. */
-  private final Map<Key, List<Waiter>> waiters = new LinkedHashMap<>();
+  private final Map<FutexWord.Queue, List<Waiter>> waiters = new LinkedHashMap<>();
 
   /** Creates the handler. {@code now} supplies the world time. */
   Futexes(LongSupplier now) {
@@ -99,32 +77,32 @@ final class Futexes implements SyscallHandler {
   @Override
   public long handle(Call call) throws BadAddressException {
     int operation = (int) call.argument(1);
-    boolean isPrivate = (operation & FUTEX_PRIVATE_FLAG) != 0;
-    Key key = key(call.process(), call.argument(0), isPrivate);
+    FutexWord word = word(call, 0);
     int maxWoken = (int) call.argument(2);
     if ((call.argument(0) & 3) != 0) {
       return -Errno.EINVAL;
     }
     return switch (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) {
-      case FUTEX_WAIT -> futexWait(call, key, FUTEX_BITSET_MATCH_ANY, operation);
-      case FUTEX_WAIT_BITSET -> futexWait(call, key, (int) call.argument(5), operation);
-      case FUTEX_WAKE -> futexWake(key, maxWoken, FUTEX_BITSET_MATCH_ANY);
+      case FUTEX_WAIT -> futexWait(call, word, FUTEX_BITSET_MATCH_ANY, operation);
+      case FUTEX_WAIT_BITSET -> futexWait(call, word, (int) call.argument(5), operation);
+      case FUTEX_WAKE -> futexWake(word, maxWoken, FUTEX_BITSET_MATCH_ANY);
       case FUTEX_WAKE_BITSET -> {
         int bitset = (int) call.argument(5);
-        yield bitset == 0 ? -Errno.EINVAL : futexWake(key, maxWoken, bitset);
+        yield bitset == 0 ? -Errno.EINVAL : futexWake(word, maxWoken, bitset);
       }
-      case FUTEX_REQUEUE -> futexRequeue(call, key, isPrivate);
+      case FUTEX_REQUEUE -> futexRequeue(call, word);
       case FUTEX_CMP_REQUEUE ->
           readWord(call, call.argument(0)) == (int) call.argument(5)
-              ? futexRequeue(call, key, isPrivate)
+              ? futexRequeue(call, word)
               : -Errno.EAGAIN;
-      case FUTEX_WAKE_OP -> futexWakeOp(call, key, isPrivate);
+      case FUTEX_WAKE_OP -> futexWakeOp(call, word);
       default -> -Errno.ENOSYS;
     };
   }
 
-  private static Key key(LinuxProcess process, long address, boolean isPrivate) {
-    return new Key(process.node(), isPrivate ? process.addressSpace() : 0, address);
+  private static FutexWord word(Call call, int argument) {
+    return new FutexWord(
+        (LinuxThread) call, call.argument(argument), (call.argument(1) & FUTEX_PRIVATE_FLAG) != 0);
   }
 
   private static int readWord(Call call, long address) throws BadAddressException {
@@ -137,7 +115,8 @@ final class Futexes implements SyscallHandler {
    * Implements FUTEX_WAIT, whose timeout is relative, and FUTEX_WAIT_BITSET, whose timeout is
    * absolute. Fails with EAGAIN unless the futex word equals {@code val}.
    */
-  private long futexWait(Call call, Key key, int bitset, int operation) throws BadAddressException {
+  private long futexWait(Call call, FutexWord word, int bitset, int operation)
+      throws BadAddressException {
     if (call.savedState() instanceof Waiter waiter) {
       return waiter.isWoken ? 0 : call.isTimedOut() ? -Errno.ETIMEDOUT : WAIT;
     }
@@ -170,27 +149,33 @@ final class Futexes implements SyscallHandler {
     } else if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
       return -Errno.EAGAIN;
     }
-    Waiter waiter = new Waiter(call, bitset, key);
-    waiters.computeIfAbsent(key, _ -> new ArrayList<>()).add(waiter);
+    Waiter waiter = new Waiter(call, bitset, word);
+    waiters.computeIfAbsent(word.queue(), _ -> new ArrayList<>()).add(waiter);
     call.saveState(waiter);
     call.onCompletion(() -> dequeue(waiter));
     return WAIT;
   }
 
+  private List<Waiter> waitersOn(FutexWord word) {
+    List<Waiter> found = new ArrayList<>(waiters.getOrDefault(word.queue(), List.of()));
+    found.removeIf(each -> !word.isSameAs(each.word));
+    return found;
+  }
+
   private void dequeue(Waiter waiter) {
-    List<Waiter> queue = waiters.get(waiter.key);
+    List<Waiter> queue = waiters.get(waiter.word.queue());
     if (queue != null) {
       queue.remove(waiter);
       if (queue.isEmpty()) {
-        waiters.remove(waiter.key);
+        waiters.remove(waiter.word.queue());
       }
     }
   }
 
   /** Implements FUTEX_WAKE and FUTEX_WAKE_BITSET. Returns the number of waiters woken. */
-  private int futexWake(Key key, int maxWoken, int bitset) {
+  private int futexWake(FutexWord word, int maxWoken, int bitset) {
     int woken = 0;
-    for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
+    for (Waiter each : waitersOn(word)) {
       if (woken >= Math.max(maxWoken, 1)) { // Like Linux, wake one waiter even if val is 0.
         break;
       }
@@ -205,38 +190,36 @@ final class Futexes implements SyscallHandler {
   }
 
   /** Wakes all private and shared waiters at {@code address}, for CLONE_CHILD_CLEARTID. */
-  void wakeAll(LinuxProcess process, long address) {
-    futexWake(
-        key(process, address, /* isPrivate= */ true), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
-    futexWake(
-        key(process, address, /* isPrivate= */ false), Integer.MAX_VALUE, FUTEX_BITSET_MATCH_ANY);
+  void wakeAll(LinuxThread thread, long address) {
+    wake(new FutexWord(thread, address, /* isPrivate= */ true), Integer.MAX_VALUE);
+    wake(new FutexWord(thread, address, /* isPrivate= */ false), Integer.MAX_VALUE);
   }
 
-  /** Performs a FUTEX_WAKE_PRIVATE that a Go program queued in the shared page. */
-  void wakePrivate(LinuxProcess process, long address, int maxWoken) {
-    futexWake(key(process, address, /* isPrivate= */ true), maxWoken, FUTEX_BITSET_MATCH_ANY);
+  /** Performs a FUTEX_WAKE without a system call. */
+  void wake(FutexWord word, int maxWoken) {
+    futexWake(word, maxWoken, FUTEX_BITSET_MATCH_ANY);
   }
 
   /**
    * Implements FUTEX_REQUEUE, and FUTEX_CMP_REQUEUE after its comparison. Wakes up to {@code val}
    * waiters, moves up to {@code val2} others to {@code uaddr2}, and returns the sum.
    */
-  private long futexRequeue(Call call, Key key, boolean isPrivate) {
+  private long futexRequeue(Call call, FutexWord word) {
     int maxWoken = (int) call.argument(2);
     int maxRequeued = (int) call.argument(3);
     if (maxWoken < 0 || maxRequeued < 0) {
       return -Errno.EINVAL;
     }
-    int woken = maxWoken == 0 ? 0 : futexWake(key, maxWoken, FUTEX_BITSET_MATCH_ANY);
-    Key to = key(call.process(), call.argument(4), isPrivate);
+    int woken = maxWoken == 0 ? 0 : futexWake(word, maxWoken, FUTEX_BITSET_MATCH_ANY);
+    FutexWord to = word(call, 4);
     int requeued = 0;
-    for (Waiter each : List.copyOf(waiters.getOrDefault(key, List.of()))) {
+    for (Waiter each : waitersOn(word)) {
       if (requeued == maxRequeued) {
         break;
       }
       dequeue(each);
-      each.key = to;
-      waiters.computeIfAbsent(to, _ -> new ArrayList<>()).add(each);
+      each.word = to;
+      waiters.computeIfAbsent(to.queue(), _ -> new ArrayList<>()).add(each);
       requeued++;
     }
     return (long) woken + requeued;
@@ -250,7 +233,7 @@ final class Futexes implements SyscallHandler {
    * <p>From the top, {@code val3} holds FUTEX_OP_OPARG_SHIFT (1 bit), op (3), cmp (4), oparg (12)
    * and cmparg (12).
    */
-  private long futexWakeOp(Call call, Key key, boolean isPrivate) throws BadAddressException {
+  private long futexWakeOp(Call call, FutexWord word) throws BadAddressException {
     int encoded = (int) call.argument(5);
     int oparg = encoded << 8 >> 20;
     int cmparg = encoded << 20 >> 20;
@@ -284,13 +267,9 @@ final class Futexes implements SyscallHandler {
           case FUTEX_OP_CMP_GE -> old >= cmparg;
           default -> false;
         };
-    int woken = futexWake(key, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
+    int woken = futexWake(word, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
     return holds
-        ? (long) woken
-            + futexWake(
-                key(call.process(), call.argument(4), isPrivate),
-                (int) call.argument(3),
-                FUTEX_BITSET_MATCH_ANY)
+        ? (long) woken + futexWake(word(call, 4), (int) call.argument(3), FUTEX_BITSET_MATCH_ANY)
         : woken;
   }
 }

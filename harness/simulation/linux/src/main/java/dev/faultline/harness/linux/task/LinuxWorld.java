@@ -234,7 +234,10 @@ public final class LinuxWorld implements AutoCloseable {
                 }
               });
     }
-    page.takeWakes(slot, (address, maxWoken) -> futexes.wakePrivate(process, address, maxWoken));
+    page.takeWakes(
+        slot,
+        (address, maxWoken) ->
+            futexes.wake(new FutexWord(thread, address, /* isPrivate= */ true), maxWoken));
   }
 
   /** Makes all reads and writes stop until the next slice, since descriptors may have changed. */

@@ -261,9 +261,11 @@ public final class ProcessLifecycle {
     LinuxProcess process = thread.process();
     int status = (int) thread.tracee.eventMessage();
     if (process.threads().size() == 1 || thread.exitsWholeProcess()) {
+      releaseRobustFutexes(process);
       terminate(process, status);
       return;
     }
+    RobustList.release(thread, world.futexes());
     if (thread.tracee.tid() == process.hostPid()) {
       thread.tracee.resumeWithoutWaiting();
       awaitZombieLeader(thread.tracee.tid());
@@ -272,7 +274,7 @@ public final class ProcessLifecycle {
     }
     forget(thread);
     if (thread.clearChildTid() != 0) { // The kernel's own futex wake misses the emulated waiters.
-      world.futexes().wakeAll(process, thread.clearChildTid());
+      world.futexes().wakeAll(thread, thread.clearChildTid());
     }
   }
 
@@ -289,6 +291,11 @@ public final class ProcessLifecycle {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void releaseRobustFutexes(LinuxProcess dying) {
+    dying.threads().forEach(LinuxThread::endCall); // A wake must not go to a thread that dies too.
+    dying.threads().forEach(thread -> RobustList.release(thread, world.futexes()));
   }
 
   private void forget(LinuxThread thread) {
@@ -328,6 +335,7 @@ public final class ProcessLifecycle {
   /** Kills a process with SIGKILL and waits for it to exit. */
   public void kill(LinuxProcess process) {
     if (!process.hasExited()) {
+      releaseRobustFutexes(process);
       library.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
       terminate(process, SIGKILL);
     }

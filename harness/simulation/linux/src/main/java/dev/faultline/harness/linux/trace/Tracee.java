@@ -213,6 +213,14 @@ public final class Tracee {
     return result.get(JAVA_LONG, 0);
   }
 
+  /** Returns the address of the thread's robust futex list, or 0. See get_robust_list(2). */
+  public long robustList() {
+    long error =
+        library.call(
+            SystemCall.GET_ROBUST_LIST, tid, result.address(), result.address() + Long.BYTES);
+    return error < 0 ? 0 : result.get(JAVA_LONG, 0);
+  }
+
   /** Returns the thread's signal mask. Bit 0 stands for signal 1. */
   public long blockedSignals() {
     long error =

@@ -1,0 +1,67 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OFFSET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_OWNER_DIED;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_TID_MASK;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAITERS;
+import static dev.faultline.harness.linux.abi.Futex.LIST_OP_PENDING;
+import static dev.faultline.harness.linux.abi.Futex.ROBUST_LIST_LIMIT;
+
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
+
+/**
+ * Releases the robust mutexes of a dying thread, as the kernel's {@code exit_robust_list} does. The
+ * kernel cannot, because the futex words hold virtual thread ids. See set_robust_list(2).
+ */
+final class RobustList {
+
+  private RobustList() {}
+
+  /**
+   * Marks each futex that {@code thread} holds with FUTEX_OWNER_DIED, and wakes one of its waiters.
+   * The thread's memory must still exist.
+   */
+  static void release(LinuxThread thread, Futexes futexes) {
+    long head = thread.tracee.robustList();
+    if (head == 0) {
+      return;
+    }
+    try {
+      long offset = Structs.readLong(thread, head + FUTEX_OFFSET);
+      long pending = readPointer(thread, head + LIST_OP_PENDING);
+      long entry = readPointer(thread, head);
+      for (int i = 0; entry != head && i < ROBUST_LIST_LIMIT; i++) {
+        if (entry != pending) {
+          releaseWord(thread, futexes, entry + offset, /* isPending= */ false);
+        }
+        entry = readPointer(thread, entry);
+      }
+      if (pending != 0) {
+        releaseWord(thread, futexes, pending + offset, /* isPending= */ true);
+      }
+    } catch (BadAddressException _) {
+      // The kernel also gives up on a corrupt list.
+    }
+  }
+
+  /** Reads a list pointer without its lowest bit, which marks a priority-inheritance futex. */
+  private static long readPointer(LinuxThread thread, long address) throws BadAddressException {
+    return Structs.readLong(thread, address) & ~1L;
+  }
+
+  private static void releaseWord(
+      LinuxThread thread, Futexes futexes, long address, boolean isPending)
+      throws BadAddressException {
+    int value = Structs.readInt(thread, address);
+    int owner = value & FUTEX_TID_MASK;
+    boolean wakes = isPending && owner == 0; // It died between an unlock and the wake.
+    if (owner == thread.tid()) {
+      Structs.writeInt(thread, address, (value & FUTEX_WAITERS) | FUTEX_OWNER_DIED);
+      wakes = (value & FUTEX_WAITERS) != 0;
+    }
+    if (wakes) {
+      futexes.wake(new FutexWord(thread, address, /* isPrivate= */ false), 1);
+    }
+  }
+}
