@@ -53,7 +53,7 @@
 
   <properties>
     <skipTests>false</skipTests>
-    <!-- Users run Java 21 and later; tests may use what the JDK that builds has. -->
+    <!-- Main code must run on Java 21; tests may use the features of the build's JDK. -->
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -69,6 +69,7 @@
     <h2.version>2.3.232</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jetcd.version>0.8.7</jetcd.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
@@ -93,16 +94,18 @@
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
 
-    <!-- What takes long and shows the same once more: -Dnightly runs it too, as .ci/run does. -->
+    <!-- Slow tests run only with -Dnightly, which .ci/run passes. -->
     <excludedGroups>nightly</excludedGroups>
 
     <!-- Test classes share nothing. Most use one processor, or wait for clusters: two run side by side. -->
     <forkCount>2</forkCount>
 
-    <!-- What every JVM of ours is started with: in tests here, in the launcher and the node command elsewhere. -->
+    <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. -->
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <!-- Most tests are over before C2 has earned what it takes; this halves their processor time. Large pages save more, where there are any. -->
+    <!-- Most tests end before C2 compilation pays off; disabling it halves their CPU time. Huge pages save more. -->
     <test.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.flags>
+    <!-- The nightly profile sets this to the JaCoCo agent. -->
+    <coverage.agent/>
   </properties>
 
   <dependencyManagement>
@@ -338,8 +341,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.flags} -Xmx2g</argLine>
-            <!-- As the launcher has it: no image is pulled behind our back. -->
+            <argLine>@{coverage.agent} ${jvm.flags} ${test.flags} -Xmx2g</argLine>
+            <!-- As in the launcher: Testcontainers must not pull its helper images. -->
             <environmentVariables>
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
@@ -352,10 +355,10 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Failsafe has given up this option's name, by which everybody knows it. -->
+            <!-- Failsafe no longer reads the skipTests property by default. -->
             <skipTests>${skipTests}</skipTests>
-            <argLine>${jvm.flags} ${test.flags} -Xmx2g</argLine>
-            <!-- As the launcher has it: no image is pulled behind our back. -->
+            <argLine>@{coverage.agent} ${jvm.flags} ${test.flags} -Xmx2g</argLine>
+            <!-- As in the launcher: Testcontainers must not pull its helper images. -->
             <environmentVariables>
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
@@ -453,7 +456,7 @@
   </build>
 
   <profiles>
-    <!-- What a build holds code to. ./faultline leaves it out with -Dquick, and does not load the plugins for it. -->
+    <!-- Formatting and static analysis. The launcher skips them, and their plugins, with -Dquick. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -544,7 +547,7 @@
       </build>
     </profile>
 
-    <!-- All that there is: the tests that are tagged so, and in harness/lint Error Prone on the code of tests. -->
+    <!-- Adds the tests tagged "nightly", line coverage (see .ci/coverage), and Error Prone on test code (harness/lint). -->
     <profile>
       <id>nightly</id>
       <activation>
@@ -555,9 +558,33 @@
       <properties>
         <excludedGroups/>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <!-- All modules append to one file, so that a test counts for the modules that it depends on. -->
+                  <destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</destFile>
+                  <includes>
+                    <include>dev.faultline.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
-    <!-- What runs, and nothing else: main code is compiled without checks, tests not at all. -->
+    <!-- The launcher's build: compiles main code without checks, and no tests. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -606,7 +633,7 @@
       </build>
     </profile>
 
-    <!-- What a release has beside the jars: Javadoc, and the archive that runs without a checkout (harness/pom.xml). -->
+    <!-- Adds Javadoc jars, and the archive that runs without a checkout (harness/pom.xml). -->
     <profile>
       <id>release</id>
       <build>
