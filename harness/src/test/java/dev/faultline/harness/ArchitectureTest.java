@@ -3,12 +3,15 @@ package dev.faultline.harness;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -18,6 +21,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import com.tngtech.archunit.library.Architectures;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.NondeterministicModel;
@@ -27,18 +31,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The arrows between the modules, as ARCHITECTURE.md draws them. */
+/** Enforces the direction of dependencies between modules and between packages. */
 @AnalyzeClasses(packages = "dev.faultline", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
   private static final String SYSTEM = "dev.faultline.harness.system";
   private static final String LINEARIZABILITY = "dev.faultline.checkers.linearizability";
 
-  private static final DescribedPredicate<JavaClass> HOW_A_MODEL_IS_WRITTEN =
+  private static final DescribedPredicate<JavaClass> MODEL_API =
       belongToAnyOf(Model.class, NondeterministicModel.class, Call.class, RegisterAccess.class);
 
   @ArchTest
-  static final ArchRule ARROWS_POINT_DOWNWARDS =
+  static final ArchRule MODULES_ARE_LAYERED =
       layeredArchitecture()
           .consideringOnlyDependenciesInAnyPackage("dev.faultline..")
           .layer("harness")
@@ -67,6 +71,32 @@ class ArchitectureTest {
           .mayOnlyBeAccessedByLayers("harness", "workloads", "results");
 
   @ArchTest
+  static final ArchRule HARNESS_PACKAGES_HAVE_NO_CYCLES =
+      slices().matching("dev.faultline.harness.(*)..").should().beFreeOfCycles();
+
+  /** Invalid options must be reported before anything contacts Docker, a host or a process. */
+  @ArchTest
+  static final ArchRule OPTION_PARSING_USES_NO_CLUSTER =
+      ArchRuleDefinition.noClasses()
+          .that()
+          .resideInAnyPackage(harness("scenario", "compose"))
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage(harness("docker", "ssh", "process", "existing", "proxy", "disk"))
+                  .or(resideInAnyPackage("org.testcontainers..")));
+
+  /** These packages use a cluster only through the interfaces in {@code harness/port}. */
+  @ArchTest
+  static final ArchRule FAULTS_AND_SEARCHES_DO_NOT_DEPEND_ON_A_CLUSTER_KIND =
+      ArchRuleDefinition.noClasses()
+          .that()
+          .resideInAnyPackage(
+              harness("interpreter", "nemesis", "hunt", "compare", "shrink", "story"))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(harness("docker", "ssh", "process", "existing", "proxy", "disk"));
+
+  @ArchTest
   static final ArchRule CHECKERS_NEED_NOTHING_BUT_THE_JDK =
       ArchRuleDefinition.classes()
           .that()
@@ -76,7 +106,7 @@ class ArchitectureTest {
           .resideInAnyPackage("java..", "org.jspecify.annotations..", "dev.faultline.checkers..");
 
   @ArchTest
-  static final ArchRule OPERATIONS_AND_GENERATORS_KNOW_NO_SYSTEM =
+  static final ArchRule OPERATIONS_AND_GENERATORS_DO_NOT_DEPEND_ON_ETCD =
       ArchRuleDefinition.noClasses()
           .that()
           .resideInAnyPackage(
@@ -91,12 +121,16 @@ class ArchitectureTest {
               "dev.faultline.workloads.etcd..",
               "dev.faultline.workloads.jetcd..");
 
-  /** It is ::1 in a JVM that prefers IPv6, where neither proxies nor nodes listen. */
+  /**
+   * The JDK returns ::1 if it prefers IPv6, but proxies and nodes listen on 127.0.0.1. Simulated
+   * sockets are exempt: they pass the address on to Java nodes, which expect the one that the JDK
+   * returns.
+   */
   @ArchTest
-  static final ArchRule NODES_ARE_AT_ONE_ADDRESS =
+  static final ArchRule THE_LOOPBACK_ADDRESS_IS_ALWAYS_IPV4 =
       ArchRuleDefinition.noClasses()
           .that()
-          .resideOutsideOfPackage("dev.faultline.harness.unmodified..")
+          .resideOutsideOfPackages(harness("unmodified", "simulation.kernel"))
           .should()
           .callMethod(InetAddress.class, "getLoopbackAddress")
           .because("Loopback is the same everywhere");
@@ -106,7 +140,7 @@ class ArchitectureTest {
       nameMatching(
               ".*\\.(process\\.(NodeProcess|CommandFolder|FollowedCommand|ProcessTree)"
                   + "|ssh\\.(SshCommand|SshHost|HostFiles)"
-                  + "|cli\\.(OtherJvm|PatchedJvmCommand)|run\\.(RunElsewhere|PatchedJvmRun))")
+                  + "|cli\\.PatchedJvmCommand|run\\.PatchedJvmRun)")
           .forSubtype();
 
   @ArchTest
@@ -120,9 +154,9 @@ class ArchitectureTest {
           .callMethodWhere(target(owner(type(Runtime.class))).and(target(name("exec"))))
           .because("ExternalCommand runs commands with a timeout");
 
-  /** Who reads what a system is need not know how files, drivers or etcd are made of that. */
+  /** The system API does not depend on its implementations: system files, drivers and etcd. */
   @ArchTest
-  static final ArchRule ROOMS_OF_SYSTEMS_UNDER_TEST =
+  static final ArchRule SYSTEM_PACKAGES_ARE_LAYERED =
       layeredArchitecture()
           .consideringOnlyDependenciesInLayers()
           .layer("file")
@@ -148,18 +182,18 @@ class ArchitectureTest {
           .whereLayer("system")
           .mayOnlyBeAccessedByLayers("file", "driver", "etcd", "machine");
 
-  /** The rooms of the linearizability checker, and who may use each; nobody else may. */
+  /** Maps each subpackage of the linearizability checker to the others that may use it. */
   @ArchTest
-  static final ArchRule ROOMS_OF_THE_LINEARIZABILITY_CHECKER =
-      rooms(
+  static final ArchRule LINEARIZABILITY_PACKAGES_ARE_LAYERED =
+      layers(
           Map.of(
               "evidence", Set.of(),
               "search", Set.of("evidence"),
               "objects", Set.of("evidence", "search")));
 
-  /** What they know of the package above them is how a model is written. */
+  /** The subpackages may use only the model API from their parent package. */
   @ArchTest
-  static final ArchRule ROOMS_DO_NOT_KNOW_THE_CHECKER =
+  static final ArchRule LINEARIZABILITY_SUBPACKAGES_DO_NOT_USE_THE_CHECKER =
       ArchRuleDefinition.noClasses()
           .that()
           .resideInAPackage(LINEARIZABILITY + ".*..")
@@ -169,30 +203,39 @@ class ArchitectureTest {
                   "the checker",
                   type ->
                       type.getPackageName().equals(LINEARIZABILITY)
-                          && !HOW_A_MODEL_IS_WRITTEN.test(type.getBaseComponentType())));
+                          && !MODEL_API.test(type.getBaseComponentType())));
 
-  private static ArchRule rooms(Map<String, Set<String>> users) {
-    Architectures.LayeredArchitecture rooms =
+  private static String[] harness(String... packages) {
+    return Stream.of(packages)
+        .map(name -> "dev.faultline.harness." + name + "..")
+        .toArray(String[]::new);
+  }
+
+  private static ArchRule layers(Map<String, Set<String>> users) {
+    Architectures.LayeredArchitecture layers =
         layeredArchitecture()
             .consideringOnlyDependenciesInAnyPackage("dev.faultline..")
+            // Kinds of findings are part of the checker's results.
+            .ignoreDependency(
+                resideInAnyPackage("dev.faultline.harness.."), assignableTo(Finding.Kind.class))
             .layer("checker")
             .definedBy(LINEARIZABILITY)
             .layer("operations")
             .definedBy(LINEARIZABILITY + ".operations");
-    for (String room : users.keySet()) {
-      rooms = rooms.layer(room).definedBy(LINEARIZABILITY + "." + room);
+    for (String layer : users.keySet()) {
+      layers = layers.layer(layer).definedBy(LINEARIZABILITY + "." + layer);
     }
-    rooms = open(rooms, "operations", users.keySet());
-    for (Map.Entry<String, Set<String>> room : users.entrySet()) {
-      rooms = open(rooms, room.getKey(), room.getValue());
+    layers = allow(layers, "operations", users.keySet());
+    for (Map.Entry<String, Set<String>> layer : users.entrySet()) {
+      layers = allow(layers, layer.getKey(), layer.getValue());
     }
-    return rooms;
+    return layers;
   }
 
-  private static Architectures.LayeredArchitecture open(
-      Architectures.LayeredArchitecture rooms, String room, Set<String> users) {
-    return rooms
-        .whereLayer(room)
+  private static Architectures.LayeredArchitecture allow(
+      Architectures.LayeredArchitecture layers, String layer, Set<String> users) {
+    return layers
+        .whereLayer(layer)
         .mayOnlyBeAccessedByLayers(
             Stream.concat(Stream.of("checker"), users.stream()).toArray(String[]::new));
   }

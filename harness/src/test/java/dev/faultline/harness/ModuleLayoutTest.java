@@ -1,0 +1,125 @@
+package dev.faultline.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks which module holds which package, and compares ARCHITECTURE.md with the POMs. */
+class ModuleLayoutTest {
+
+  private static final Path ROOT = Path.of("..");
+
+  /** Matches a compile-time dependency on another module. */
+  private static final String DEPENDENCY =
+      "<dependency>\\s*<groupId>dev.faultline</groupId>\\s*<artifactId>(\\S+)</artifactId>"
+          + "\\s*(?:<version>\\S+</version>\\s*)?(?:<scope>provided</scope>\\s*)?</dependency>";
+
+  @ParameterizedTest
+  @CsvSource({
+    "harness/port, cluster commands loop system",
+    "harness/clusters, compose disk docker existing ledger process proxy ssh",
+    "harness/simulation, simulation",
+    "harness/simulation/unmodified, unmodified",
+    "harness/simulation/linux, linux",
+    "harness, campaign cli compare hunt interpreter nemesis run scenario shrink story"
+  })
+  void eachPackageIsInExactlyOneModule(String module, String packages) throws IOException {
+    for (String name : packages.split(" ", -1)) {
+      List<String> holders = new ArrayList<>();
+      for (String candidate : modules()) {
+        if (hasSources(ROOT.resolve(candidate + "/src/main/java/dev/faultline/harness/" + name))) {
+          holders.add(candidate);
+        }
+      }
+      assertThat(holders).as(name).containsExactly(module);
+    }
+  }
+
+  @Test
+  void theModuleTableListsEveryModule() throws IOException {
+    assertThat(matches("(?m)^\\| `([a-z/-]+)` \\|", modulesSection()))
+        .containsExactlyInAnyOrderElementsOf(modules());
+  }
+
+  /** The graph may omit an edge that other edges imply, so this compares transitive closures. */
+  @Test
+  void theModuleGraphShowsTheDependenciesOfThePoms() throws IOException {
+    Map<String, List<String>> documented = new TreeMap<>();
+    for (String line : modulesSection().lines().filter(text -> text.contains(" -> ")).toList()) {
+      String[] sides = line.split(" +-> ", 2);
+      for (String module : sides[0].split(", ", -1)) {
+        documented.put(module, List.of(sides[1].split(", ", -1)));
+      }
+    }
+    Map<String, List<String>> actual = dependencies();
+    for (String module : modules()) {
+      assertThat(reachable(module, documented)).as(module).isEqualTo(reachable(module, actual));
+    }
+  }
+
+  private static Map<String, List<String>> dependencies() throws IOException {
+    Map<String, String> byArtifact = new TreeMap<>();
+    for (String module : modules()) {
+      byArtifact.put(matches("(?m)^  <artifactId>(\\S+)<", pom(module)).getFirst(), module);
+    }
+    Map<String, List<String>> dependencies = new TreeMap<>();
+    for (String module : modules()) {
+      dependencies.put(
+          module,
+          matches(DEPENDENCY, pom(module)).stream()
+              .map(artifact -> byArtifact.getOrDefault(artifact, artifact))
+              .toList());
+    }
+    return dependencies;
+  }
+
+  private static Set<String> reachable(String module, Map<String, List<String>> graph) {
+    Set<String> found = new TreeSet<>();
+    for (String next : graph.getOrDefault(module, List.of())) {
+      found.add(next);
+      found.addAll(reachable(next, graph));
+    }
+    return found;
+  }
+
+  private static boolean hasSources(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.anyMatch(file -> file.toString().endsWith(".java"));
+    }
+  }
+
+  private static List<String> modules() throws IOException {
+    return matches("<module>(\\S+)</module>", pom("."));
+  }
+
+  /** Returns the POM without its managed dependencies, which only pin versions. */
+  private static String pom(String module) throws IOException {
+    return Files.readString(ROOT.resolve(module).resolve("pom.xml"))
+        .replaceAll("(?s)<dependencyManagement>.*</dependencyManagement>", "");
+  }
+
+  private static String modulesSection() throws IOException {
+    String page = Files.readString(ROOT.resolve("ARCHITECTURE.md"));
+    return matches("(?s)\n## Modules\n(.*?)\n#", page).getFirst();
+  }
+
+  private static List<String> matches(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
+  }
+}
