@@ -19,6 +19,14 @@ public interface StoredOperation extends Operation.Other {
   List<String> storedIn();
 
   /**
+   * Returns whether this operation only reads, and need not read its keys atomically. It then also
+   * works on stores without multi-key transactions.
+   */
+  default boolean readsKeysIndependently() {
+    return false;
+  }
+
+  /**
    * Computes this operation's effect and result from the object's current state. Must be a pure
    * function, because the effect may never be applied.
    *

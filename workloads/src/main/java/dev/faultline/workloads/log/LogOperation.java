@@ -125,6 +125,11 @@ public sealed interface LogOperation extends StoredOperation {
   }
 
   @Override
+  default boolean readsKeysIndependently() {
+    return this instanceof Assign || this instanceof Poll;
+  }
+
+  @Override
   default List<String> storedIn() {
     return switch (this) {
       case Assign(SortedMap<String, Long> from) -> List.copyOf(from.keySet());

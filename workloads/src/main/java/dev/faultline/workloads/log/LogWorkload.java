@@ -1,6 +1,7 @@
 package dev.faultline.workloads.log;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.kafka.KafkaChecker;
 import dev.faultline.workloads.Option;
 import dev.faultline.workloads.StandardWorkload;
@@ -23,7 +24,9 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -49,6 +52,9 @@ public final class LogWorkload {
   private static final Duration LAST_SENDS = Duration.ofSeconds(15);
   private static final Duration LAST_POLLS = Duration.ofSeconds(30);
   private static final int TRIES = 20;
+
+  /** The last message of every log. The messages of the main phase start at 1. */
+  private static final long MARKER = 0;
 
   private LogWorkload() {}
 
@@ -82,12 +88,13 @@ public final class LogWorkload {
   private static Generator lastLook(int nodes, Collection<String> logs, boolean transactions) {
     List<LogOperation> sends = new ArrayList<>();
     for (String log : logs) {
-      Send last = new Send(log, 0);
+      Send last = new Send(log, MARKER);
       sends.add(transactions ? new Transaction(List.of(last)) : last);
     }
     return Generators.phases(
         Generators.of(sends).untilOk(TRIES, PAUSE).timeLimit(LAST_SENDS),
-        Generators.eachThread(new LastPolls(Consumer.of(logs), transactions))
+        Generators.eachThread(
+                new LastPolls(Consumer.of(logs), transactions, new TreeSet<>(logs), 0))
             .onThreads(thread -> thread < nodes)
             .timeLimit(LAST_POLLS));
   }
@@ -126,27 +133,60 @@ public final class LogWorkload {
     }
   }
 
-  /** Polls all logs from the beginning until several consecutive polls return nothing. */
-  private record LastPolls(Consumer consumer, boolean transactions) implements Supply {
+  /**
+   * Polls all logs from the beginning until several consecutive polls return nothing. It waits
+   * longer if a marker has not arrived, because the consumer may be lagging.
+   *
+   * @param unfinished the logs whose marker has not been polled
+   * @param resumeNanos the end of the pause after a failure or a fruitless wait for a marker
+   */
+  private record LastPolls(
+      Consumer consumer, boolean transactions, SortedSet<String> unfinished, long resumeNanos)
+      implements Supply {
 
-    private static final int SILENT = 3;
+    private static final int EMPTY_POLLS = 3;
+    private static final int EMPTY_POLLS_WITHOUT_MARKER = 25;
 
     @Override
     public Step next(Context context) {
-      return consumer.silent() == SILENT ? Step.DONE : Supply.super.next(context);
+      if (consumer.silent() >= (unfinished.isEmpty() ? EMPTY_POLLS : EMPTY_POLLS_WITHOUT_MARKER)) {
+        return Step.DONE;
+      }
+      return context.nowNanos() < resumeNanos
+          ? new Step.Pending(this, resumeNanos)
+          : Supply.super.next(context);
     }
 
     @Override
     public Draw draw(Context context, int thread) {
       Poll poll = new Poll(consumer.from());
       return !consumer.assigned()
-          ? new Draw(new Assign(consumer.from()), new LastPolls(consumer.toldSo(), transactions))
+          ? new Draw(
+              new Assign(consumer.from()),
+              new LastPolls(consumer.toldSo(), transactions, unfinished, resumeNanos))
           : new Draw(transactions ? new Transaction(List.of(poll)) : poll, this);
     }
 
     @Override
-    public Generator after(OperationEvent.Completed completed) {
-      return new LastPolls(consumer.after(completed), transactions);
+    public Generator update(Context context, OperationEvent event) {
+      if (!(event instanceof OperationEvent.Completed completed)) {
+        return this;
+      }
+      Consumer next = consumer.after(completed);
+      SortedSet<String> left = new TreeSet<>(unfinished);
+      if (completed.outcome() instanceof Outcome.Ok(Json answer, var unused)) {
+        left.removeIf(log -> hasMarker(answer, log));
+      }
+      boolean pauses = !next.assigned() || next.silent() >= EMPTY_POLLS;
+      return new LastPolls(
+          next, transactions, left, pauses ? context.nowNanos() + PAUSE.toNanos() : 0);
+    }
+
+    private static boolean hasMarker(Json answer, String log) {
+      return Members.elements(answer).stream()
+          .flatMap(step -> Members.elements(step).stream())
+          .flatMap(polled -> Members.elements(polled, log).stream())
+          .anyMatch(message -> Members.elements(message).getLast().equals(Json.of(MARKER)));
     }
   }
 

@@ -5,11 +5,14 @@ import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.Texts;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.coordination.LockOperation;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,6 +34,9 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
       this.node = node;
     }
   }
+
+  private static final Outcome CONFLICT =
+      new Outcome.Fail(new OperationError("conflict", "another client was faster", true));
 
   private final StoreDriver driver;
   private final Duration timeout;
@@ -82,6 +88,9 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
       store.write(key, "" + value);
       return new Outcome.Ok(operation.value(), null);
     }
+    if (operation instanceof StoredOperation stored && stored.readsKeysIndependently()) {
+      return readEach(store, stored);
+    }
     AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
     boolean done =
         store.update(
@@ -96,7 +105,26 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
             });
     return done
         ? Objects.requireNonNull(outcome.get(), "the store did not ask what to change")
-        : new Outcome.Fail(new OperationError("conflict", "another client was faster", true));
+        : CONFLICT;
+  }
+
+  /** Performs a read-only operation with one request per key. */
+  private static Outcome readEach(StoreDriver.Store store, StoredOperation operation)
+      throws Exception {
+    Map<String, String> texts = new LinkedHashMap<>();
+    for (String key : operation.storedIn()) {
+      boolean done =
+          store.update(
+              List.of(key),
+              found -> {
+                texts.compute(key, (unused, earlier) -> found.get(key));
+                return Collections.emptyMap();
+              });
+      if (!done) {
+        return CONFLICT;
+      }
+    }
+    return new Snapshot(texts).perform(operation);
   }
 
   /** A snapshot of some keys' values, plus a buffer of an operation's writes. */
