@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
  *
  * <p>A register value that no transaction wrote is taken as the initial value if a read of it was
  * invoked before any write of that register completed. Unwritten list elements are taken as initial
- * if every read of the list starts with them. Such values remain garbage in three cases: some read
- * found a key empty, which shows that the database was new; a register had two such values; or the
- * value was written to another key.
+ * if every read of the list starts with them, and the history appends to at least one such list.
+ * Such values remain garbage in three cases: some read found a key empty, which shows that the
+ * database was new; a register had two such values; or the value was written to another key.
  */
 record HeldBefore(Transactions transactions) {
 
@@ -71,7 +71,11 @@ record HeldBefore(Transactions transactions) {
         held.put(trunk.get(i), key);
       }
     });
-    return held;
+    Set<Integer> keys = new HashSet<>(held.values());
+    boolean anyInUse =
+        IntStream.range(0, transactions.operations())
+            .anyMatch(op -> transactions.isWrite(op) && keys.contains(transactions.key(op)));
+    return anyInUse ? held : Map.of();
   }
 
   /**
