@@ -60,7 +60,11 @@ public record CheckResult(
       }
       without = why;
     }
-    String reason = doubt.what() + " (otherwise the result would be: " + without + ")";
+    return inconclusive(doubt.what() + " (otherwise the result would be: " + without + ")");
+  }
+
+  /** Returns an UNKNOWN result for {@code reason}, with the same details but without findings. */
+  public CheckResult inconclusive(String reason) {
     return new CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
   }

@@ -27,8 +27,28 @@ public interface Checker {
     return true;
   }
 
-  /** Checks {@code recording} within {@code budget}. */
+  /**
+   * Returns whether this checker detects violations in the results of reads. If so, a VALID verdict
+   * also requires {@linkplain Observations enough successful reads}.
+   */
+  default boolean needsReads() {
+    return false;
+  }
+
+  /**
+   * Searches {@code recording} for violations within {@code budget}. To obtain a verdict for users,
+   * call {@link #checkWithEvidence} or {@link #check(History, Budget)}.
+   */
   CheckResult check(Recording recording, Budget budget);
+
+  /**
+   * Checks {@code recording}, and returns UNKNOWN instead of VALID if the clients {@linkplain
+   * Observations observed too little} for a violation to be visible.
+   */
+  default CheckResult checkWithEvidence(Recording recording, Budget budget) {
+    CheckResult result = check(recording, budget);
+    return needsReads() ? Observations.require(recording.history(), result) : result;
+  }
 
   /**
    * Checks {@code history}, without node logs, within {@code budget}.
@@ -36,7 +56,7 @@ public interface Checker {
    * <p>If the timestamps imply {@linkplain History#otherOrder a different order} than the file,
    * both orders are checked, and the result is UNKNOWN if their verdicts differ. The result is also
    * UNKNOWN if the verdict may depend on {@linkplain History#doubt information that the history
-   * lacks}.
+   * lacks}, or if the {@linkplain #checkWithEvidence evidence for VALID} is missing.
    */
   default CheckResult check(History history, Budget budget) {
     if (!history.hasRealTimeOrder() && needsRealTimeOrder()) {
@@ -45,7 +65,8 @@ public interface Checker {
               + " that needs none, such as --consistency-model strong-session-serializable";
       return new Judgement(List.of(), "", reason).by(name(), System.nanoTime());
     }
-    CheckResult result = checkOrders(history, budget);
+    CheckResult checked = checkOrders(history, budget);
+    CheckResult result = needsReads() ? Observations.require(history, checked) : checked;
     Doubt doubt = history.doubt().orElse(null);
     return doubt == null ? result : result.doubted(doubt);
   }

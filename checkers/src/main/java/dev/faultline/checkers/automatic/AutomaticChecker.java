@@ -33,6 +33,11 @@ public final class AutomaticChecker implements Checker {
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     return CombinedVerdict.of(
         Recogniser.recognise(recording.history()),

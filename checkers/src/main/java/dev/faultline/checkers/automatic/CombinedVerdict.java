@@ -166,6 +166,11 @@ public final class CombinedVerdict {
     }
 
     @Override
+    public boolean needsReads() {
+      return true;
+    }
+
+    @Override
     public CheckResult check(Recording recording, Budget budget) {
       if (!recording.history().hasRealTimeOrder()) {
         return new TransactionChecker(

@@ -58,6 +58,11 @@ public record EventualChecker(String name, Duration settling) implements Checker
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();

@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Alternative names for the functions of common data types. For example, {@code lock} means {@code
@@ -54,6 +56,10 @@ public final class Synonyms {
                   + " release push pop append transfer generate txn add")
               .split(" "));
 
+  private static final Pattern FINAL =
+      Pattern.compile(
+          "final[-_ ]?(read|get|poll|dequeue|drain)s?|(read|get|poll|dequeue|drain)[-_ ]?final");
+
   private Synonyms() {}
 
   /**
@@ -66,7 +72,16 @@ public final class Synonyms {
       return usual == null ? f : usual;
     }
     String lower = f.toLowerCase(Locale.ROOT);
+    Matcher last = lower.contains("final") ? FINAL.matcher(lower) : null;
+    if (last != null && last.matches()) {
+      return usual(last.group(1) == null ? last.group(2) : last.group(1));
+    }
     return PLAIN.contains(lower) ? lower : USUAL.getOrDefault(lower, f);
+  }
+
+  /** Returns whether {@code f} names a read at the end of a test, such as {@code final-read}. */
+  public static boolean isFinal(String f) {
+    return FINAL.matcher(f.toLowerCase(Locale.ROOT)).matches();
   }
 
   /** Returns all recognized names, for "did you mean" suggestions. */

@@ -68,6 +68,11 @@ public record KafkaChecker(List<String> settings) implements Checker {
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
@@ -118,6 +123,11 @@ public record KafkaChecker(List<String> settings) implements Checker {
                 Counted.of(polled, "message"),
                 Counted.of(partitions.logs.size(), "log"),
                 remarks.isEmpty() ? "" : "; " + String.join("; ", remarks));
+    if (undecided == null) {
+      undecided =
+          new UnreadTail(history, settings.contains(LATEST))
+              .check(partitions.logs.values(), operations);
+    }
     String missing = missing(operations, polled);
     return new Judgement(complaints.findings(), claim, missing == null ? undecided : missing)
         .with("keys", partitions.logs.size())

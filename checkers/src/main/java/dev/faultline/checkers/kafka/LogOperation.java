@@ -198,7 +198,7 @@ record LogOperation(
     return offset instanceof Json.Int(long number) ? number : UNKNOWN;
   }
 
-  private static String text(Json key) {
+  static String text(Json key) {
     return key instanceof Json.Text(String text) ? text : JsonWriter.toString(key);
   }
 }

@@ -183,7 +183,8 @@ public final class LargeHistory {
               spent(),
               eventsLeft));
     }
-    return survey.doubt == null ? report.result() : report.result().doubted(survey.doubt);
+    CheckResult result = survey.observations.require(report.result());
+    return survey.doubt == null ? result : result.doubted(survey.doubt);
   }
 
   /**

@@ -128,6 +128,11 @@ public final class LinearizabilityChecker implements Checker {
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     Report report = report();
     Limits limits =

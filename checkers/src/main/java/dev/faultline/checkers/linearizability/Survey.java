@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -33,6 +34,7 @@ final class Survey implements HistoryReader.EventVisitor {
   final Set<String> absent;
   final Set<String> known = new HashSet<>();
   final Recogniser recogniser = new Recogniser();
+  final Observations observations = new Observations();
   final Map<Integer, Event> faults = new TreeMap<>();
 
   /** The number of events in each bucket, counting only the selected keys. */
@@ -57,6 +59,7 @@ final class Survey implements HistoryReader.EventVisitor {
   public void event(int place, Event event, @Nullable String key) {
     limits.look(events++);
     timed |= event.timeNanos() > 0;
+    observations.event(place, event, key);
     if (event.isNemesis()) {
       if (faults.size() < MAX_FAULTS) {
         faults.put(place, event);

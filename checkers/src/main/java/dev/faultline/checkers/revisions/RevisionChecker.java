@@ -60,6 +60,11 @@ public final class RevisionChecker implements Checker {
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     Recorded recorded = new Recorded(recording.history());

@@ -80,6 +80,11 @@ public final class RulesChecker implements Checker {
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     Reading reading = new Reading(recording.history());

@@ -3,6 +3,7 @@ package dev.faultline.checkers.transactions;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormat;
@@ -13,6 +14,7 @@ import dev.faultline.checkers.transactions.graph.Dependency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Checks whether a history of transactions satisfies a consistency model, by default strict
@@ -54,6 +56,11 @@ public final class TransactionChecker implements Checker {
   }
 
   @Override
+  public boolean needsReads() {
+    return true;
+  }
+
+  @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     Transactions transactions = TransactionReader.read(recording.history(), workload);
@@ -69,17 +76,20 @@ public final class TransactionChecker implements Checker {
    */
   public CheckResult check(Path file, Budget budget) throws IOException {
     long startNanos = System.nanoTime();
-    Transactions transactions = TransactionReader.read(file, workload).orElse(null);
+    Observations observations = new Observations();
+    Transactions transactions = TransactionReader.read(file, workload, observations).orElse(null);
+    UnaryOperator<CheckResult> withEvidence = observations::require;
     if (transactions == null) {
       History history = HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON));
       if (history.otherOrder().isPresent() || history.doubt().isPresent()) {
         return check(history, budget);
       }
       transactions = TransactionReader.read(history, workload);
+      withEvidence = result -> Observations.require(history, result);
     }
     TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
     transactions.problems.locate(file);
-    return report(analysis, startNanos);
+    return withEvidence.apply(report(analysis, startNanos));
   }
 
   private TransactionAnalysis analyse(Transactions transactions, long startNanos, Budget budget) {

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.EventWords;
@@ -35,6 +36,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   private final Map<Integer, Invocation> open = new HashMap<>();
 
   private int events;
+  private @Nullable Observations observations;
 
   private TransactionReader(Workload workload) {
     this.transactions = new Transactions(workload);
@@ -49,24 +51,29 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     if (history.isCutOff()) {
       reader.cutOff();
     }
-    return reader.end();
+    return reader.end(history.hasRealTimeOrder());
   }
 
   /**
    * Reads the transactions of {@code file} in one streaming pass. Returns empty if the history has
    * to be loaded to interpret them, because its timestamps are ambiguous or its values are not
-   * plain transactions.
+   * plain transactions. The events are also passed to {@code observations}.
    */
-  static Optional<Transactions> read(Path file, Workload workload) throws IOException {
+  static Optional<Transactions> read(Path file, Workload workload, Observations observations)
+      throws IOException {
     TransactionReader reader = new TransactionReader(workload);
+    reader.observations = observations;
     boolean plain = HistoryReader.visit(file, reader);
-    Transactions read = reader.end();
+    Transactions read = reader.end(true);
     return plain && !read.problems.mayLackWrites() ? Optional.of(read) : Optional.empty();
   }
 
   @Override
   public void event(int index, Event event, @Nullable String key) {
     events++;
+    if (observations != null) {
+      observations.event(index, event, key);
+    }
     if (event.type() == EventType.INVOKE) {
       open.put(event.process(), new Invocation(index, event));
     } else if (!event.isNemesis()) {
@@ -82,11 +89,13 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     transactions.cutOffAfter(events - 1);
   }
 
-  private Transactions end() {
+  private Transactions end(boolean hasRealTimeOrder) {
     open.values().stream()
         .sorted(Comparator.comparingInt(Invocation::index))
         .forEach(invocation -> add(invocation, Transaction.NEVER, invocation.event()));
-    new HeldBefore(transactions).note();
+    if (hasRealTimeOrder) { // Otherwise no read is known to precede the first write.
+      new HeldBefore(transactions).note();
+    }
     return transactions;
   }
 

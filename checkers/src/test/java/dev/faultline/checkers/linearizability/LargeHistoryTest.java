@@ -351,7 +351,9 @@ class LargeHistoryTest {
   private static String whole(Path file) throws IOException {
     try {
       History history = HistoryReader.read(file);
-      return told(checker(Models.suggestedFor(history)).check(new Recording(history, null), BUDGET))
+      return told(
+              checker(Models.suggestedFor(history))
+                  .checkWithEvidence(new Recording(history, null), BUDGET))
           + (history.isCutOff() ? " cut off after " + history.size() : "");
     } catch (HistoryFormatException e) {
       return "malformed " + e.getMessage();

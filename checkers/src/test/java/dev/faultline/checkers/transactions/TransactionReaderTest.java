@@ -3,6 +3,7 @@ package dev.faultline.checkers.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.history.HistoryFormatException;
 import dev.faultline.checkers.history.HistoryReader;
 import java.io.IOException;
@@ -34,7 +35,8 @@ class TransactionReaderTest {
   void takesTheSameOutOfAFileAndOutOfItsHistory(Workload workload) throws IOException {
     for (int seed = 0; seed < HISTORIES; seed++) {
       String text = new RandomFile(new Random(seed), workload).text();
-      Transactions streamed = TransactionReader.read(file(text), workload).orElseThrow();
+      Transactions streamed =
+          TransactionReader.read(file(text), workload, new Observations()).orElseThrow();
       Transactions inMemory = TransactionReader.read(HistoryReader.read(file(text)), workload);
       assertThat(columns(streamed))
           .as("seed " + seed + "\n" + text)
@@ -134,7 +136,7 @@ class TransactionReaderTest {
 
   private Transactions read(String text, Workload workload) throws IOException {
     Path file = file(text);
-    Optional<Transactions> streamed = TransactionReader.read(file, workload);
+    Optional<Transactions> streamed = TransactionReader.read(file, workload, new Observations());
     return streamed.isPresent()
         ? streamed.get()
         : TransactionReader.read(HistoryReader.read(file), workload);

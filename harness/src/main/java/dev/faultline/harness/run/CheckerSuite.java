@@ -45,7 +45,7 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
   public List<CheckResult> check(Recording recording) {
     Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
     return Stream.concat(Stream.of(promise), others.stream())
-        .map(checker -> checker.check(recording, budget))
+        .map(checker -> checker.checkWithEvidence(recording, budget))
         .filter(result -> !AssertionsChecker.isEmpty(result))
         .toList();
   }

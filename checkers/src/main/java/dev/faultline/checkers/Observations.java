@@ -1,0 +1,423 @@
+package dev.faultline.checkers;
+
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.EventWords;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.history.Synonyms;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the clients observed enough for a violation to be visible. A store that loses
+ * everything passes every consistency check if nobody can read from it, so a VALID result becomes
+ * UNKNOWN in each of these cases:
+ *
+ * <ol>
+ *   <li>Reads were attempted, and none succeeded. Watches are counted separately. A single read
+ *       that has neither a result nor an error does not count, because the history may just stop.
+ *   <li>The final reads of some key were attempted, and none succeeded.
+ *   <li>A queue was last found empty, although acknowledged values had not been delivered.
+ * </ol>
+ *
+ * <p>In a Faultline run, the final reads are those of the phase {@code final}. In other histories
+ * they are the reads after the last update, from the first one that marks the end of the test. That
+ * is a {@code drain}, a function such as {@code final-read}, or a read that begins while no other
+ * operation is pending, provided that it follows a pause or reads a set or counter. A history that
+ * merely ends during a fault therefore has no final reads.
+ *
+ * <p>Events are processed in one pass and are not retained. This class is not thread-safe.
+ */
+public final class Observations implements HistoryReader.EventVisitor {
+
+  /** An idle period of this length before the last reads marks them as final. */
+  private static final long PAUSE_NANOS = 2_000_000_000L;
+
+  private static final int MAX_KEYS_NAMED = 3;
+  private static final int MAX_MESSAGE_LENGTH = 160;
+
+  private static final Set<String> READ_WORDS =
+      Set.of("r read get poll contains scan select query expect".split(" "));
+
+  /** What a function does, as far as its name shows. */
+  private enum Role {
+    READ,
+    /** A read that always belongs to the end of a test. */
+    FINAL_READ,
+    WATCH,
+    DEQUEUE,
+    DRAIN,
+    /** Prepares a consumer. If it fails, so does the attempt to read. */
+    SUBSCRIBE,
+    ENQUEUE,
+    /** Adds to a set or counter. */
+    ADD,
+    /** An update, or a transaction whose steps determine what it does. */
+    OTHER;
+
+    static Role of(String f) {
+      String usual = Synonyms.usual(f);
+      return switch (usual) {
+        case "watch" -> WATCH;
+        case "dequeue", "pop" -> DEQUEUE;
+        case "drain" -> DRAIN;
+        case "assign", "subscribe" -> SUBSCRIBE;
+        case "enqueue", "push" -> ENQUEUE;
+        case "add", "broadcast" -> ADD;
+        default -> {
+          List<String> words = List.of(usual.toLowerCase(Locale.ROOT).split("[-_ ]"));
+          if (words.contains("and") || words.stream().noneMatch(READ_WORDS::contains)) {
+            yield OTHER;
+          }
+          yield Synonyms.isFinal(f) ? FINAL_READ : READ;
+        }
+      };
+    }
+
+    boolean updates() {
+      return this == ENQUEUE || this == ADD || this == OTHER;
+    }
+  }
+
+  /** The outcomes of a group of reads. */
+  private static final class Attempts {
+    private long count;
+    private boolean succeeded;
+    private @Nullable OperationError lastError;
+
+    boolean allFailed() {
+      return count > 0 && !succeeded;
+    }
+
+    void complete(boolean success, @Nullable OperationError error) {
+      succeeded |= success;
+      lastError = error == null ? lastError : error;
+    }
+
+    String describe() {
+      String attempts = Counted.of(count, "attempt");
+      if (lastError == null) {
+        return attempts;
+      }
+      String message = lastError.message().lines().findFirst().orElse("");
+      return attempts
+          + "; last error: "
+          + lastError.code()
+          + (message.isBlank() || message.equals(lastError.code())
+              ? ""
+              : ", " + message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)));
+    }
+  }
+
+  /** The deliveries of one queue. */
+  private static final class Queue {
+    /** The values whose enqueue is pending or acknowledged, and that no client has received. */
+    private final Set<Json> undelivered = new LinkedHashSet<>();
+
+    /** The values whose enqueue has not completed, by process. */
+    private final Map<Integer, Json> enqueuing = new HashMap<>();
+
+    /** The processes with a pending dequeue that began after the last acknowledged enqueue. */
+    private final Set<Integer> lateConsumers = new LinkedHashSet<>();
+
+    /** The number of dequeues with an unknown outcome. Each may have taken one value. */
+    private long unknownDequeues;
+
+    private boolean foundEmpty;
+  }
+
+  private final Map<String, Role> roles = new HashMap<>();
+  private final Attempts reads = new Attempts();
+  private final Attempts watches = new Attempts();
+  private final Map<String, Queue> queues = new LinkedHashMap<>();
+
+  /** The final reads so far, by key. The key is empty for reads without one. */
+  private final Map<String, Attempts> finalReads = new LinkedHashMap<>();
+
+  /** The entries of {@link #finalReads} that each process is reading. */
+  private final Map<Integer, List<Attempts>> pendingFinalReads = new HashMap<>();
+
+  private boolean anyReadFailed;
+  private boolean inFinalPhase;
+  private boolean faultSinceRead;
+  private boolean updated;
+  private boolean added;
+  private int pending;
+  private long lastNanos;
+
+  /** Returns {@code result}, or UNKNOWN if it is VALID and {@code history} lacks the evidence. */
+  public static CheckResult require(History history, CheckResult result) {
+    if (!(result.verdict() instanceof Verdict.Valid)) {
+      return result;
+    }
+    Observations observations = new Observations();
+    for (int i = 0; i < history.size(); i++) {
+      EventType type = history.type(i);
+      int invocation = type == EventType.INVOKE ? -1 : history.counterpart(i);
+      observations.see(
+          history.timeNanos(i),
+          history.process(i),
+          type,
+          history.f(i),
+          history.key(invocation < 0 ? i : invocation),
+          history.value(i),
+          type == EventType.INVOKE || type == EventType.OK ? null : history.error(i));
+    }
+    return observations.require(result);
+  }
+
+  /** Returns {@code result}, or UNKNOWN if it is VALID and the visited events lack the evidence. */
+  public CheckResult require(CheckResult result) {
+    return result.verdict() instanceof Verdict.Valid
+        ? missing().map(result::inconclusive).orElse(result)
+        : result;
+  }
+
+  @Override
+  public void event(int index, Event event, @Nullable String key) {
+    see(
+        event.timeNanos(),
+        event.process(),
+        event.type(),
+        event.f(),
+        key,
+        event.value(),
+        event.error());
+  }
+
+  private void see(
+      long nanos,
+      int process,
+      EventType type,
+      String f,
+      @Nullable String key,
+      Json value,
+      @Nullable OperationError error) {
+    if (process == Event.NEMESIS) {
+      if (Members.text(value, "phase").equals(Phase.FINAL)) {
+        inFinalPhase = true;
+        forgetFinalReads();
+      }
+      faultSinceRead = true;
+      return;
+    }
+    Role role = roles.computeIfAbsent(f, Role::of);
+    String name = key == null ? "" : key;
+    if (type == EventType.INVOKE) {
+      invoked(process, role, name, value, nanos - lastNanos >= PAUSE_NANOS);
+      pending++;
+    } else {
+      completed(process, role, type, value, error);
+      pending--;
+    }
+    if (role == Role.ENQUEUE || role == Role.DEQUEUE || role == Role.DRAIN) {
+      follow(
+          queues.computeIfAbsent(name, unused -> new Queue()), process, role, type, value, error);
+    }
+    lastNanos = nanos;
+  }
+
+  private void invoked(int process, Role role, String key, Json value, boolean afterPause) {
+    int readSteps = role == Role.OTHER ? readSteps(value) : 0;
+    if (role == Role.WATCH) {
+      watches.count++;
+    } else if (readSteps > 0 || (!role.updates() && role != Role.SUBSCRIBE)) {
+      reads.count++;
+    }
+    if (role.updates() && (readSteps == 0 || readSteps < Members.elements(value).size())) {
+      updated = true;
+      added |= role == Role.ADD;
+      if (!inFinalPhase) {
+        forgetFinalReads();
+      }
+      return;
+    }
+    if (faultSinceRead && !inFinalPhase && pending == 0) {
+      forgetFinalReads();
+    }
+    faultSinceRead = false;
+    boolean isFinal =
+        inFinalPhase
+            || !finalReads.isEmpty()
+            || role == Role.FINAL_READ
+            || role == Role.DRAIN
+            || (updated && pending == 0 && (added || afterPause));
+    if (isFinal && role != Role.WATCH) {
+      List<Attempts> attempts = new ArrayList<>();
+      for (String each : keysRead(key, value)) {
+        attempts.add(finalReads.computeIfAbsent(each, unused -> new Attempts()));
+        attempts.getLast().count++;
+      }
+      pendingFinalReads.put(process, attempts);
+    }
+  }
+
+  private void forgetFinalReads() {
+    if (!finalReads.isEmpty()) {
+      finalReads.clear();
+      pendingFinalReads.clear();
+    }
+  }
+
+  private void completed(
+      int process, Role role, EventType type, Json value, @Nullable OperationError error) {
+    boolean success = type == EventType.OK && role != Role.SUBSCRIBE;
+    if (role == Role.WATCH) {
+      watches.complete(success, error);
+    } else if (!reads.succeeded && (!role.updates() || readSteps(value) > 0)) {
+      reads.complete(success, error);
+      anyReadFailed |= type == EventType.FAIL;
+    }
+    List<Attempts> attempts =
+        pendingFinalReads.isEmpty() ? null : pendingFinalReads.remove(process);
+    if (attempts != null) {
+      boolean answered = success || (role == Role.DEQUEUE && isEmptyQueue(type, value, error));
+      attempts.forEach(each -> each.complete(answered, error));
+    }
+  }
+
+  /** Returns the number of reads among the steps of a transaction, or 0 for any other value. */
+  private static int readSteps(Json value) {
+    int count = 0;
+    for (Json step : Members.elements(value)) {
+      count += isReadStep(Members.elements(step)) ? 1 : 0;
+    }
+    return count;
+  }
+
+  private static boolean isReadStep(List<Json> step) {
+    return !step.isEmpty()
+        && step.getFirst() instanceof Json.Text(String word)
+        && READ_WORDS.contains(EventWords.microOperation(word));
+  }
+
+  /** Returns the keys in the steps of a transaction, or else the operation's own key. */
+  private static Set<String> keysRead(String key, Json value) {
+    Set<String> keys = new LinkedHashSet<>();
+    for (Json step : Members.elements(value)) {
+      List<Json> parts = Members.elements(step);
+      if (parts.size() > 1 && isReadStep(parts)) {
+        keys.add(
+            parts.get(1) instanceof Json.Text(String text)
+                ? text
+                : JsonWriter.toString(parts.get(1)));
+      }
+    }
+    return keys.isEmpty() ? Set.of(key) : keys;
+  }
+
+  private static void follow(
+      Queue queue,
+      int process,
+      Role role,
+      EventType type,
+      Json value,
+      @Nullable OperationError error) {
+    if (role == Role.ENQUEUE && type == EventType.INVOKE) {
+      queue.undelivered.add(value);
+      queue.enqueuing.put(process, value);
+    } else if (role == Role.ENQUEUE) {
+      Json enqueued = Objects.requireNonNullElse(queue.enqueuing.remove(process), value);
+      if (type == EventType.OK) {
+        queue.lateConsumers.clear();
+        queue.foundEmpty = false;
+      } else {
+        queue.undelivered.remove(enqueued);
+      }
+    } else if (role == Role.DRAIN) {
+      // The queue models decide what a drain must return.
+      queue.undelivered.clear();
+    } else if (type == EventType.INVOKE) {
+      queue.lateConsumers.add(process);
+      queue.unknownDequeues++;
+    } else {
+      boolean isLate = queue.lateConsumers.remove(process);
+      queue.unknownDequeues -= type == EventType.INFO ? 0 : 1;
+      if (isEmptyQueue(type, value, error)) {
+        queue.foundEmpty |= isLate;
+      } else if (type == EventType.OK) {
+        queue.undelivered.remove(value);
+        queue.foundEmpty &= !isLate;
+      }
+    }
+  }
+
+  /** Returns whether a dequeue found no value. Jepsen's clients record that as a failure. */
+  private static boolean isEmptyQueue(EventType type, Json value, @Nullable OperationError error) {
+    String reason = error != null ? error.code() : value instanceof Json.Text(var text) ? text : "";
+    return type == EventType.OK
+        ? value instanceof Json.Null
+        : type == EventType.FAIL && (reason.equals("empty") || reason.equals("exhausted"));
+  }
+
+  /** Returns what is missing for a VALID verdict, if anything. */
+  private Optional<String> missing() {
+    if (reads.allFailed() && (reads.count > 1 || anyReadFailed || reads.lastError != null)) {
+      return Optional.of(
+          "no read succeeded, but only reads can reveal lost or wrong data (%s)"
+              .formatted(reads.describe()));
+    }
+    if (watches.allFailed()) {
+      return Optional.of(
+          "no watch succeeded, but only watches can reveal lost or wrong events (%s)"
+              .formatted(watches.describe()));
+    }
+    return failedFinalReads().or(this::undeliveredValues);
+  }
+
+  private Optional<String> failedFinalReads() {
+    List<Map.Entry<String, Attempts>> failed =
+        finalReads.entrySet().stream().filter(entry -> entry.getValue().allFailed()).toList();
+    if (failed.isEmpty()) {
+      return Optional.empty();
+    }
+    Attempts all = new Attempts();
+    for (Map.Entry<String, Attempts> entry : failed) {
+      all.count += entry.getValue().count;
+      all.complete(false, entry.getValue().lastError);
+    }
+    List<String> keys = failed.stream().map(Map.Entry::getKey).limit(MAX_KEYS_NAMED).toList();
+    int more = failed.size() - keys.size();
+    String which =
+        failed.size() == finalReads.size() || keys.contains("")
+            ? ""
+            : " of " + String.join(", ", keys) + (more > 0 ? " and " + more + " more" : "");
+    return Optional.of(
+        "no final read%s succeeded, but final reads are needed to reveal lost data (%s)"
+            .formatted(which, all.describe()));
+  }
+
+  private Optional<String> undeliveredValues() {
+    for (Map.Entry<String, Queue> entry : queues.entrySet()) {
+      Queue queue = entry.getValue();
+      queue.enqueuing.values().forEach(queue.undelivered::remove);
+      if (queue.foundEmpty && queue.undelivered.size() > queue.unknownDequeues) {
+        return Optional.of(
+            "the last dequeue found %s empty, but %s never delivered, such as %s; end the test with a drain to show whether values were lost"
+                .formatted(
+                    entry.getKey().isEmpty() ? "the queue" : entry.getKey(),
+                    Counted.of(
+                        queue.undelivered.size(),
+                        "acknowledged value was",
+                        "acknowledged values were"),
+                    JsonWriter.toString(queue.undelivered.iterator().next())));
+      }
+    }
+    return Optional.empty();
+  }
+}
