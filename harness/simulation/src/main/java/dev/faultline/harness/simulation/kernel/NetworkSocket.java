@@ -186,18 +186,16 @@ public abstract class NetworkSocket extends Descriptor {
   /** Reserves a port in the protocol's port table. Returns the port or a negative errno. */
   abstract int takePort(InetAddress host, int port);
 
-  final void bindIfUnbound() {
-    if (!isBound()) {
-      bind(any(), 0);
-    }
+  /** Binds this socket to an ephemeral port unless it has one. Returns false if none is free. */
+  final boolean bindIfUnbound() {
+    return isBound() || bind(any(), 0) == 0;
   }
 
   /**
-   * Prepares to connect: binds this socket if necessary, and selects its source address. Returns
+   * Prepares to connect: selects the source address of this socket, which must be bound. Returns
    * {@code to}, with a wildcard address replaced by the loopback address.
    */
   InetSocketAddress reach(InetSocketAddress to) {
-    bindIfUnbound();
     InetAddress host =
         nameless(
             to.getAddress().isAnyLocalAddress()

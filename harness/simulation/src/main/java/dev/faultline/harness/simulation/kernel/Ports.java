@@ -15,11 +15,15 @@ public final class Ports<S extends NetworkSocket> {
   private final Map<Integer, List<S>> bound = new LinkedHashMap<>();
   private int last = FIRST;
 
+  /** Returns the next unused ephemeral port, or 0 if all are in use. */
   private int free() {
-    do {
+    for (int tried = 0; tried <= LAST - FIRST; tried++) {
       last = last == LAST ? FIRST : last + 1;
-    } while (bound.containsKey(last));
-    return last;
+      if (!bound.containsKey(last)) {
+        return last;
+      }
+    }
+    return 0;
   }
 
   /**
@@ -30,7 +34,7 @@ public final class Ports<S extends NetworkSocket> {
    */
   int bind(S socket, InetAddress host, int port) {
     int own = port == 0 ? free() : port;
-    if (at(host, own).stream().anyMatch(other -> !other.shares(socket))) {
+    if (own == 0 || at(host, own).stream().anyMatch(other -> !other.shares(socket))) {
       return -Errno.EADDRINUSE;
     }
     add(socket, own);

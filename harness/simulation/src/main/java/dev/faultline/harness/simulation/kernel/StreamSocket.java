@@ -165,7 +165,9 @@ public final class StreamSocket extends NetworkSocket {
     if (state != State.NEW && state != State.LISTENING) {
       return -Errno.EINVAL;
     }
-    bindIfUnbound();
+    if (!bindIfUnbound()) {
+      return -Errno.EADDRINUSE;
+    }
     boolean isTaken =
         ports.at(local().getAddress(), local().getPort()).stream()
             .anyMatch(other -> other != this && other.isListening() && !other.shares(this));
@@ -216,6 +218,9 @@ public final class StreamSocket extends NetworkSocket {
     }
     if (!LoopbackNetwork.isLocal(to.getAddress())) {
       return -Errno.EHOSTUNREACH;
+    }
+    if (!bindIfUnbound()) {
+      return -Errno.EADDRNOTAVAIL;
     }
     setRemote(reach(to));
     state = State.DIALLING;

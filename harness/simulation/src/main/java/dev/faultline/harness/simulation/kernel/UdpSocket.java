@@ -84,7 +84,9 @@ public final class UdpSocket extends NetworkSocket {
    * negative errno. See connect(2).
    */
   public int connect(InetSocketAddress to) {
-    bindIfUnbound();
+    if (!bindIfUnbound()) {
+      return -Errno.EAGAIN;
+    }
     before = local();
     if (!LoopbackNetwork.isLocal(to.getAddress())) {
       return -Errno.EHOSTUNREACH;
@@ -148,7 +150,9 @@ public final class UdpSocket extends NetworkSocket {
     if (length > MAX_PAYLOAD_BYTES) {
       return -Errno.EMSGSIZE;
     }
-    bindIfUnbound();
+    if (!bindIfUnbound()) {
+      return -Errno.EAGAIN;
+    }
     InetAddress host = target.getAddress();
     if (!host.isMulticastAddress() && !LoopbackNetwork.isLocal(host)) {
       return -Errno.EHOSTUNREACH;

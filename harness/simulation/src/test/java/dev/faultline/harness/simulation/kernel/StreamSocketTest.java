@@ -57,6 +57,22 @@ class StreamSocketTest {
     return Objects.requireNonNull(listener.accept());
   }
 
+  /** See ip(7) and connect(2). */
+  @Test
+  void socketsFailWhenAllEphemeralPortsAreInUse() {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    StreamSocket last = make("other");
+    for (StreamSocket next = last; next.bind(loopback, 0) == 0; next = make("other")) {
+      last = next;
+    }
+
+    assertThat(make("other").bind(loopback, 0)).isEqualTo(-Errno.EADDRINUSE);
+    assertThat(make("other").listen(1)).isEqualTo(-Errno.EADDRINUSE);
+    assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.EADDRNOTAVAIL);
+    last.close();
+    assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isZero();
+  }
+
   private static int write(StreamSocket socket, String text) {
     return socket.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
   }
