@@ -13,6 +13,7 @@ import dev.faultline.harness.unmodified.hooks.Monitors;
 import dev.faultline.harness.unmodified.hooks.Reached;
 import dev.faultline.harness.unmodified.hooks.Sockets;
 import dev.faultline.harness.unmodified.hooks.Statics;
+import dev.faultline.harness.unmodified.hooks.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -95,7 +96,8 @@ final class JavaPatch {
           Jdk.class,
           Kernel.class,
           Reached.class,
-          Sockets.class);
+          Sockets.class,
+          Threads.class);
 
   private static final String JDK = Type.getInternalName(Jdk.class);
 

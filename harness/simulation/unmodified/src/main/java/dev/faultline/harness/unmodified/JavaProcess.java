@@ -74,6 +74,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private final PrintStream output;
   private final IntConsumer exited;
   private final List<Runnable> held = new ArrayList<>();
+  private final ProcessThreads threads = new ProcessThreads();
   private final ExitHooks exitHooks = new ExitHooks();
   private final Set<String> told = new LinkedHashSet<>();
 
@@ -259,6 +260,11 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   @SuppressWarnings("unchecked")
   private static <T extends Throwable> RuntimeException sneaky(Throwable any) throws T {
     throw (T) any;
+  }
+
+  @Override
+  public ProcessThreads threads() {
+    return threads;
   }
 
   // Termination.

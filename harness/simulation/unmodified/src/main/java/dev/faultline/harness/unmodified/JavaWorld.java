@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
@@ -211,6 +212,7 @@ final class JavaWorld implements Hooks.World {
         thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
       } finally {
         isOver = true;
+        process.threads().remove(thread);
         synchronized (thread) {
           thread.notifyAll();
         }
@@ -614,6 +616,7 @@ final class JavaWorld implements Hooks.World {
     if (!thread.isDaemon()) {
       process.began();
     }
+    process.threads().add(thread);
     virtual.start();
     return begun;
   }
@@ -647,6 +650,12 @@ final class JavaWorld implements Hooks.World {
   }
 
   @Override
+  public boolean isInSystemCall(Thread thread) {
+    return LockSupport.getBlocker(Objects.requireNonNull(Jdk.backing(thread)))
+        instanceof Descriptor;
+  }
+
+  @Override
   public long threadId() {
     return ++threadIds;
   }
@@ -669,7 +678,7 @@ final class JavaWorld implements Hooks.World {
 
   /** Creates a daemon thread, so that work for the harness does not keep the process alive. */
   private static Thread thread(JavaProcess process, String name, Runnable task) {
-    Thread thread = new Thread(task, name);
+    Thread thread = new Thread(process.threads().mainGroup(), task, name);
     thread.setContextClassLoader(process.loader());
     thread.setDaemon(true);
     return thread;

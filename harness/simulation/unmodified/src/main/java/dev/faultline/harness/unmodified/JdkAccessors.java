@@ -63,6 +63,7 @@ final class JdkAccessors {
           dropInherited java.lang.Thread.inheritableThreadLocals
           setSeed java.lang.Thread.threadLocalRandomSeed
           setProbe java.lang.Thread.threadLocalRandomProbe
+          owner java.util.concurrent.locks.AbstractOwnableSynchronizer.exclusiveOwnerThread
           fieldType java.lang.invoke.MemberName.getFieldType()
           open java.lang.Module.implAddOpensToAllUnnamed(String)
           asserts java.lang.ClassLoader.desiredAssertionStatus(String)

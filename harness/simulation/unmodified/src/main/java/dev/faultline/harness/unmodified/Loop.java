@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.programs.ProgramLoop;
 import dev.faultline.harness.unmodified.hooks.Hooks;
+import dev.faultline.harness.unmodified.hooks.Threads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -15,7 +16,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Loop extends ProgramLoop {
 
-  private static final ThreadMXBean TIMES = ManagementFactory.getThreadMXBean();
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   Loop(VirtualScheduler scheduler, BooleanSupplier isOver) {
     super(scheduler, isOver);
@@ -26,7 +27,7 @@ final class Loop extends ProgramLoop {
    * will soon release it.
    */
   static boolean isMonitorHeldOutside() {
-    for (ThreadInfo thread : TIMES.dumpAllThreads(true, false)) {
+    for (ThreadInfo thread : dumpRealThreads()) {
       boolean waits =
           thread.getThreadState() == Thread.State.WAITING
               || thread.getThreadState() == Thread.State.TIMED_WAITING;
@@ -37,6 +38,15 @@ final class Loop extends ProgramLoop {
       }
     }
     return false;
+  }
+
+  private static ThreadInfo[] dumpRealThreads() {
+    Threads.showsRealThreads = true;
+    try {
+      return THREADS.dumpAllThreads(true, false);
+    } finally {
+      Threads.showsRealThreads = false;
+    }
   }
 
   /** A carrier thread that runs the event loop. */

@@ -5,8 +5,10 @@ import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 
 /**
  * Patches the JDK's management beans so that a simulated process sees the same JVM and machine
@@ -26,6 +28,21 @@ final class ManagementPatch extends ClassVisitor {
    * overrides.
    */
   private static final String COLLECTOR = "com/sun/management/internal/GarbageCollectorExtImpl";
+
+  private static final String THREADS = "sun/management/ThreadImpl";
+
+  /** The native methods of the thread bean that have a hook of the same name. */
+  private static final List<String> THREAD_NATIVES =
+      List.of(
+          "getThreads",
+          "getThreadInfo1",
+          "dumpThreads0",
+          "findMonitorDeadlockedThreads0",
+          "findDeadlockedThreads0",
+          "resetPeakThreadCount0");
+
+  /** The prefix of a generated method that chooses between such a native method and its hook. */
+  private static final String DISPATCH = "dispatch$";
 
   private final String name;
 
@@ -57,8 +74,14 @@ final class ManagementPatch extends ClassVisitor {
       @Nullable String signature,
       String @Nullable [] exceptions) {
     MethodVisitor next = super.visitMethod(access, method, descriptor, signature, exceptions);
-    boolean isAsked = (access & Opcodes.ACC_PUBLIC) != 0 && method.startsWith("get");
-    return isAsked ? new Answer(next, name.equals(RUNTIME), method) : next;
+    if (name.equals(THREADS)) {
+      if (THREAD_NATIVES.contains(method)) {
+        addDispatch(method, descriptor);
+      }
+      next = new DispatchedCalls(next);
+    }
+    boolean isGetter = (access & Opcodes.ACC_PUBLIC) != 0 && method.startsWith("get");
+    return isGetter ? new Answer(next, name.equals(RUNTIME), method) : next;
   }
 
   @Override
@@ -76,6 +99,54 @@ final class ManagementPatch extends ClassVisitor {
       }
     }
     super.visitEnd();
+  }
+
+  /** Adds a method that calls the hook on simulated threads, and {@code method} on all others. */
+  private void addDispatch(String method, String descriptor) {
+    int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+    MethodVisitor code = cv.visitMethod(access, DISPATCH + method, descriptor, null, null);
+    Type result = Type.getReturnType(descriptor);
+    Label outside = new Label();
+    code.visitCode();
+    Rewriter.call(code, "showsSimulatedThreads");
+    code.visitJumpInsn(Opcodes.IFEQ, outside);
+    loadArguments(code, descriptor);
+    Rewriter.call(code, method);
+    if (result.getSort() == Type.ARRAY) {
+      code.visitTypeInsn(Opcodes.CHECKCAST, result.getInternalName());
+    }
+    code.visitInsn(result.getOpcode(Opcodes.IRETURN));
+    code.visitLabel(outside);
+    code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+    loadArguments(code, descriptor);
+    code.visitMethodInsn(Opcodes.INVOKESTATIC, THREADS, method, descriptor, false);
+    code.visitInsn(result.getOpcode(Opcodes.IRETURN));
+    code.visitMaxs(0, 0);
+    code.visitEnd();
+  }
+
+  private static void loadArguments(MethodVisitor code, String descriptor) {
+    int slot = 0;
+    for (Type type : Type.getArgumentTypes(descriptor)) {
+      code.visitVarInsn(type.getOpcode(Opcodes.ILOAD), slot);
+      slot += type.getSize();
+    }
+  }
+
+  /** Redirects calls of the thread bean's native methods to the generated methods. */
+  private static final class DispatchedCalls extends MethodVisitor {
+
+    DispatchedCalls(MethodVisitor next) {
+      super(Opcodes.ASM9, next);
+    }
+
+    @Override
+    public void visitMethodInsn(
+        int opcode, String owner, String method, String descriptor, boolean isInterface) {
+      boolean isHooked = owner.equals(THREADS) && THREAD_NATIVES.contains(method);
+      super.visitMethodInsn(
+          opcode, owner, isHooked ? DISPATCH + method : method, descriptor, isInterface);
+    }
   }
 
   /** Passes a getter's return value through a hook. */

@@ -38,6 +38,10 @@ final class MethodEntryHooks {
           ANSWERS java.lang.VirtualThread.schedule(Runnable,long,TimeUnit) schedule 0 1 2 4
           REPLACES java.lang.VirtualThread.unblockVirtualThreads() unblockVirtualThreads
           REPLACES java.lang.VirtualThread.parkOnCarrierThread(boolean,long) parkOnCarrierThread 0 1 2
+          ANSWERS java.lang.Thread.getThreadGroup() groupOfBacked 0
+          SIMULATED java.lang.Thread.getAllThreads() getThreads
+          SIMULATED java.lang.Thread.getAllStackTraces() allStackTraces
+          CHANGES java.util.concurrent.TimeUnit.timedWait(Object,long) monitor 1
           # What a JVM has once.
           REPLACES java.lang.Thread.setDefaultUncaughtExceptionHandler(Thread$UncaughtExceptionHandler) setUncaughtHandler 0
           ANSWERS java.lang.Thread.getDefaultUncaughtExceptionHandler() uncaughtHandler

@@ -7,6 +7,7 @@ import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Machine;
 import dev.faultline.harness.unmodified.hooks.Monitors;
 import dev.faultline.harness.unmodified.hooks.Statics;
+import dev.faultline.harness.unmodified.hooks.Threads;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,8 @@ final class Rewriter implements Hooks.Definer {
               FileHooks.class,
               Hashes.class,
               Monitors.class,
-              Statics.class)
+              Statics.class,
+              Threads.class)
           .flatMap(type -> Arrays.stream(type.getMethods()))
           .collect(
               Collectors.toMap(

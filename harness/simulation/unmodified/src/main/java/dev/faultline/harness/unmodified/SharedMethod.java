@@ -212,6 +212,10 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitMethodInsn(
       int opcode, String owner, String name, String descriptor, boolean isInterface) {
+    if (owner.equals("java/lang/Object") && (name + descriptor).equals("wait(JI)V")) {
+      Rewriter.call(mv, "waitOnMonitor"); // The receiver is too deep in the stack to be replaced.
+      return;
+    }
     if (isOfMonitor(name + descriptor)
         && (owner.equals("java/lang/Object") || owner.equals("java/lang/Thread"))) {
       boolean isTimed = descriptor.equals("(J)V");

@@ -209,7 +209,7 @@ class ProcessIT {
             "OpenFileDescriptorCount 0",
             "load 0.0",
             "collections 0",
-            "threads 0",
+            "threads 1",
             "classes 0",
             "room true",
             "[exit code 0]");

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -106,7 +107,9 @@ class SharedClassesIT {
       long begin = System.nanoTime();
       sleep();
       synchronized (Reader.class) {
-        Reader.class.wait(1000);
+        Reader.class.wait(400);
+        Reader.class.wait(300, 1);
+        TimeUnit.MILLISECONDS.timedWait(Reader.class, 300);
       }
       System.out.println((System.nanoTime() - begin) / 1_000_000_000 + " s");
     }

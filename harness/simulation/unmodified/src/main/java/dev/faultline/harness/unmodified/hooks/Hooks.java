@@ -4,6 +4,9 @@ import java.io.FileDescriptor;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.lang.ref.Cleaner;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.net.URLStreamHandler;
 import java.net.URLStreamHandlerFactory;
 import java.nio.ByteBuffer;
@@ -46,6 +49,8 @@ public final class Hooks {
 
   /** Represents a null value in the settings. */
   private static final Object NONE = "none";
+
+  private static final String SIGNAL_HANDLER = "jdk.internal.misc.Signal$Handler";
 
   private static final List<String> ENDING_SIGNALS = List.of("SIGHUP", "SIGINT", "SIGTERM");
 
@@ -90,6 +95,9 @@ public final class Hooks {
 
     /** Returns whether a simulated platform thread is alive. May be called from any thread. */
     boolean isAlive(Thread thread);
+
+    /** Returns whether a simulated platform thread is waiting in an emulated system call. */
+    boolean isInSystemCall(Thread thread);
 
     /** Returns the ID for a new thread. Also called on the event loop's threads. */
     long threadId();
@@ -155,6 +163,9 @@ public final class Hooks {
     Map<String, Object> settings();
 
     ForkJoinPool commonPool();
+
+    /** Returns the process's platform threads. */
+    Threads.Table threads();
 
     /** Returns the process's MBeanServer. */
     Object beans();
@@ -354,7 +365,11 @@ public final class Hooks {
   }
 
   public static Thread.State threadState(Thread thread) {
-    return alive(thread) ? backing(thread).getState() : Thread.State.TERMINATED;
+    if (!alive(thread)) {
+      return Thread.State.TERMINATED;
+    }
+    // The JVM counts a platform thread that is blocked in the kernel as runnable.
+    return present().isInSystemCall(thread) ? Thread.State.RUNNABLE : backing(thread).getState();
   }
 
   /**
@@ -383,7 +398,8 @@ public final class Hooks {
         seen.add(
             new StackTraceElement(
                 each.getClassName(), "<clinit>", each.getFileName(), each.getLineNumber()));
-      } else if (!each.getClassName().equals(Hooks.class.getName())) {
+      } else if (!each.getClassName().equals(Hooks.class.getName())
+          && !each.getClassName().equals(Threads.class.getName())) {
         seen.add(each);
       }
     }
@@ -536,7 +552,37 @@ public final class Hooks {
       return null;
     }
     Object before = process.settings().put(signal.toString(), wanted);
-    return before == null ? wanted : before;
+    return before == null ? initialHandler(signal) : before;
+  }
+
+  /**
+   * Returns the handler that a new JVM has for {@code signal}. Programs call the one for a
+   * terminating signal when their own has finished.
+   */
+  private static Object initialHandler(Object signal) {
+    try {
+      Class<?> type = Class.forName(SIGNAL_HANDLER);
+      return ENDING_SIGNALS.contains(signal.toString())
+          ? Proxy.newProxyInstance(null, new Class<?>[] {type}, new Terminator())
+          : type.getField("SIG_DFL").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** A signal handler that terminates the simulated process, as the JDK's terminates the JVM. */
+  private static final class Terminator implements InvocationHandler {
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Implements Object.equals.
+    public Object invoke(Object proxy, Method method, Object[] arguments) {
+      return switch (method.getName()) {
+        case "handle" -> exit(SIGNALLED + arguments[0].hashCode()); // The signal's number.
+        case "equals" -> proxy == arguments[0];
+        case "hashCode" -> 0;
+        default -> "java.lang.Terminator";
+      };
+    }
   }
 
   /**
@@ -562,9 +608,7 @@ public final class Hooks {
 
   private static void handle(Object signal, Object handler) {
     try {
-      Class.forName("jdk.internal.misc.Signal$Handler")
-          .getMethod("handle", signal.getClass())
-          .invoke(handler, signal);
+      Class.forName(SIGNAL_HANDLER).getMethod("handle", signal.getClass()).invoke(handler, signal);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

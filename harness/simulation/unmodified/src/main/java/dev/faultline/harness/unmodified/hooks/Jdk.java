@@ -7,6 +7,7 @@ import java.lang.invoke.VarHandle;
 import java.security.ProtectionDomain;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,9 @@ public final class Jdk {
   public static native void setProbe(Thread thread, int probe);
 
   public static native int state(Thread virtual);
+
+  /** Returns the thread that holds {@code lock} exclusively, or null. */
+  public static native @Nullable Thread owner(AbstractOwnableSynchronizer lock);
 
   public static native Class<?> fieldType(Object member);
 

@@ -48,8 +48,8 @@ public final class Machine {
 
   /**
    * Replaces the result of the management bean getter {@code method} with a deterministic value.
-   * This covers memory, times, garbage collection and machine statistics. Getters that are not
-   * listed return 0.
+   * This covers memory, times, threads, garbage collection and machine statistics. All other
+   * getters return 0.
    */
   public static long figureOfJvm(long real, String method) {
     Hooks.World inside = Hooks.inside();
@@ -72,7 +72,7 @@ public final class Machine {
           "getThreadUserTime" ->
           inside.nanoTime(); // Advances, so that a loop that waits on it terminates.
       case "getAvailableProcessors" -> real; // A JVM option fixes this value.
-      default -> 0;
+      default -> Threads.count(method);
     };
   }
 

@@ -347,6 +347,13 @@ public final class Statics {
     return object instanceof Class<?> type ? OF.get(type).monitorOfClass() : object;
   }
 
+  /** Replaces {@link Object#wait(long, int)}, so that it waits on the {@link #monitor}. */
+  @SuppressWarnings("WaitNotInLoop") // The caller has the loop.
+  public static void waitOnMonitor(Object object, long millis, int nanos)
+      throws InterruptedException {
+    monitor(object).wait(millis, nanos);
+  }
+
   /** Returns the class's monitor for the current process. */
   public Object monitorOfClass() {
     if (!isShared) {
