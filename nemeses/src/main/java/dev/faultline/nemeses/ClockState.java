@@ -19,12 +19,12 @@ public record ClockState(Duration ahead, Duration period, double rate) {
   /** Clocks without any fault. */
   public static final ClockState RIGHT = new ClockState(Duration.ZERO, Duration.ZERO, 1);
 
-  private static final Comparator<ClockState> FURTHER_OFF =
+  private static final Comparator<ClockState> BY_OFFSET =
       Comparator.comparing((ClockState state) -> state.ahead.abs())
           .thenComparing(ClockState::ahead)
           .thenComparing(ClockState::period);
 
-  private static final Comparator<ClockState> FASTER_OR_SLOWER =
+  private static final Comparator<ClockState> BY_DRIFT =
       Comparator.comparingDouble((ClockState state) -> Math.abs(Math.log(state.rate)))
           .thenComparingDouble(ClockState::rate);
 
@@ -51,9 +51,9 @@ public record ClockState(Duration ahead, Duration period, double rate) {
    * The order of the two does not matter.
    */
   public ClockState and(ClockState other) {
-    ClockState wall = FURTHER_OFF.compare(this, other) > 0 ? this : other;
+    ClockState wall = BY_OFFSET.compare(this, other) > 0 ? this : other;
     return new ClockState(
-        wall.ahead, wall.period, FASTER_OR_SLOWER.compare(this, other) > 0 ? rate : other.rate);
+        wall.ahead, wall.period, BY_DRIFT.compare(this, other) > 0 ? rate : other.rate);
   }
 
   /**

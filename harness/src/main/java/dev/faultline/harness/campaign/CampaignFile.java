@@ -140,7 +140,7 @@ public record CampaignFile(
     private static final String TIME = "time";
     private static final String SEEDS = "seeds";
     private static final String MATRIX = "matrix";
-    private static final List<String> OWN_KEYS = List.of(NAME, TIME, SEED, SEEDS, MATRIX);
+    private static final List<String> CAMPAIGN_KEYS = List.of(NAME, TIME, SEED, SEEDS, MATRIX);
 
     CampaignFile campaign(YamlNode node) {
       YamlNode.Mapping said = node.mapping("a campaign", List.of());
@@ -160,7 +160,7 @@ public record CampaignFile(
                       && own.containsKey(ClusterSettings.PLUGIN.word()));
       GivenOptions common = GivenOptions.NONE;
       for (Map.Entry<String, YamlNode.Entry> entry : said.entries().entrySet()) {
-        if (!OWN_KEYS.contains(entry.getKey())) {
+        if (!CAMPAIGN_KEYS.contains(entry.getKey())) {
           common = common.overlaidWith(given(key(entry, hasPlugins), entry.getValue().value()));
         }
       }
@@ -174,18 +174,17 @@ public record CampaignFile(
         parts.add(part(part, common, seeds, hasPlugins));
       }
       return new CampaignFile(
-          understood(new YamlNode.Text(file.toString(), name), Scenario::checkedName),
-          understood(said.text(TIME), HumanDuration::parse),
-          understood(said.text(SEED), Seed::parse),
+          parse(new YamlNode.Text(file.toString(), name), Scenario::checkedName),
+          parse(said.text(TIME), HumanDuration::parse),
+          parse(said.text(SEED), Seed::parse),
           List.copyOf(parts));
     }
 
-    private static <T> Optional<T> understood(
-        Optional<YamlNode.Text> said, Function<String, T> reader) {
-      return said.isEmpty() ? Optional.empty() : Optional.of(understood(said.get(), reader));
+    private static <T> Optional<T> parse(Optional<YamlNode.Text> said, Function<String, T> reader) {
+      return said.isEmpty() ? Optional.empty() : Optional.of(parse(said.get(), reader));
     }
 
-    private static <T> T understood(YamlNode.Text said, Function<String, T> reader) {
+    private static <T> T parse(YamlNode.Text said, Function<String, T> reader) {
       try {
         return reader.apply(said.value());
       } catch (PlanException e) {
@@ -208,7 +207,7 @@ public record CampaignFile(
             "unknown key '%s'%s"
                 .formatted(
                     word,
-                    NearestName.hint(word, Stream.concat(OWN_KEYS.stream(), known).toList())));
+                    NearestName.hint(word, Stream.concat(CAMPAIGN_KEYS.stream(), known).toList())));
       }
       return Scenario.named(word);
     }
@@ -226,7 +225,7 @@ public record CampaignFile(
         if (List.of(NAME, SEEDS).contains(entry.getKey())) {
           continue;
         }
-        if (OWN_KEYS.contains(entry.getKey())) {
+        if (CAMPAIGN_KEYS.contains(entry.getKey())) {
           throw new UserError(
               entry.getValue().where(),
               "'" + entry.getKey() + "' applies to the whole campaign; move it out of the matrix");
@@ -277,7 +276,7 @@ public record CampaignFile(
         return items.stream()
             .map(item ->
                 item instanceof YamlNode.Text one ? one : new YamlNode.Text(item.where(), ""))
-            .map(text -> Optional.of(understood(text, Seed::parse)))
+            .map(text -> Optional.of(parse(text, Seed::parse)))
             .toList();
       }
       if (value instanceof YamlNode.Text(String unused2, String text)

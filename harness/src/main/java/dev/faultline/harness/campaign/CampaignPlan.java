@@ -40,7 +40,7 @@ public final class CampaignPlan {
    * The keys that select the system rather than the test conditions. Configurations that differ
    * only in these get the same seeds.
    */
-  private static final List<ScenarioKey<?>> OF_THE_SYSTEM =
+  private static final List<ScenarioKey<?>> SYSTEM_KEYS =
       List.of(
           ClusterSettings.SYSTEM,
           ClusterSettings.DEVIATION,
@@ -49,12 +49,12 @@ public final class CampaignPlan {
           ClusterSettings.ARGUMENTS);
 
   private static final int MAX_CELLS = 100_000;
-  private static final int LONGEST_PLACE = 80;
+  private static final int MAX_PLACE_LENGTH = 80;
 
   /**
    * The minimum duration of a shortened run. Shorter runs leave no time for faults and recovery.
    */
-  private static final Duration SHORTEST = Duration.ofSeconds(10);
+  private static final Duration MIN_DURATION = Duration.ofSeconds(10);
 
   private final Map<ScenarioKey<?>, String> stronger;
   private final Seed seed;
@@ -88,7 +88,7 @@ public final class CampaignPlan {
     for (Part part : file.parts()) {
       plan.add(part, file.name());
     }
-    plan.settleNodes();
+    plan.inspectImages();
     plan.cells.sort(Comparator.comparingInt(Cell::repetition)); // The sort is stable.
     if (plan.cells.isEmpty() && !plan.leftOut.isEmpty()) {
       throw new UserError(
@@ -101,7 +101,7 @@ public final class CampaignPlan {
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
-  private void settleNodes() {
+  private void inspectImages() {
     provisional.replaceAll((unused, scenario) -> scenario.withInspectedImages(new ServiceImages()));
     cells.replaceAll(cell -> {
       Scenario settled = provisional.get(cell.place());
@@ -146,7 +146,7 @@ public final class CampaignPlan {
     for (Choice choice : choices) {
       given = given.overlaidWith(choice.given());
       words.add(choice.word());
-      if (!OF_THE_SYSTEM.contains(choice.key())) {
+      if (!SYSTEM_KEYS.contains(choice.key())) {
         // Seeds derive from this text, so an alias must not change it.
         circumstances.append(choice.key().storedText(choice.word())).append(' ');
       }
@@ -159,7 +159,7 @@ public final class CampaignPlan {
               + place
               + "'; give one of the matrix entries a 'name'");
     }
-    if (place.length() > LONGEST_PLACE) {
+    if (place.length() > MAX_PLACE_LENGTH) {
       throw new UserError(
           part.where(),
           "the configuration name '"
@@ -167,11 +167,11 @@ public final class CampaignPlan {
               + "' is too long; give the matrix entry a 'name' and fewer values");
     }
     Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(stronger)));
-    if (stronger.containsKey(ClusterSettings.DEVIATION) && !knowsItsDeviation(scenario)) {
+    if (stronger.containsKey(ClusterSettings.DEVIATION) && !supportsDeviation(scenario)) {
       leftOut.add(place);
       return;
     }
-    refuseWhatCannotBe(place, scenario);
+    validate(place, scenario);
     Map<String, String> options = options(given, scenario);
     if (scenario.provisional().isPresent()) {
       provisional.put(place, scenario);
@@ -183,7 +183,7 @@ public final class CampaignPlan {
     }
   }
 
-  private static boolean knowsItsDeviation(Scenario scenario) {
+  private static boolean supportsDeviation(Scenario scenario) {
     Optional<String> deviation = scenario.cluster().options().deviation();
     return deviation.isEmpty()
         || RunSetup.ask(
@@ -193,7 +193,7 @@ public final class CampaignPlan {
   }
 
   /** Validates a configuration up front, so that a mistake does not surface only after hours. */
-  private void refuseWhatCannotBe(String place, Scenario scenario) {
+  private void validate(String place, Scenario scenario) {
     try {
       RunSetup.of(scenario).close();
     } catch (UserError e) {
@@ -207,8 +207,8 @@ public final class CampaignPlan {
   private Map<String, String> options(GivenOptions given, Scenario scenario) {
     Map<String, String> options = new LinkedHashMap<>();
     for (ScenarioKey<?> key : scenario.allKeys()) {
-      String said = stronger.get(key);
-      (said == null ? given.text(key) : Optional.of(said))
+      String override = stronger.get(key);
+      (override == null ? given.text(key) : Optional.of(override))
           .ifPresent(text -> options.put(key.storedWord(), key.storedText(text)));
     }
     options.keySet().removeAll(List.of(Scenario.NAME.word(), Scenario.SEED.word()));
@@ -283,7 +283,7 @@ public final class CampaignPlan {
       Scenario scenario = CampaignRunner.scenario(cell);
       Duration planned = scenario.load().duration();
       Duration scaled = Duration.ofSeconds(Math.round(planned.toSeconds() * factor));
-      Duration duration = scaled.compareTo(SHORTEST) < 0 ? SHORTEST : scaled;
+      Duration duration = scaled.compareTo(MIN_DURATION) < 0 ? MIN_DURATION : scaled;
       if (duration.compareTo(planned) < 0) {
         options.put(LoadSettings.DURATION.word(), HumanDuration.format(duration));
       }

@@ -40,15 +40,15 @@ public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
    * Deletes the runs that exceed either limit, oldest first.
    *
    * @param nights the number of campaigns that keep all their runs, including the newest
-   * @param mostBytes the maximum disk space for all campaigns, including their reports
+   * @param maxBytes the maximum disk space for all campaigns, including their reports
    * @throws IOException if a run cannot be deleted
    */
-  public Deleted delete(int nights, long mostBytes) throws IOException {
+  public Deleted delete(int nights, long maxBytes) throws IOException {
     List<Path> needed =
         comparison.findings().stream()
             .map(CampaignFinding::directory)
             .flatMap(Optional::stream)
-            .map(OldRuns::inFull)
+            .map(OldRuns::absolute)
             .toList();
     long bytes = FileTree.sizeBytes(comparison.now().directory().path());
     for (Kept old : earlier) {
@@ -61,7 +61,7 @@ public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
       if (held.isPresent()) { // Otherwise the campaign is still running.
         try (Closeable unused = held.get()) {
           for (Path run : runs(earlier.get(i))) {
-            if ((tooOld || bytes > mostBytes) && !needed.contains(run)) {
+            if ((tooOld || bytes > maxBytes) && !needed.contains(run)) {
               bytes -= FileTree.sizeBytes(run);
               FileTree.delete(run);
               deleted++;
@@ -78,7 +78,7 @@ public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
    * killed runs that the campaign did not record.
    */
   private static List<Path> runs(Kept old) throws IOException {
-    Path all = inFull(old.directory().runs());
+    Path all = absolute(old.directory().runs());
     if (!Files.isDirectory(all)) {
       return List.of();
     }
@@ -97,7 +97,7 @@ public record OldRuns(CampaignComparison comparison, List<Kept> earlier) {
         .toList();
   }
 
-  private static Path inFull(Path path) {
+  private static Path absolute(Path path) {
     return path.toAbsolutePath().normalize();
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.shrink.FindingShrinker;
-import dev.faultline.harness.shrink.FindingShrinker.SmallFinding;
+import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.shrink.TimeLimit;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -128,7 +128,7 @@ final class ShrinkCommand extends FaultlineCommand {
     FindingShrinker shrinker =
         new FindingShrinker(finding, out, tries, limit, smaller -> output.line("  " + smaller));
     try (GracefulExit unused = new GracefulExit(limit::stop)) {
-      Optional<SmallFinding> smallest = shrinker.shrink();
+      Optional<MinimizedFinding> smallest = shrinker.shrink();
       if (smallest.isEmpty()) {
         String reason =
             "the violation did not recur in %s; %s"

@@ -117,7 +117,7 @@ final class ClusterReconciler {
      */
     void wantProcess(Consumer<Settled> then) {
       NodeCondition condition = faults.condition(name);
-      if (condition == NodeCondition.RUNNING && faults.mayHaveEnded(name)) {
+      if (condition == NodeCondition.RUNNING && faults.mayHaveCrashed(name)) {
         then.accept(Settled.WELL);
       } else {
         process.want(condition, then);
@@ -209,7 +209,7 @@ final class ClusterReconciler {
       }
     }
     for (Node node : nodes) {
-      if (touched == null ? node.clock.used() : touched.mistimed().contains(node.name)) {
+      if (touched == null ? node.clock.used() : touched.withClockFaults().contains(node.name)) {
         wishes.add(told -> node.clock.want(faults.clock(node.name), told));
       }
     }

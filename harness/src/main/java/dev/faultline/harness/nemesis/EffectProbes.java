@@ -116,8 +116,8 @@ final class EffectProbes {
       case Symptom.Condition(NodeCondition condition) ->
           ofTargets(
               probes, node -> visibility.is(node, condition), node -> condition(node, condition));
-      case Symptom.WrongTime unused -> ofTargets(probes, visibility::showsClock, this::clock);
-      case Symptom.BadDisk(DiskState disk) ->
+      case Symptom.ClockSkew unused -> ofTargets(probes, visibility::showsClock, this::clock);
+      case Symptom.DiskFault(DiskState disk) ->
           ofTargets(probes, visibility::showsDisk, node -> disk(node, disk));
       case Symptom.Own(CustomFault own) -> {
         boolean isOfAll =

@@ -103,7 +103,7 @@ final class Visibility {
    */
   boolean runs(String node) {
     return is(node, NodeCondition.RUNNING)
-        && !faults.mayHaveEnded(node)
+        && !faults.mayHaveCrashed(node)
         && !faults.disk(node).refuses();
   }
 }

@@ -198,7 +198,7 @@ record BreakableCluster(
     List<String> sentences = new ArrayList<>(List.of(advice));
     if (links == LinkBackend.DIRECT
         && system.peerRouting() == PeerRouting.DIRECT
-        && asked().anyMatch(kind -> kind.isOfLinks() || kind == StandardFault.PARTITION)) {
+        && asked().anyMatch(kind -> kind.isNetworkFault() || kind == StandardFault.PARTITION)) {
       sentences.add(
           "The nodes of "
               + system.name()

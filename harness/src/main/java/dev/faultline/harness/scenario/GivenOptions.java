@@ -119,14 +119,14 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
 
   private static GivenOptions of(YamlNode content, String what, Path file) {
     Map<ScenarioKey<?>, Given> options = new LinkedHashMap<>();
-    for (Map.Entry<String, YamlNode.Entry> said :
+    for (Map.Entry<String, YamlNode.Entry> entry :
         content.mapping(what, List.of()).entries().entrySet()) {
-      ScenarioKey<?> key = Scenario.named(said.getKey());
-      YamlNode value = said.getValue().value();
-      String where = Scenario.isOfPlugin(key) ? said.getValue().where() : value.where();
+      ScenarioKey<?> key = Scenario.named(entry.getKey());
+      YamlNode value = entry.getValue().value();
+      String where = Scenario.isOfPlugin(key) ? entry.getValue().where() : value.where();
       if (options.put(key, new Given(parts(key, value), where, directory(file))) != null) {
         throw new UserError(
-            said.getValue().where(), "'" + key.word() + "' is set twice; remove one of the two");
+            entry.getValue().where(), "'" + key.word() + "' is set twice; remove one of the two");
       }
     }
     return new GivenOptions(options);

@@ -71,10 +71,10 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     Workloads.ALL.forEach(ours -> bringers.put(ours.name(), "Faultline itself"));
     try {
       for (WorkloadProvider provider : ServiceLoader.load(WorkloadProvider.class, loader)) {
-        String bringer = provider.getClass().getName();
+        String source = provider.getClass().getName();
         for (WorkloadFactory factory : provider.workloads()) {
-          refuseNamesake(factory, bringer, bringers.put(factory.name(), bringer));
-          refuseOptionsOfOurs(factory, bringer);
+          rejectDuplicateName(factory, source, bringers.put(factory.name(), source));
+          rejectBuiltInOptions(factory, source);
           all.add(factory);
         }
       }
@@ -84,13 +84,13 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     return new WorkloadCatalog(all);
   }
 
-  private static void refuseNamesake(
-      WorkloadFactory factory, String bringer, @Nullable String other) {
+  private static void rejectDuplicateName(
+      WorkloadFactory factory, String source, @Nullable String other) {
     if (other != null) {
       throw new UserError(
           "plugin",
           "the workload '%s' is defined by both %s and %s; rename one of them, or remove its plugin"
-              .formatted(factory.name(), other, bringer));
+              .formatted(factory.name(), other, source));
     }
   }
 
@@ -98,13 +98,13 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    * Rejects workload options that clash with built-in scenario keys. A plugin may reuse an option
    * of a built-in workload, with the same meaning.
    */
-  private static void refuseOptionsOfOurs(WorkloadFactory factory, String bringer) {
+  private static void rejectBuiltInOptions(WorkloadFactory factory, String source) {
     for (Option<?> option : factory.options()) {
       if (Scenario.key(option.name()).isPresent() && !Workloads.have(option)) {
         throw new UserError(
             "plugin",
             "the workload '%s' of %s defines the option '%s', which is a built-in scenario key; rename the option"
-                .formatted(factory.name(), bringer, option.name()));
+                .formatted(factory.name(), source, option.name()));
       }
     }
   }

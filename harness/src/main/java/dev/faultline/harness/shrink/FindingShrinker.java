@@ -5,7 +5,7 @@ import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSetup;
-import dev.faultline.harness.shrink.Shrinking.Patience;
+import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
 import dev.faultline.harness.story.NodeStory;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.story.Story.StoryStep;
@@ -60,20 +60,21 @@ public final class FindingShrinker {
    *
    * @return the smallest run found; empty if the finding could not be reproduced
    */
-  public Optional<SmallFinding> shrink() throws IOException, EnvironmentException {
+  public Optional<MinimizedFinding> shrink() throws IOException, EnvironmentException {
     try (PlannedRun planned = PlannedRun.of(candidate)) {
       planned.prepare(out).close(); // Reports missing prerequisites, such as a plugin.
     }
-    Optional<ShownFinding> first =
-        trials.show(candidate, simulated ? FIRST_TRIES : tries, Long.MAX_VALUE);
+    Optional<Reproduction> first =
+        trials.reproduce(candidate, simulated ? FIRST_TRIES : tries, Long.MAX_VALUE);
     if (first.isEmpty()) {
       return Optional.empty();
     }
-    var patience = simulated ? new Patience(1, MAX_SEEDS) : new Patience(tries, tries);
-    ShownFinding smallest = new Shrinking(first.get(), trials, patience, limit, progress).search();
+    var attempts = simulated ? new Attempts(1, MAX_SEEDS) : new Attempts(tries, tries);
+    Reproduction smallest =
+        new ShrinkSearch(first.get(), trials, attempts, limit, progress).search();
     NodeStory nodes = new NodeStory();
     RunReport report = simulated ? keep(smallest.candidate(), nodes) : trials.kept();
-    return Optional.of(SmallFinding.of(report, nodes));
+    return Optional.of(MinimizedFinding.of(report, nodes));
   }
 
   /** Returns the number of runs executed. */
@@ -87,7 +88,7 @@ public final class FindingShrinker {
     try (PlannedRun planned = PlannedRun.of(smallest);
         RunSetup preparation = planned.prepare(out)) {
       RunReport report = new Run(preparation.request().with(nodes), RunListener.SILENT).execute();
-      planned.settle(report.directory());
+      planned.storePlanPath(report.directory());
       return report;
     }
   }
@@ -98,7 +99,7 @@ public final class FindingShrinker {
    * @param report the stored run that reproduces it
    * @param steps its story: an annotated trace of what happened
    */
-  public record SmallFinding(RunReport report, List<StoryStep> steps) {
+  public record MinimizedFinding(RunReport report, List<StoryStep> steps) {
 
     /** Returns the story as lines wrapped to {@code width} columns. */
     public List<String> story(int width) {
@@ -109,9 +110,9 @@ public final class FindingShrinker {
      * Builds the story of a run, stores it in the run directory, and regenerates the report so that
      * it includes the story.
      */
-    static SmallFinding of(RunReport report, NodeStory nodes) throws IOException {
-      List<StoryStep> steps = Story.tell(report.history(), report.results(), nodes);
-      SmallFinding small = new SmallFinding(report, steps);
+    static MinimizedFinding of(RunReport report, NodeStory nodes) throws IOException {
+      List<StoryStep> steps = Story.of(report.history(), report.results(), nodes);
+      MinimizedFinding small = new MinimizedFinding(report, steps);
       String text = String.join("\n", small.story(ScreenText.WIDTH)) + "\n";
       Files.writeString(report.directory().story(), text);
       report.store();

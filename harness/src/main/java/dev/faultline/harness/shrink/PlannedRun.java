@@ -22,7 +22,8 @@ import java.util.Optional;
  */
 record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
 
-  private static final List<ScenarioKey<?>> NOT_TOLD = List.of(Scenario.NAME, FaultSettings.PLAN);
+  private static final List<ScenarioKey<?>> OMITTED_KEYS =
+      List.of(Scenario.NAME, FaultSettings.PLAN);
 
   static PlannedRun of(Candidate candidate) throws IOException {
     Path plan = Files.createTempFile("faultline-plan-", ".json");
@@ -37,14 +38,14 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
    */
   RunSetup prepare(Path runs) {
     Scenario scenario = candidate.with(FaultSettings.PLAN, plan).scenario();
-    return RunSetup.of(scenario, runs, again(scenario));
+    return RunSetup.of(scenario, runs, reproductionCommand(scenario));
   }
 
   /**
    * Returns the command that reproduces this run. The plan is inlined, because whoever receives the
    * finding does not have the local files. Returns none if the run needs a system file or plugins.
    */
-  private List<String> again(Scenario scenario) {
+  private List<String> reproductionCommand(Scenario scenario) {
     if (scenario.system() instanceof SystemChoice.UserFile
         || !scenario.cluster().plugins().isEmpty()) {
       return List.of();
@@ -55,7 +56,7 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
       Optional<String> text = candidate.options().text(key);
       boolean isStandard =
           text.isEmpty() || (text.get().equals(key.defaultText()) && ofSystem.text(key).isEmpty());
-      if (!isStandard && !NOT_TOLD.contains(key) && scenario.unused(List.of(key)).isEmpty()) {
+      if (!isStandard && !OMITTED_KEYS.contains(key) && scenario.unused(List.of(key)).isEmpty()) {
         words.addAll(key.arguments(text.get()));
       }
     }
@@ -65,7 +66,7 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
   }
 
   /** Rewrites the run's stored scenario to refer to the plan in its own directory. */
-  void settle(RunDirectory directory) throws IOException {
+  void storePlanPath(RunDirectory directory) throws IOException {
     Path kept = directory.planJson().toAbsolutePath().normalize();
     Files.writeString(
         directory.scenarioYaml(), candidate.with(FaultSettings.PLAN, kept).scenario().toYaml());

@@ -52,6 +52,6 @@ public record StoredFinding(RunReport report, Candidate candidate) {
    * duration.
    */
   public String size() {
-    return new ShownFinding(candidate, scenario(), report.history(), report.results()).size();
+    return new Reproduction(candidate, scenario(), report.history(), report.results()).size();
   }
 }

@@ -40,7 +40,7 @@ final class Trials {
   private long runs;
 
   /** The real time taken by the last simulated run that reproduced the finding. */
-  private long shownNanos;
+  private long reproductionNanos;
 
   /** The last run on a real cluster that reproduced the finding. */
   private @Nullable RunReport kept;
@@ -58,19 +58,19 @@ final class Trials {
   }
 
   /**
-   * Runs {@code candidate} until it reproduces the finding, up to {@code most} times, or more often
-   * if its simulated runs are short. An invalid candidate, such as one whose plan names missing
-   * nodes, counts as not reproducing it.
+   * Runs {@code candidate} until it reproduces the finding, up to {@code maxRuns} times, or more
+   * often if its simulated runs are short. An invalid candidate, such as one whose plan names
+   * missing nodes, counts as not reproducing it.
    *
-   * @param below the exclusive upper bound for the run's cost ({@linkplain ShownFinding#burden
+   * @param maxCost the exclusive upper bound for the run's cost ({@linkplain Reproduction#cost
    *     burden})
    */
-  Optional<ShownFinding> show(Candidate candidate, int most, long below)
+  Optional<Reproduction> reproduce(Candidate candidate, int maxRuns, long maxCost)
       throws IOException, EnvironmentException {
     Candidate next = candidate;
     long begunNanos = System.nanoTime();
-    long enoughNanos = most * shownNanos;
-    for (int i = 0; i < most || System.nanoTime() - begunNanos < enoughNanos; i++) {
+    long enoughNanos = maxRuns * reproductionNanos;
+    for (int i = 0; i < maxRuns || System.nanoTime() - begunNanos < enoughNanos; i++) {
       if (limit.isOver()) {
         return Optional.empty();
       }
@@ -78,10 +78,12 @@ final class Trials {
       runs++;
       try (PlannedRun planned = PlannedRun.of(next);
           RunSetup preparation = planned.prepare(out)) {
-        Optional<ShownFinding> shown =
-            simulated ? simulate(next, preparation, below) : carryOut(planned, preparation, below);
+        Optional<Reproduction> shown =
+            simulated
+                ? simulate(next, preparation, maxCost)
+                : runOnCluster(planned, preparation, maxCost);
         if (shown.isPresent()) {
-          shownNanos = simulated ? System.nanoTime() - runNanos : 0;
+          reproductionNanos = simulated ? System.nanoTime() - runNanos : 0;
           return shown;
         }
       } catch (UserError unused) {
@@ -103,20 +105,21 @@ final class Trials {
     return Optional.empty();
   }
 
-  private Optional<ShownFinding> simulate(Candidate candidate, RunSetup preparation, long below)
+  private Optional<Reproduction> simulate(Candidate candidate, RunSetup preparation, long maxCost)
       throws IOException, EnvironmentException {
     SimulatedRun run = SimulatedRun.of(preparation.request());
-    return shown(candidate, run.history(), run.results(), below);
+    return shown(candidate, run.history(), run.results(), maxCost);
   }
 
-  private Optional<ShownFinding> carryOut(PlannedRun planned, RunSetup preparation, long below)
+  private Optional<Reproduction> runOnCluster(
+      PlannedRun planned, RunSetup preparation, long maxCost)
       throws IOException, EnvironmentException {
     Run run = new Run(preparation.request(), RunListener.SILENT);
     limit.whenStopped(run::interrupt);
     RunReport report = run.execute();
-    planned.settle(report.directory());
-    Optional<ShownFinding> shown =
-        shown(planned.candidate(), report.history(), report.results(), below);
+    planned.storePlanPath(report.directory());
+    Optional<Reproduction> shown =
+        shown(planned.candidate(), report.history(), report.results(), maxCost);
     RunReport superfluous = report;
     if (shown.isPresent()) {
       superfluous = kept;
@@ -129,11 +132,11 @@ final class Trials {
     return shown;
   }
 
-  private Optional<ShownFinding> shown(
-      Candidate candidate, History history, List<CheckResult> results, long below) {
+  private Optional<Reproduction> shown(
+      Candidate candidate, History history, List<CheckResult> results, long maxCost) {
     return kind.isIn(results)
-        ? Optional.of(new ShownFinding(candidate, candidate.scenario(), history, results))
-            .filter(shown -> shown.burden() < below)
+        ? Optional.of(new Reproduction(candidate, candidate.scenario(), history, results))
+            .filter(shown -> shown.cost() < maxCost)
         : Optional.empty();
   }
 

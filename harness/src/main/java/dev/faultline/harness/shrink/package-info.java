@@ -3,7 +3,7 @@
  * faults, nodes, clients and operations. It then writes the run's <em>story</em>, a one-page
  * annotated trace.
  *
- * <p>{@link dev.faultline.harness.shrink.Shrinking} decides what to remove, and in which order.
+ * <p>{@link dev.faultline.harness.shrink.ShrinkSearch} decides what to remove, and in which order.
  * {@link dev.faultline.harness.shrink.Trials} tests whether a smaller run still reproduces the
  * finding, either in simulation, which takes milliseconds, or on a real cluster.
  *

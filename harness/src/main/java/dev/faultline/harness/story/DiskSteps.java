@@ -26,7 +26,7 @@ final class DiskSteps {
   private static final int MAX_NEW_FILES = 2;
 
   private final Subject subject;
-  private final Teller teller;
+  private final StepSink sink;
 
   /** The power losses of each node, in order. */
   private final Map<String, List<LostPower>> powerCuts = new HashMap<>();
@@ -44,9 +44,9 @@ final class DiskSteps {
 
   private record NewFiles(IncarnationEvent.Synced synced, List<String> names) {}
 
-  DiskSteps(Subject subject, Teller teller) {
+  DiskSteps(Subject subject, StepSink sink) {
     this.subject = subject;
-    this.teller = teller;
+    this.sink = sink;
   }
 
   void lostPower(LostPower lost) {
@@ -79,7 +79,7 @@ final class DiskSteps {
     List<String> before = files.put(synced.node(), synced.files());
     if (before == null
         || !subject.about().nodes().contains(synced.node())
-        || !subject.breaks(
+        || !subject.violates(
             ServerInvariant.PERSISTENT_STATE,
             ServerInvariant.STABLE_STORAGE,
             ServerInvariant.LOG_COMPACTION,
@@ -93,7 +93,7 @@ final class DiskSteps {
     String vote = votes.get(synced.node());
     if (vote != null && !synced.files().contains(vote)) {
       votes.remove(synced.node());
-      teller.tell(
+      sink.addStep(
           synced,
           Weight.PROOF,
           "has deleted " + vote + ", the file that held that vote, and continues with later files");
@@ -101,9 +101,9 @@ final class DiskSteps {
   }
 
   /** Adds steps for the last files that were created before a node failed. */
-  void tellNewFiles() {
+  void addNewFiles() {
     for (NewFiles begun = newFiles.poll(); begun != null; begun = newFiles.poll()) {
-      teller.tell(
+      sink.addStep(
           begun.synced(),
           Weight.TURN,
           "continues in a new file, " + String.join(" and ", begun.names()));
@@ -114,20 +114,20 @@ final class DiskSteps {
    * Adds a step that lists the files left on a node's disk, if it failed to restart after a power
    * loss.
    */
-  void tellLeft(String node) {
+  void addRemainingFiles(String node) {
     if (!isDown(node)) {
       return;
     }
     List<LostPower> cuts = powerCuts.getOrDefault(node, List.of());
     LostPower lost = cuts.getLast();
-    tellEarlierTear(cuts.subList(0, cuts.size() - 1), lost);
+    addEarlierTornWrite(cuts.subList(0, cuts.size() - 1), lost);
     List<LeftFile> left = lost.files();
     List<String> shown =
         IntStream.range(0, left.size())
             .filter(i -> i >= left.size() - MAX_WHOLE_FILES || left.get(i).isTorn())
             .mapToObj(i -> left.get(i).toString())
             .toList();
-    teller.tell(
+    sink.addStep(
         lost,
         Weight.PROOF,
         "loses power and its unsynced writes; remaining: "
@@ -139,13 +139,13 @@ final class DiskSteps {
    * Adds a step for a torn write from an earlier power loss. A failure to start may be caused by a
    * file that an earlier incarnation had to repair.
    */
-  private void tellEarlierTear(List<LostPower> earlier, LostPower last) {
+  private void addEarlierTornWrite(List<LostPower> earlier, LostPower last) {
     Map<String, Integer> sizes = new HashMap<>();
     last.files().forEach(file -> sizes.put(file.name(), file.sizeBytes()));
     for (LostPower cut : earlier.reversed()) {
       for (LeftFile file : cut.files()) {
         if (file.isTorn() && sizes.containsKey(file.name())) {
-          teller.tell(
+          sink.addStep(
               cut,
               Weight.PROOF,
               "stops in the middle of a write, leaving %s; when it fails to start, that file has %d bytes"

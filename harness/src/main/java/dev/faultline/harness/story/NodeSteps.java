@@ -61,8 +61,8 @@ abstract class NodeSteps {
 
   NodeSteps(Subject subject) {
     this.subject = subject;
-    this.disk = new DiskSteps(subject, this::tell);
-    this.snapshots = new SnapshotSteps(subject, this::tell);
+    this.disk = new DiskSteps(subject, this::addStep);
+    this.snapshots = new SnapshotSteps(subject, this::addStep);
   }
 
   /**
@@ -78,34 +78,35 @@ abstract class NodeSteps {
         }
       }
     }
-    events.forEach(this::see);
+    events.forEach(this::process);
     if (compaction != null && (hasUnappliedEntry || subject.isAboutRevisions())) {
-      prove(compaction, "applies " + entry(compaction.entry()) + " and discards older revisions");
+      addProof(
+          compaction, "applies " + entry(compaction.entry()) + " and discards older revisions");
     }
     return steps;
   }
 
   /** Processes the next event, and adds a step if it is relevant. */
-  abstract void see(NodeEvent event);
+  abstract void process(NodeEvent event);
 
   /** Processes a protocol-independent event. */
-  final void seeLife(NodeEvent event) {
+  final void processCommon(NodeEvent event) {
     switch (event) {
       case NodeEvent.Began began -> begin(began);
       case NodeEvent.Failed failed when isNew("failure") -> fail(failed);
-      case MachineEvent.Struck struck -> tell(struck, Weight.BACKGROUND, struck.what());
+      case MachineEvent.Struck struck -> addStep(struck, Weight.BACKGROUND, struck.what());
       case MachineEvent.LostPower lost -> disk.lostPower(lost);
       case IncarnationEvent.NotApplied failed -> {
         hasUnappliedEntry = true;
-        prove(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
+        addProof(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
       }
       case IncarnationEvent.ProposedEnd end
-          when subject.breaks(ServerInvariant.LEASES_END, ServerInvariant.LEASES_LAST) ->
-          tell(end, Weight.TURN, "proposes to expire lease " + end.lease());
+          when subject.violates(ServerInvariant.LEASES_END, ServerInvariant.LEASES_LAST) ->
+          addStep(end, Weight.TURN, "proposes to expire lease " + end.lease());
       case IncarnationEvent.Found found -> boots.put(found.node(), found);
       case IncarnationEvent.Forwarded forwarded -> forward(forwarded);
       case IncarnationEvent.Synced synced -> disk.synced(synced);
-      default -> snapshots.see(event);
+      default -> snapshots.process(event);
     }
   }
 
@@ -114,13 +115,13 @@ abstract class NodeSteps {
    * repeated, since it is the finding itself.
    */
   private void fail(NodeEvent.Failed failed) {
-    disk.tellNewFiles();
-    disk.tellLeft(failed.node());
+    disk.addNewFiles();
+    disk.addRemainingFiles(failed.node());
     boolean starts = disk.isDown(failed.node());
     if (!(failed.cause() instanceof BrokenPromiseException)) {
       Throwable cause = Throwables.getRootCause(failed.cause());
       boolean isTold = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
-      prove(
+      addProof(
           failed,
           (starts ? "restarts and " : "")
               + "throws "
@@ -128,7 +129,7 @@ abstract class NodeSteps {
               + " in "
               + StackText.of(cause.getStackTrace()));
     } else if (starts) {
-      prove(failed, "restarts and reads its disk");
+      addProof(failed, "restarts and reads its disk");
     }
   }
 
@@ -141,10 +142,10 @@ abstract class NodeSteps {
       boolean again = before != null && found != null && found.incarnation() <= before;
       long snapshot = found == null ? 0 : found.snapshotIndex();
       String withoutSnapshot =
-          subject.breaks(ServerInvariant.MEMBERS_OF_LOG)
+          subject.violates(ServerInvariant.MEMBERS_OF_LOG)
               ? ", from its log: it has no snapshot"
               : "";
-      tell(
+      addStep(
           began,
           again || gone.stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
           "restarts after "
@@ -165,7 +166,7 @@ abstract class NodeSteps {
         && proposal.value() != null // Deletions of a key are indistinguishable.
         && subject.includes(proposal)
         && isNew("forwarded to " + forwarded.peer() + ": " + proposal.proposal())) {
-      prove(
+      addProof(
           forwarded,
           "forwards a proposal (%s) to %s, which it believes to be the leader"
               .formatted(proposal.effect().orElse("of another kind"), forwarded.peer()));
@@ -193,10 +194,10 @@ abstract class NodeSteps {
     // If the state machines diverge, it is unknown which entry caused it.
     if (first.index() != entry.index()
         && same != applies.duplicate()
-        && (subject.breaks(ServerInvariant.SAME_CONTENTS, ServerInvariant.SAME_SNAPSHOT)
+        && (subject.violates(ServerInvariant.SAME_CONTENTS, ServerInvariant.SAME_SNAPSHOT)
             || subject.includes(entry))
         && isNew("applied again " + entry.index())) {
-      prove(
+      addProof(
           applies,
           same
               ? "applies %s, which was already applied as entry %d"
@@ -226,11 +227,11 @@ abstract class NodeSteps {
     told.remove(what);
   }
 
-  final void prove(NodeEvent event, String text) {
-    tell(event, Weight.PROOF, text);
+  final void addProof(NodeEvent event, String text) {
+    addStep(event, Weight.PROOF, text);
   }
 
-  final void tell(NodeEvent event, Weight weight, String text) {
+  final void addStep(NodeEvent event, Weight weight, String text) {
     steps.add(new StoryStep(event.nanos(), weight, event.node() + " " + text));
   }
 

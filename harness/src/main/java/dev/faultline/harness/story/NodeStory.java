@@ -36,7 +36,7 @@ public final class NodeStory implements NodeWatch {
   private final List<NodeEvent> events = new ArrayList<>();
 
   /** The last message of each type between each pair of nodes, up to the first node failure. */
-  private final Map<Channel, NodeEvent.Sent> lastWords = new LinkedHashMap<>();
+  private final Map<Channel, NodeEvent.Sent> lastMessages = new LinkedHashMap<>();
 
   /** The send time of each message that may still arrive. */
   private final Map<Object, Long> sentNanos = new MapMaker().weakKeys().makeMap();
@@ -68,11 +68,11 @@ public final class NodeStory implements NodeWatch {
     switch (event) {
       case NodeEvent.Sent sent -> {
         if (!hasFailure) {
-          lastWords.put(Channel.of(sent), sent);
+          lastMessages.put(Channel.of(sent), sent);
           sentNanos.put(sent.message(), sent.nanos());
         }
       }
-      case IncarnationEvent.HeardLast heard -> hear(heard);
+      case IncarnationEvent.HeardLast heard -> onLastMessage(heard);
       case NodeEvent.Ran unused -> {}
       case NodeEvent.LostTurn unused -> {}
       case NodeEvent.Called unused -> {}
@@ -88,7 +88,7 @@ public final class NodeStory implements NodeWatch {
    * Inserts a received message before the events that it caused, since it is reported only after
    * them.
    */
-  private void hear(IncarnationEvent.HeardLast heard) {
+  private void onLastMessage(IncarnationEvent.HeardLast heard) {
     int first = events.size();
     while (first > 0
         && events.get(first - 1).nanos() == heard.nanos()
@@ -109,7 +109,7 @@ public final class NodeStory implements NodeWatch {
    * Returns whether the nodes reported no events, as is the case for unmodified servers and real
    * processes.
    */
-  boolean isSilent() {
+  boolean isEmpty() {
     return events.isEmpty();
   }
 
@@ -126,9 +126,9 @@ public final class NodeStory implements NodeWatch {
             : new RaftSteps(subject);
     List<NodeEvent> before = until(endNanos - offsetNanos, NodeEvent.class).toList();
     List<StoryStep> steps = new ArrayList<>(ofNodes.of(before));
-    if (subject.waits()) {
+    if (subject.isLivenessFailure()) {
       steps.addAll(
-          new StallExplainer(subject, before, endNanos - offsetNanos).of(lastWords.values()));
+          new StallExplainer(subject, before, endNanos - offsetNanos).of(lastMessages.values()));
     }
     for (int invocation : subject.invocations()) {
       String node = history.node(invocation);
@@ -140,11 +140,11 @@ public final class NodeStory implements NodeWatch {
       long answeredNanos = history.timeNanos(completion) - offsetNanos;
       String place = Subject.place(history, invocation);
       if (place != null) {
-        whoWaitedLonger(node, place, askedNanos, answeredNanos)
+        describeEarlierWaiter(node, place, askedNanos, answeredNanos)
             .ifPresent(text -> steps.add(new StoryStep(answeredNanos, Weight.PROOF, text)));
       }
       if (Subject.onlyReads(history, invocation) && Subject.isAnswered(history, invocation)) {
-        whyTooEarly(node, askedNanos, answeredNanos, subject).ifPresent(steps::add);
+        explainEarlyRead(node, askedNanos, answeredNanos, subject).ifPresent(steps::add);
       }
     }
     return steps.stream()
@@ -156,7 +156,7 @@ public final class NodeStory implements NodeWatch {
    * Explains why a read was served too early, if it was: the serving node had not confirmed the
    * read, or had not yet applied an entry that another node had. Times are in simulator time.
    */
-  private Optional<StoryStep> whyTooEarly(
+  private Optional<StoryStep> explainEarlyRead(
       String node, long askedNanos, long answeredNanos, Subject subject) {
     Optional<IncarnationEvent.ServedRead> served =
         until(answeredNanos, IncarnationEvent.ServedRead.class)
@@ -212,7 +212,8 @@ public final class NodeStory implements NodeWatch {
    * may have ended are ignored even if they reappear in the log, since that write may have been
    * rejected.
    */
-  Optional<String> whoWaitedLonger(String node, String place, long askedNanos, long answeredNanos) {
+  Optional<String> describeEarlierWaiter(
+      String node, String place, long askedNanos, long answeredNanos) {
     SortedMap<Long, LogEntry> applied = new TreeMap<>();
     until(answeredNanos, IncarnationEvent.Applied.class)
         .map(IncarnationEvent.Applied::entry)

@@ -42,7 +42,7 @@ final class PaxosSteps extends NodeSteps {
   }
 
   @Override
-  void see(NodeEvent event) {
+  void process(NodeEvent event) {
     switch (event) {
       case IncarnationEvent.Applied applies -> apply(applies);
       case PaxosEvent.Asked asked -> ask(asked);
@@ -50,7 +50,7 @@ final class PaxosSteps extends NodeSteps {
       case PaxosEvent.Proposed proposes -> propose(proposes);
       case PaxosEvent.Accepted accepted -> accept(accepted);
       case PaxosEvent.AllowedRead allowed -> allowRead(allowed);
-      default -> seeLife(event);
+      default -> processCommon(event);
     }
   }
 
@@ -61,7 +61,7 @@ final class PaxosSteps extends NodeSteps {
   private void ask(PaxosEvent.Asked asked) {
     firstSlots.put(asked.number(), asked.firstSlot());
     if (isNew("asked " + asked.node() + " " + asked.number())) {
-      tell(
+      addStep(
           asked,
           weightOf(asked),
           "asks for promises under number %d, for slots %d and up"
@@ -82,16 +82,16 @@ final class PaxosSteps extends NodeSteps {
             .map(accepted -> slot(accepted.entry()) + " under " + accepted.number())
             .toList();
     if (!untold.isEmpty()) {
-      prove(
+      addProof(
           promised,
           word + ", and does not report that it has accepted " + ScreenText.listed(untold));
     } else if (!found.isEmpty()) {
-      tell(
+      addStep(
           promised,
           weightOf(promised),
           word + ", and reports that it has accepted " + ScreenText.listed(found));
     } else if (isProof(promised)) {
-      prove(promised, word);
+      addProof(promised, word);
     }
   }
 
@@ -118,7 +118,7 @@ final class PaxosSteps extends NodeSteps {
     }
     if (isNew("used " + proposes.number())) {
       Set<String> by = promisers.get(proposes.number());
-      tell(
+      addStep(
           proposes,
           by.isEmpty() ? Weight.PROOF : Weight.TURN,
           "proposes under number "
@@ -132,9 +132,9 @@ final class PaxosSteps extends NodeSteps {
     }
     PaxosEvent.Proposed before = proposals.put(entry.index(), proposes);
     if (before == null || isSameValue(before.entry(), entry)) {
-      tell(proposes, Weight.BACKGROUND, "proposes " + slot(entry));
+      addStep(proposes, Weight.BACKGROUND, "proposes " + slot(entry));
     } else {
-      prove(
+      addProof(
           proposes,
           "proposes %s under %d, where %s had proposed %s under %d"
               .formatted(
@@ -163,7 +163,7 @@ final class PaxosSteps extends NodeSteps {
    */
   private void allowRead(PaxosEvent.AllowedRead allowed) {
     if (chosen != null && allowed.slot() < chosen.index() && !subject.invocations().isEmpty()) {
-      prove(
+      addProof(
           allowed,
           "lets %s answer a read as of slot %d, but %s is chosen"
               .formatted(allowed.reader(), allowed.slot(), slot(chosen)));
@@ -180,7 +180,7 @@ final class PaxosSteps extends NodeSteps {
       chosen = entry;
     }
     Set<String> by = acceptors.get(entry);
-    tell(
+    addStep(
         applies,
         Weight.BACKGROUND,
         "applies "

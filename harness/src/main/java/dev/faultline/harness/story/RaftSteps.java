@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftSteps extends NodeSteps {
 
   /** The invariants that can be violated by the handling of a single message. */
-  private static final Promise[] AT_A_MESSAGE = {
+  private static final Promise[] PER_MESSAGE_INVARIANTS = {
     ServerInvariant.VOTES_IF_IT_CAN,
     ServerInvariant.MAJORITY_ELECTS,
     ServerInvariant.MAJORITY_COMMITS,
@@ -51,19 +51,19 @@ final class RaftSteps extends NodeSteps {
   }
 
   @Override
-  void see(NodeEvent event) {
+  void process(NodeEvent event) {
     switch (event) {
       case IncarnationEvent.Applied applies -> applied(applies);
       case RaftEvent.Voted voted -> vote(voted);
       case RaftEvent.PreVoted would -> {
         if (isProof(would)) {
-          prove(
+          addProof(
               would, "grants %s a pre-vote for term %d".formatted(would.candidate(), would.term()));
         }
       }
       case RaftEvent.Led led -> {
         forget(led.node() + " is to leave");
-        tell(
+        addStep(
             led,
             Weight.TURN,
             "leads term %d%s"
@@ -75,7 +75,7 @@ final class RaftSteps extends NodeSteps {
       }
       case RaftEvent.Appended appended -> append(appended);
       case RaftEvent.Cut cut ->
-          tell(
+          addStep(
               cut,
               cut.lost().stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
               (cut.leader() == null ? "" : "follows " + cut.leader() + " and ")
@@ -85,36 +85,36 @@ final class RaftSteps extends NodeSteps {
       case RaftEvent.AllowedRead allowed -> allowRead(allowed);
       case RaftEvent.AnsweredEarly early -> {
         if (subject.includes(early.entry())) {
-          prove(
+          addProof(
               early,
               "acknowledges " + entry(early.entry()) + " to its client before it is committed");
         }
       }
-      case NodeEvent.Sent late when isAtAMessage() ->
+      case NodeEvent.Sent late when violatesPerMessageInvariant() ->
           RaftWords.of(late.message())
               .ifPresent(words ->
-                  prove(late, "sends %s %s, which is delayed".formatted(late.peer(), words)));
-      case IncarnationEvent.HeardLast heard -> hear(heard);
+                  addProof(late, "sends %s %s, which is delayed".formatted(late.peer(), words)));
+      case IncarnationEvent.HeardLast heard -> onLastMessage(heard);
       case RaftEvent.AskedToLeave asked -> {
-        if (subject.waits() && isNew(asked.node() + " is to leave")) {
-          tell(
+        if (subject.isLivenessFailure() && isNew(asked.node() + " is to leave")) {
+          addStep(
               asked,
               Weight.TURN,
               "is asked to remove itself, and must transfer its leadership first");
         }
       }
-      case RaftEvent.AskedRead asked -> askRead(asked);
+      case RaftEvent.AskedRead asked -> onReadRequest(asked);
       case NodeEvent.Failed failed -> {
-        if (subject.breaks(ServerInvariant.READS_ARE_CURRENT) && isNew("reads")) {
-          allowances.forEach(this::tellRead);
+        if (subject.violates(ServerInvariant.READS_ARE_CURRENT) && isNew("reads")) {
+          allowances.forEach(this::addReadIndex);
         }
-        seeLife(failed);
+        processCommon(failed);
       }
       case NodeEvent.Began began -> {
         beginNanos.put(began.node(), began.nanos());
-        seeLife(began);
+        processCommon(began);
       }
-      default -> seeLife(event);
+      default -> processCommon(event);
     }
   }
 
@@ -122,7 +122,7 @@ final class RaftSteps extends NodeSteps {
    * Adds a step for the last message that a node received before it failed, if handling that
    * message may be the cause.
    */
-  private void hear(IncarnationEvent.HeardLast heard) {
+  private void onLastMessage(IncarnationEvent.HeardLast heard) {
     List<String> answers =
         heard.answers().stream()
             .filter(answer ->
@@ -131,9 +131,9 @@ final class RaftSteps extends NodeSteps {
             .flatMap(answer -> RaftWords.of(answer).stream())
             .toList();
     RaftWords.of(heard.message())
-        .filter(unused -> isAtAMessage())
+        .filter(unused -> violatesPerMessageInvariant())
         .ifPresent(words ->
-            prove(
+            addProof(
                 heard,
                 "receives from %s %s%s"
                     .formatted(
@@ -142,21 +142,21 @@ final class RaftSteps extends NodeSteps {
                         answers.isEmpty() ? "" : "; it replies with " + answers.getFirst())));
   }
 
-  private boolean isAtAMessage() {
-    return hasThrown() || subject.breaks(AT_A_MESSAGE);
+  private boolean violatesPerMessageInvariant() {
+    return hasThrown() || subject.violates(PER_MESSAGE_INVARIANTS);
   }
 
   /**
    * Adds a step if a node reuses a request number from before its restart, since a delayed response
    * could then be matched to the wrong read.
    */
-  private void askRead(RaftEvent.AskedRead asked) {
+  private void onReadRequest(RaftEvent.AskedRead asked) {
     RaftEvent.AskedRead before = questions.put(asked.node() + " " + asked.token(), asked);
     long begun = beginNanos.getOrDefault(asked.node(), Long.MIN_VALUE);
     if (before != null
         && before.nanos() < begun
         && isNew("read numbers of " + asked.node() + " " + begun)) {
-      prove(
+      addProof(
           asked,
           "asks %s for a read index with request number %d, which it also used before its restart"
               .formatted(asked.leader(), asked.token()));
@@ -169,12 +169,12 @@ final class RaftSteps extends NodeSteps {
       return; // This vote was already shown.
     }
     if (voted.own().compareTo(voted.candidates()) > 0) {
-      prove(
+      addProof(
           voted,
           "%s, whose log ends with %s; its own ends with %s"
               .formatted(vote, voted.candidates(), voted.own()));
     } else if (isProof(voted)) {
-      prove(voted, vote);
+      addProof(voted, vote);
       disk.voted(voted.node());
     }
   }
@@ -187,13 +187,13 @@ final class RaftSteps extends NodeSteps {
     }
     if (LogEntry.MEMBERS.equals(entry.key())) {
       if (isNew("held " + entry)) {
-        tell(appended, weightOfMembers(entry), "appends " + entry(entry) + " to its log");
+        addStep(appended, weightOfMembers(entry), "appends " + entry(entry) + " to its log");
       }
-    } else if (subject.includes(entry) && isNew("held " + what(entry))) {
+    } else if (subject.includes(entry) && isNew("held " + effectKey(entry))) {
       if (entry.key() != null && entry.value() != null) {
-        written.put(entry.key(), what(entry));
+        written.put(entry.key(), effectKey(entry));
       }
-      tell(appended, Weight.BACKGROUND, "appends " + entry(entry) + " to its log");
+      addStep(appended, Weight.BACKGROUND, "appends " + entry(entry) + " to its log");
     }
   }
 
@@ -210,7 +210,7 @@ final class RaftSteps extends NodeSteps {
   /**
    * Returns a key that is equal for entries with the same effect, so that only the first is shown.
    */
-  private static String what(LogEntry entry) {
+  private static String effectKey(LogEntry entry) {
     return entry.effect().orElse(entry.toString());
   }
 
@@ -224,15 +224,15 @@ final class RaftSteps extends NodeSteps {
     for (LogEntry entry : commits.entries()) {
       if (LogEntry.MEMBERS.equals(entry.key())) {
         if (isNew("committed " + entry)) {
-          tell(
+          addStep(
               commits,
               weightOfMembers(entry),
               "commits the membership change in entry " + entry.index());
         }
-      } else if (subject.includes(entry) && isNew("committed " + what(entry))) {
+      } else if (subject.includes(entry) && isNew("committed " + effectKey(entry))) {
         committed = entry;
         boolean isNamed = subject.about().entries().contains(entry.index());
-        tell(
+        addStep(
             commits,
             isNamed ? Weight.PROOF : Weight.BACKGROUND,
             "commits " + entry(entry) + ", which is on the " + holders);
@@ -244,14 +244,14 @@ final class RaftSteps extends NodeSteps {
    * Adds the request and response for a read index. Together with the commits, they show when the
    * leader chose that index.
    */
-  private void tellRead(RaftEvent.AllowedRead allowed) {
+  private void addReadIndex(RaftEvent.AllowedRead allowed) {
     RaftEvent.AskedRead asked = questions.get(allowed.reader() + " " + allowed.token());
     if (asked != null) {
-      prove(
+      addProof(
           asked,
           "asks %s for the read index of its read %d".formatted(asked.leader(), asked.token()));
     }
-    prove(
+    addProof(
         allowed,
         "tells %s that its read %d has to see entry %d%s"
             .formatted(
@@ -269,7 +269,7 @@ final class RaftSteps extends NodeSteps {
     if (committed != null
         && allowed.index() < committed.index()
         && !subject.invocations().isEmpty()) {
-      prove(
+      addProof(
           allowed,
           "lets %s answer a read as of entry %d, but %s is committed"
               .formatted(allowed.reader(), allowed.index(), entry(committed)));

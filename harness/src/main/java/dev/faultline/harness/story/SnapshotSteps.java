@@ -14,7 +14,7 @@ import java.util.Set;
 final class SnapshotSteps {
 
   private final Subject subject;
-  private final Teller teller;
+  private final StepSink sink;
   private final Weight weight;
 
   /** For each node, the senders already shown as sending it a snapshot. Reset when one arrives. */
@@ -29,11 +29,11 @@ final class SnapshotSteps {
   /** The most recently requested part of each snapshot transfer. */
   private final Map<String, Integer> wanted = new HashMap<>();
 
-  SnapshotSteps(Subject subject, Teller teller) {
+  SnapshotSteps(Subject subject, StepSink sink) {
     this.subject = subject;
-    this.teller = teller;
+    this.sink = sink;
     this.weight =
-        subject.breaks(
+        subject.violates(
                 ServerInvariant.COMMITTED_SNAPSHOT,
                 ServerInvariant.SAME_SNAPSHOT,
                 ServerInvariant.LOG_COMPACTION,
@@ -43,14 +43,14 @@ final class SnapshotSteps {
   }
 
   /** Processes the next event, and adds a step if it is relevant. */
-  void see(NodeEvent event) {
+  void process(NodeEvent event) {
     switch (event) {
       case IncarnationEvent.SentPart sent -> send(sent);
-      case IncarnationEvent.WantedPart wants -> want(wants);
-      case IncarnationEvent.KeptSnapshot kept -> keep(kept);
+      case IncarnationEvent.WantedPart wants -> onPartRequested(wants);
+      case IncarnationEvent.KeptSnapshot kept -> onStored(kept);
       case IncarnationEvent.SentSnapshot sent -> {
         if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
-          teller.tell(
+          sink.addStep(
               sent,
               weight,
               ("sends %s a snapshot up to entry %d, because it has compacted the entries that the"
@@ -58,10 +58,10 @@ final class SnapshotSteps {
                   .formatted(sent.peer(), sent.index()));
         }
       }
-      case IncarnationEvent.TookSnapshot took -> take(took);
+      case IncarnationEvent.TookSnapshot took -> onInstalled(took);
       case IncarnationEvent.RefusedSnapshot refused -> {
         senders.remove(refused.node());
-        teller.tell(
+        sink.addStep(
             refused,
             weight,
             "ignores a snapshot up to entry %d, because it has committed entry %d"
@@ -75,7 +75,7 @@ final class SnapshotSteps {
     String part = sent.node() + " " + sent.transfer() + " " + sent.part();
     Integer first = parts.putIfAbsent(part, sent.hash());
     if (first != null && first != sent.hash()) {
-      teller.tell(
+      sink.addStep(
           sent,
           Weight.PROOF,
           "resends %s part %d of the snapshot up to entry %d, with different contents"
@@ -83,10 +83,10 @@ final class SnapshotSteps {
     }
   }
 
-  private void want(IncarnationEvent.WantedPart wants) {
+  private void onPartRequested(IncarnationEvent.WantedPart wants) {
     Integer before = wanted.put(wants.peer() + " " + wants.transfer(), wants.part());
     if (before != null && wants.part() < before) {
-      teller.tell(
+      sink.addStep(
           wants,
           weight,
           "requests the snapshot of %s from part %d on, after it had requested part %d"
@@ -98,28 +98,28 @@ final class SnapshotSteps {
    * Adds a step for a stored snapshot. If the finding is that a node stopped taking snapshots, it
    * matters that the node installed a newer one while writing its own.
    */
-  private void keep(IncarnationEvent.KeptSnapshot kept) {
+  private void onStored(IncarnationEvent.KeptSnapshot kept) {
     About about = subject.about();
-    if (subject.breaks(ServerInvariant.REGULAR_SNAPSHOTS)
+    if (subject.violates(ServerInvariant.REGULAR_SNAPSHOTS)
         && about.nodes().contains(kept.node())
         && kept.index() < about.entries().getFirst()) {
-      teller.tell(
+      sink.addStep(
           kept,
           Weight.PROOF,
           "finishes writing its own snapshot, which it started before it installed the one up to entry "
               + about.entries().getFirst());
     } else if (weight == Weight.PROOF && keptIndexes.add(kept.index())) {
-      teller.tell( // Only the first node to store it is shown.
+      sink.addStep( // Only the first node to store it is shown.
           kept,
           Weight.BACKGROUND,
           "has stored a snapshot up to entry " + kept.index() + ", replacing its log");
     }
   }
 
-  private void take(IncarnationEvent.TookSnapshot took) {
+  private void onInstalled(IncarnationEvent.TookSnapshot took) {
     senders.remove(took.node());
     boolean older = took.index() <= took.committed();
-    teller.tell(
+    sink.addStep(
         took,
         older ? Weight.PROOF : Weight.TURN,
         "installs a snapshot up to entry "

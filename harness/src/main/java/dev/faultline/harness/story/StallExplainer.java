@@ -34,20 +34,20 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
   private static final long STUCK_NANOS = 1_000_000_000;
 
   /** Returns the steps, given the last message of each type between each pair of nodes. */
-  List<StoryStep> of(Collection<NodeEvent.Sent> lastWords) {
+  List<StoryStep> of(Collection<NodeEvent.Sent> lastMessages) {
     Optional<RaftEvent.Led> elected =
         Streams.findLast(
             events.stream().filter(RaftEvent.Led.class::isInstance).map(RaftEvent.Led.class::cast));
-    List<NodeEvent.Sent> said =
-        lastWords.stream()
-            .filter(sent -> elected.isEmpty() || !isSettled(sent, elected.get()))
+    List<NodeEvent.Sent> messages =
+        lastMessages.stream()
+            .filter(sent -> elected.isEmpty() || !isObsolete(sent, elected.get()))
             .sorted(Comparator.comparingLong(NodeEvent::nanos))
             .toList();
     // The same message to several peers becomes one step, at the time of the last.
     Map<List<String>, List<NodeEvent.Sent>> alike = new LinkedHashMap<>();
-    for (NodeEvent.Sent sent : said) {
+    for (NodeEvent.Sent sent : messages) {
       RaftWords.of(sent.message())
-          .filter(unused -> matters(sent, said))
+          .filter(unused -> isRelevant(sent, messages))
           .map(words -> List.of(sent.node(), words))
           .ifPresent(key -> alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent));
     }
@@ -68,7 +68,7 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
    * Returns whether a message is obsolete: it was sent before the last election, or is a late vote
    * for it.
    */
-  private static boolean isSettled(NodeEvent.Sent sent, RaftEvent.Led elected) {
+  private static boolean isObsolete(NodeEvent.Sent sent, RaftEvent.Led elected) {
     return sent.nanos() <= elected.nanos()
         || (sent.message() instanceof RaftMessage.VoteResponse vote
             && !vote.preVote()
@@ -79,14 +79,14 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
    * Returns whether a message is relevant: any vote message, or replication to or from a lagging
    * node.
    */
-  private boolean matters(NodeEvent.Sent sent, List<NodeEvent.Sent> said) {
+  private boolean isRelevant(NodeEvent.Sent sent, List<NodeEvent.Sent> messages) {
     return switch (sent.message()) {
       case RaftMessage.VoteRequest unused -> true;
       case RaftMessage.VoteResponse unused -> true;
-      case RaftMessage.AppendRequest unused -> isBehind(sent.peer(), said);
-      case SnapshotMessage.Part unused -> isBehind(sent.peer(), said);
-      case RaftMessage.AppendResponse unused -> isBehind(sent.node(), said);
-      case SnapshotMessage.Wanted unused -> isBehind(sent.node(), said);
+      case RaftMessage.AppendRequest unused -> isBehind(sent.peer(), messages);
+      case SnapshotMessage.Part unused -> isBehind(sent.peer(), messages);
+      case RaftMessage.AppendResponse unused -> isBehind(sent.node(), messages);
+      case SnapshotMessage.Wanted unused -> isBehind(sent.node(), messages);
       default -> false;
     };
   }
@@ -95,22 +95,22 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
    * Returns whether the finding names {@code node}, or the last messages show that it is missing
    * entries.
    */
-  private boolean isBehind(String node, List<NodeEvent.Sent> said) {
+  private boolean isBehind(String node, List<NodeEvent.Sent> messages) {
     return subject.about().nodes().contains(node)
-        || said.stream()
+        || messages.stream()
             .anyMatch(sent ->
                 switch (sent.message()) {
                   case RaftMessage.AppendResponse answer ->
                       sent.node().equals(node) && !answer.accepted() && !answer.isToEarlierTerm();
                   case RaftMessage.AppendRequest unused ->
                       sent.peer().equals(node)
-                          && grownNanos(node) < grownNanos(sent.node()) - STUCK_NANOS;
+                          && lastAppendNanos(node) < lastAppendNanos(sent.node()) - STUCK_NANOS;
                   default -> false;
                 });
   }
 
   /** Returns the time at which {@code node} last appended an entry to its log. */
-  private long grownNanos(String node) {
+  private long lastAppendNanos(String node) {
     return events.reversed().stream()
         .filter(event -> event instanceof RaftEvent.Appended && event.node().equals(node))
         .mapToLong(NodeEvent::nanos)

@@ -38,12 +38,12 @@ public final class Story {
   /**
    * The maximum number of times that a recurring step is shown. The latest occurrences are kept.
    */
-  private static final int MAX_ALIKE = 3;
+  private static final int MAX_REPEATS = 3;
 
   private static final String FAULT = "fault: ";
 
   /** Steps within this time before the finding most likely caused it, and count as essential. */
-  private static final long LAST_MOMENT_NANOS = 1_000_000;
+  private static final long FINAL_WINDOW_NANOS = 1_000_000;
 
   private Story() {}
 
@@ -53,7 +53,7 @@ public final class Story {
    * @param results the result of each checker
    * @param nodes the events of the run's nodes
    */
-  public static List<StoryStep> tell(History history, List<CheckResult> results, NodeStory nodes) {
+  public static List<StoryStep> of(History history, List<CheckResult> results, NodeStory nodes) {
     Subject subject = Subject.of(history, results);
     long endNanos = history.timeNanos(history.indexOf(subject.finding().events().getLast()));
     FaultWindows nemesis = FaultWindows.of(history);
@@ -68,7 +68,7 @@ public final class Story {
               "brief power loss on %s; unsynced writes are lost"
                   .formatted(ScreenText.listed(failure.nodes()))));
     }
-    if (nodes.isSilent()) {
+    if (nodes.isEmpty()) {
       LeaderTimeline.of(nemesis)
           .terms()
           .forEach(term ->
@@ -78,10 +78,10 @@ public final class Story {
     }
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));
-    List<StoryStep> told = new ArrayList<>(fewest(steps, endNanos - LAST_MOMENT_NANOS));
-    told.add(
+    List<StoryStep> selected = new ArrayList<>(select(steps, endNanos - FINAL_WINDOW_NANOS));
+    selected.add(
         new StoryStep(endNanos, Weight.PROOF, "=> " + withoutTime(history, subject.finding())));
-    return told;
+    return selected;
   }
 
   /** Returns the history time that corresponds to simulator time 0. */
@@ -134,23 +134,24 @@ public final class Story {
    * Selects the steps to show. The most important are kept first and, among equals, those closest
    * to the finding.
    */
-  static List<StoryStep> fewest(List<StoryStep> known, long lastMomentNanos) {
+  static List<StoryStep> select(List<StoryStep> known, long finalWindowNanos) {
     Map<String, Integer> alike = new HashMap<>();
     List<StoryStep> fresh =
         known.reversed().stream()
             .filter(step ->
                 step.weight() == Weight.PROOF
-                    || alike.merge(withoutNode(step), 1, Integer::sum) <= MAX_ALIKE)
+                    || alike.merge(withoutNode(step), 1, Integer::sum) <= MAX_REPEATS)
             .toList();
     List<StoryStep> needed =
         Stream.of(Weight.PROOF, Weight.TURN, Weight.BACKGROUND)
             .flatMap(weight ->
                 fresh.stream()
                     .filter(step ->
-                        weight == (step.nanos() >= lastMomentNanos ? Weight.PROOF : step.weight())))
+                        weight
+                            == (step.nanos() >= finalWindowNanos ? Weight.PROOF : step.weight())))
             .limit(MAX_STEPS)
             .toList();
-    return withBegins(known.stream().filter(needed::contains).toList());
+    return withoutOrphanedEnds(known.stream().filter(needed::contains).toList());
   }
 
   private static String withoutNode(StoryStep step) {
@@ -160,18 +161,18 @@ public final class Story {
   }
 
   /** Drops the end of each fault whose start is not in the story. */
-  private static List<StoryStep> withBegins(List<StoryStep> steps) {
+  private static List<StoryStep> withoutOrphanedEnds(List<StoryStep> steps) {
     List<String> open = new ArrayList<>();
-    List<StoryStep> told = new ArrayList<>();
+    List<StoryStep> selected = new ArrayList<>();
     for (StoryStep step : steps) {
       if (step.text().startsWith(FAULT)) {
         open.add(step.text());
       }
       if (step.endOf().isEmpty() || open.remove(step.endOf())) {
-        told.add(step);
+        selected.add(step);
       }
     }
-    return told;
+    return selected;
   }
 
   /**

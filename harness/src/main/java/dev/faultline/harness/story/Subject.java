@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
 
   /** Matches a key in the wait queue of a lock or election, which ends with its lease id in hex. */
-  private static final Pattern PLACE = Pattern.compile(".*/([0-9a-f]{1,16})");
+  private static final Pattern QUEUE_KEY = Pattern.compile(".*/([0-9a-f]{1,16})");
 
   private static final String DELETED = "null";
 
@@ -50,11 +50,11 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
             .flatMap(result -> result.violations().stream())
             .filter(finding -> !finding.events().isEmpty())
             .findFirst()
-            .orElseGet(() -> atTheEnd(history, results));
+            .orElseGet(() -> findingAtLastEvent(history, results));
     Set<Integer> invocations = new TreeSet<>(new FindingEvidence(history).invocations(first));
     Set<String> writes = new HashSet<>();
     for (int invocation : invocations) {
-      writes.addAll(losses(history, invocation));
+      writes.addAll(revocations(history, invocation));
       if (history.f(invocation).equals("txn")) {
         writes.addAll(writesOfTransaction(history.value(invocation)));
       } else if (history.value(invocation) instanceof Json.Obj(var members)) {
@@ -71,7 +71,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    * Creates a finding at the last event, since a liveness failure such as a missing recovery is
    * certain only when the run ends.
    */
-  private static Finding atTheEnd(History history, List<CheckResult> results) {
+  private static Finding findingAtLastEvent(History history, List<CheckResult> results) {
     String claim =
         results.stream()
             .filter(result -> result.verdict() instanceof Verdict.Invalid)
@@ -103,9 +103,9 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    * Returns whether the finding is a liveness failure, for which it matters what the nodes are
    * waiting for.
    */
-  boolean waits() {
+  boolean isLivenessFailure() {
     return finding.is(RecoveryChecker.Failure.NOT_RECOVERED)
-        || breaks(
+        || violates(
             ClusterInvariant.MAJORITY_SERVES,
             ServerInvariant.MEMBERS_GET_ENTRIES,
             ServerInvariant.TAKES_PROPOSALS);
@@ -117,7 +117,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
   }
 
   /** Returns whether the finding is a violation of one of the invariants in {@code promises}. */
-  boolean breaks(Promise... promises) {
+  boolean violates(Promise... promises) {
     return Arrays.stream(promises).anyMatch(promise -> promise.word().equals(about().which()));
   }
 
@@ -145,10 +145,11 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    * Returns the deletions that would revoke the lock, leadership or lease that an operation
    * acquired.
    */
-  private static Set<String> losses(History history, int invocation) {
+  private static Set<String> revocations(History history, int invocation) {
     Set<String> losses = new LinkedHashSet<>();
     losses.add(write(history.key(invocation) + ".lock", DELETED));
-    if (beside(history, invocation).get(LockOperation.LEASE) instanceof Json.Int(long lease)) {
+    if (completionMeta(history, invocation).get(LockOperation.LEASE)
+        instanceof Json.Int(long lease)) {
       losses.add(write("lease " + lease, DELETED));
     }
     String place = place(history, invocation);
@@ -164,7 +165,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    * none.
    */
   static String lease(String place) {
-    Matcher lease = PLACE.matcher(place);
+    Matcher lease = QUEUE_KEY.matcher(place);
     return lease.matches() ? "lease " + Long.parseUnsignedLong(lease.group(1), 16) : "";
   }
 
@@ -172,13 +173,14 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    * Returns the wait queue key through which an operation acquired a lock or leadership, or null.
    */
   static @Nullable String place(History history, int invocation) {
-    return beside(history, invocation).get(LockOperation.STORE_KEY) instanceof Json.Text(String it)
+    return completionMeta(history, invocation).get(LockOperation.STORE_KEY)
+            instanceof Json.Text(String it)
         ? it
         : null;
   }
 
   /** Returns the metadata of an operation's completion. */
-  private static Map<String, Json> beside(History history, int invocation) {
+  private static Map<String, Json> completionMeta(History history, int invocation) {
     int completion = history.counterpart(invocation);
     Json.Obj meta = completion < 0 ? null : history.meta(completion);
     return meta == null ? Map.of() : meta.members();

@@ -42,12 +42,12 @@ class DeltaDebuggingTest {
   void whatIsLeftNeedsEachOfItsElementsEvenIfLessCouldDoElsewhere() throws Exception {
     // Two ways to the same thing: a pair on the left, or a single one on the right.
     List<Integer> left =
-        Shrinking.smallest(MANY, part -> part.containsAll(List.of(10, 20)) || part.contains(90));
+        ShrinkSearch.smallest(MANY, part -> part.containsAll(List.of(10, 20)) || part.contains(90));
     assertThat(left).isIn(List.of(10, 20), List.of(90));
   }
 
   private List<Integer> smallest(List<Integer> all, Set<Integer> needed) throws Exception {
-    return Shrinking.smallest(
+    return ShrinkSearch.smallest(
         all,
         part -> {
           tried.add(part);

@@ -36,7 +36,7 @@ final class ShrunkRuns {
    * @param found the promise that the hunted run broke
    * @param shown the small run that still shows it
    */
-  record Small(FindingKind found, ShownFinding shown) {}
+  record Small(FindingKind found, Reproduction shown) {}
 
   /** Hunts with options as a scenario has them until something is found, and makes it small. */
   static Small hunt(Map<String, String> options, Duration time) throws Exception {
@@ -79,12 +79,13 @@ final class ShrunkRuns {
     }
     FindingKind kind = FindingKind.allIn(run.run().results()).getFirst();
     var trials = new Trials(kind, true, Path.of(""), new TimeLimit(Duration.ofHours(1)));
-    ShownFinding first = trials.show(candidate, FIRST_TRIES, Long.MAX_VALUE).orElseThrow();
+    Reproduction first = trials.reproduce(candidate, FIRST_TRIES, Long.MAX_VALUE).orElseThrow();
     TimeLimit limit = new TimeLimit(time);
-    var patience = new Shrinking.Patience(1, 16);
+    var attempts = new ShrinkSearch.Attempts(1, 16);
     return new Small(
         kind,
-        new Shrinking(first, new Trials(kind, true, Path.of(""), limit), patience, limit, _ -> {})
+        new ShrinkSearch(
+                first, new Trials(kind, true, Path.of(""), limit), attempts, limit, _ -> {})
             .search());
   }
 

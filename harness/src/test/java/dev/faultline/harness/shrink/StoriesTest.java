@@ -54,7 +54,7 @@ class StoriesTest {
       options.put("deviation", bug);
       keep(ShrunkRuns.hunt(options, Duration.ofSeconds(7)).shown().candidate(), directory);
     }
-    String story = tell(kept(directory));
+    String story = of(kept(directory));
     Path file = directory.resolve("story.txt");
     if (Boolean.getBoolean("stories.write") || Boolean.getBoolean("stories.hunt")) {
       Files.writeString(file, story);
@@ -62,10 +62,10 @@ class StoriesTest {
     assertThat(story).isEqualTo(Files.readString(file));
   }
 
-  private static String tell(Candidate candidate) throws Exception {
+  private static String of(Candidate candidate) throws Exception {
     NodeStory nodes = new NodeStory();
     SimulatedRun run = ShrunkRuns.again(candidate, nodes);
-    List<StoryStep> story = Story.tell(run.history(), run.results(), nodes);
+    List<StoryStep> story = Story.of(run.history(), run.results(), nodes);
     return String.join("\n", Story.lines(story, ScreenText.WIDTH)) + "\n";
   }
 

@@ -243,11 +243,11 @@ class RaftStepsTest {
         .forEach(entry ->
             nodes.happened(new IncarnationEvent.Applied(entry.index(), "n1", entry, false)));
 
-    assertThat(nodes.whoWaitedLonger("n1", "lock/2", 3, 5))
+    assertThat(nodes.describeEarlierWaiter("n1", "lock/2", 3, 5))
         .contains(
             "n1 grants the turn to lock/2, waiting since entry 3, although lock/4 has been waiting since entry 2");
-    assertThat(nodes.whoWaitedLonger("n1", "lock/4", 3, 5)).isEmpty();
-    assertThat(nodes.whoWaitedLonger("n1", "lock/9", 1, 5)).isEmpty();
+    assertThat(nodes.describeEarlierWaiter("n1", "lock/4", 3, 5)).isEmpty();
+    assertThat(nodes.describeEarlierWaiter("n1", "lock/9", 1, 5)).isEmpty();
   }
 
   @Test

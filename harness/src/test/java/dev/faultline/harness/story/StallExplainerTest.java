@@ -16,7 +16,7 @@ class StallExplainerTest {
 
   private static final long END_NANOS = 100;
 
-  private static List<String> told(List<NodeEvent> events, NodeEvent.Sent... lastWords) {
+  private static List<String> told(List<NodeEvent> events, NodeEvent.Sent... lastMessages) {
     Finding finding =
         new Finding(
             Finding.Severity.VIOLATION,
@@ -26,7 +26,7 @@ class StallExplainerTest {
             List.of(0),
             List.of());
     return new StallExplainer(new Subject(finding, List.of(), Set.of()), events, END_NANOS)
-        .of(List.of(lastWords)).stream().map(step -> step.nanos() + " " + step.text()).toList();
+        .of(List.of(lastMessages)).stream().map(step -> step.nanos() + " " + step.text()).toList();
   }
 
   private static NodeEvent.Sent said(long nanos, String from, String to, RaftMessage message) {

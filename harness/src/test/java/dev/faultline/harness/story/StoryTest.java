@@ -66,7 +66,7 @@ class StoryTest {
             0);
     NodeStory nodes = new NodeStory();
     nodes.happened(new NodeEvent.Ran(0, "n2", "main"));
-    return Story.tell(history, List.of(result), nodes).getFirst().text();
+    return Story.of(history, List.of(result), nodes).getFirst().text();
   }
 
   @Test
@@ -102,7 +102,7 @@ class StoryTest {
     }
     known.addFirst(new StoryStep(0, Weight.BACKGROUND, "n3 resumed", "fault: n3 paused"));
 
-    assertThat(Story.fewest(known, Long.MAX_VALUE))
+    assertThat(Story.select(known, Long.MAX_VALUE))
         .extracting(StoryStep::text)
         .containsExactly(
             "fault: n2 killed",

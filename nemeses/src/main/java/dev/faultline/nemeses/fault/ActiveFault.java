@@ -70,7 +70,7 @@ public record ActiveFault(
     return hitBy(StandardFault.DISCONNECT);
   }
 
-  public List<String> mistimed() {
+  public List<String> withClockFaults() {
     return hitBy(StandardFault.CLOCK);
   }
 

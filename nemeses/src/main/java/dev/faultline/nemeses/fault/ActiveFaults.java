@@ -93,15 +93,15 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
   }
 
   /** Returns whether an active fault may have made {@code node} exit. */
-  public boolean mayHaveEnded(String node) {
+  public boolean mayHaveCrashed(String node) {
     return on(node).anyMatch(ActiveFault::mayEndThem);
   }
 
-  /** Returns the sorted nodes on which the custom fault {@code own} should be active. */
-  public Set<String> nodesOf(CustomFault own) {
+  /** Returns the sorted nodes on which the custom fault {@code custom} should be active. */
+  public Set<String> nodesOf(CustomFault custom) {
     Set<String> nodes = new TreeSet<>();
     byId.values().stream()
-        .filter(fault -> fault.fault().kind().equals(own))
+        .filter(fault -> fault.fault().kind().equals(custom))
         .forEach(fault -> nodes.addAll(fault.targets()));
     return nodes;
   }
@@ -112,7 +112,7 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
    */
   public boolean answers(String node) {
     return condition(node) == NodeCondition.RUNNING
-        && !mayHaveEnded(node)
+        && !mayHaveCrashed(node)
         && !unplugged(node)
         && !disk(node).refuses();
   }

@@ -43,7 +43,7 @@ public record CustomFault(String word) implements FaultKind {
   }
 
   @Override
-  public int leastNodes(Variant variant) {
-    return variant.leastNodes();
+  public int minNodes(Variant variant) {
+    return variant.minNodes();
   }
 }

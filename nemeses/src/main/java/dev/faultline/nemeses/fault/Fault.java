@@ -102,8 +102,8 @@ public record Fault(
       case StandardFault.DISCONNECT -> new Symptom.Absence();
       case StandardFault.MEMBER -> new Symptom.Condition(NodeCondition.ABSENT);
       case CustomFault own -> new Symptom.Own(own);
-      case StandardFault.CLOCK -> new Symptom.WrongTime(clock);
-      case StandardFault.DISK -> new Symptom.BadDisk(disk());
+      case StandardFault.CLOCK -> new Symptom.ClockSkew(clock);
+      case StandardFault.DISK -> new Symptom.DiskFault(disk());
       case StandardFault.SLOW -> {
         Duration half = state.latency().dividedBy(2);
         Duration least = state.latency().minus(state.jitter());
@@ -142,7 +142,7 @@ public record Fault(
   private Collection<Link> touches(List<String> cluster, List<String> targets) {
     return variant instanceof PartitionShape shape
         ? shape.touches(cluster, targets)
-        : kind.isOfLinks()
+        : kind.isNetworkFault()
             ? allLinks(cluster).stream()
                 .filter(link -> targets.contains(link.from()) || targets.contains(link.to()))
                 .toList()
@@ -196,10 +196,10 @@ public record Fault(
     record Condition(NodeCondition condition) implements Symptom {}
 
     /** Reading back the clocks of every target shows this state. */
-    record WrongTime(ClockState clock) implements Symptom {}
+    record ClockSkew(ClockState clock) implements Symptom {}
 
     /** A write to the disk of every target shows this state. */
-    record BadDisk(DiskState disk) implements Symptom {}
+    record DiskFault(DiskState disk) implements Symptom {}
 
     /** The custom fault's probe confirms it on every target. */
     record Own(CustomFault fault) implements Symptom {}

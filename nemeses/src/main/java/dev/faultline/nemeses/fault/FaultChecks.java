@@ -15,9 +15,9 @@ import java.util.Set;
 /** Validates a fault's parameters against their ranges, and its nodes against a cluster. */
 final class FaultChecks {
 
-  private static final double SLOWEST = 0.1;
-  private static final double FASTEST = 10;
-  private static final Duration FURTHEST = Duration.ofDays(3650);
+  private static final double MIN_CLOCK_RATE = 0.1;
+  private static final double MAX_CLOCK_RATE = 10;
+  private static final Duration MAX_CLOCK_OFFSET = Duration.ofDays(3650);
 
   private FaultChecks() {}
 
@@ -80,14 +80,16 @@ final class FaultChecks {
 
   static ClockState checked(ClockShape shape, ClockState clock) {
     double rate = clock.rate();
-    if (shape == ClockShape.RATE && (!(rate >= SLOWEST && rate <= FASTEST) || rate == 1)) {
+    if (shape == ClockShape.RATE
+        && (!(rate >= MIN_CLOCK_RATE && rate <= MAX_CLOCK_RATE) || rate == 1)) {
       throw new PlanException(
           "rate must be between %s and %s and must not be 1, but is %s"
-              .formatted(SLOWEST, FASTEST, rate),
+              .formatted(MIN_CLOCK_RATE, MAX_CLOCK_RATE, rate),
           "For example, a rate of 1.5 makes a clock run 1.5 times as fast.");
     }
     Duration ahead = clock.ahead();
-    if (shape != ClockShape.RATE && (ahead.isZero() || ahead.abs().compareTo(FURTHEST) > 0)) {
+    if (shape != ClockShape.RATE
+        && (ahead.isZero() || ahead.abs().compareTo(MAX_CLOCK_OFFSET) > 0)) {
       throw new PlanException(
           "ahead must be a nonzero clock offset of at most ten years",
           "For example, use 30s, or -30s for a clock that is behind.");
@@ -118,12 +120,12 @@ final class FaultChecks {
    */
   static void check(Fault fault, List<String> cluster) {
     int n = cluster.size();
-    if (fault.kind().isOfLinks() && n < 2) {
+    if (fault.kind().isNetworkFault() && n < 2) {
       throw new PlanException(
           fault.name() + " is a network fault and needs at least two nodes", "Use more nodes.");
     }
     if (fault.kind() == StandardFault.MEMBER || fault.kind() == StandardFault.PARTITION) {
-      requireNodes(fault, fault.kind().leastNodes(fault.variant()), n, "or remove this fault.");
+      requireNodes(fault, fault.kind().minNodes(fault.variant()), n, "or remove this fault.");
     } else if (fault.variant() == Target.MINORITY) {
       requireNodes(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");
     }

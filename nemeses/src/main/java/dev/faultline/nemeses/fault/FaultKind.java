@@ -30,10 +30,10 @@ public sealed interface FaultKind permits StandardFault, CustomFault {
   Set<Capability> needs(Variant variant, int nodes);
 
   /** Returns the minimum cluster size for which a variant of this kind is meaningful. */
-  int leastNodes(Variant variant);
+  int minNodes(Variant variant);
 
   /** Returns whether this kind degrades links without cutting them. */
-  default boolean isOfLinks() {
+  default boolean isNetworkFault() {
     return false;
   }
 }

@@ -90,7 +90,7 @@ public enum StandardFault implements FaultKind {
             case LAGGING_LEADER -> "Delay the messages to the leader by 700 ms.";
           };
       case Target target ->
-          (isOfLinks() ? "Affects the links of " : "Affects ")
+          (isNetworkFault() ? "Affects the links of " : "Affects ")
               + switch (target) {
                 case ONE -> "one random node.";
                 case MINORITY -> "a random minority.";
@@ -138,13 +138,13 @@ public enum StandardFault implements FaultKind {
   }
 
   @Override
-  public boolean isOfLinks() {
+  public boolean isNetworkFault() {
     return variants.equals(Target.OF_LINKS);
   }
 
   @Override
-  public int leastNodes(Variant variant) {
-    boolean needsOthers = isOfLinks() || this == PARTITION || this == MEMBER;
-    return Math.max(needsOthers ? 2 : 1, variant.leastNodes());
+  public int minNodes(Variant variant) {
+    boolean needsOthers = isNetworkFault() || this == PARTITION || this == MEMBER;
+    return Math.max(needsOthers ? 2 : 1, variant.minNodes());
   }
 }

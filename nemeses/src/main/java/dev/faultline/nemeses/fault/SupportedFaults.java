@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
  *
  * @param nodes the number of nodes
  * @param capabilities the cluster's capabilities
- * @param own the custom faults that its system and plugins provide
+ * @param custom the custom faults that its system and plugins provide
  */
-public record SupportedFaults(int nodes, Set<Capability> capabilities, List<OfferedFault> own) {
+public record SupportedFaults(int nodes, Set<Capability> capabilities, List<OfferedFault> custom) {
 
   public SupportedFaults {
     capabilities = Collections.unmodifiableSet(new TreeSet<>(capabilities));
-    own = List.copyOf(own);
+    custom = List.copyOf(custom);
   }
 
   /** Describes a cluster without custom faults. */
@@ -31,7 +31,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
   }
 
   private Optional<OfferedFault> offer(CustomFault fault) {
-    return own.stream().filter(offer -> offer.fault().equals(fault)).findFirst();
+    return custom.stream().filter(offer -> offer.fault().equals(fault)).findFirst();
   }
 
   /** Returns the variants of a kind that this cluster supports and has enough nodes for. */
@@ -46,7 +46,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
                   .orElse(List.of());
         };
     return all.stream()
-        .filter(variant -> kind.leastNodes(variant) <= nodes)
+        .filter(variant -> kind.minNodes(variant) <= nodes)
         .filter(variant -> capabilities.containsAll(kind.needs(variant, nodes)))
         .toList();
   }
@@ -106,7 +106,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
 
   private void requireOffer(CustomFault fault, FaultSpec spec) {
     List<String> names = new ArrayList<>(FaultSpec.names());
-    own.forEach(offer -> names.add(offer.fault().word()));
+    custom.forEach(offer -> names.add(offer.fault().word()));
     OfferedFault offer = offer(fault).orElseThrow(() -> FaultSpec.unknown(fault.word(), names));
     if (offer.refusal().isPresent()) {
       throw new PlanException(
@@ -140,7 +140,7 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
         possible.forEach(variant -> names.add(new FaultSpec(kind, variant).toString()));
       }
     }
-    own.stream()
+    custom.stream()
         .filter(offer -> offer.refusal().isEmpty())
         .forEach(offer -> names.add(offer.fault().word()));
     return names.isEmpty() ? List.of("nothing") : names;

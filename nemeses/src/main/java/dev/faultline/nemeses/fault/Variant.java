@@ -23,7 +23,7 @@ public sealed interface Variant
   }
 
   /** Returns the minimum cluster size for which this variant is meaningful. */
-  default int leastNodes() {
+  default int minNodes() {
     return switch (choice()) {
       case MINORITY, ALL_BUT_ONE, ORDER -> 3;
       case LEADER, ALL, ONE, HALF, SOME, MAJORITY -> 1;

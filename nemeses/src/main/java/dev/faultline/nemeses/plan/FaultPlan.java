@@ -96,11 +96,11 @@ public record FaultPlan(List<FaultStep> steps) {
   }
 
   private static void checkEvent(
-      Trigger.Event event, String ownId, Set<String> ids, List<String> nodes) {
+      Trigger.Event event, String stepId, Set<String> ids, List<String> nodes) {
     switch (event) {
       case Trigger.LeaderChanged unused -> {}
-      case Trigger.FaultStarted(String step) -> checkName("step", step, ownId, ids);
-      case Trigger.FaultStopped(String step) -> checkName("step", step, ownId, ids);
+      case Trigger.FaultStarted(String step) -> checkName("step", step, stepId, ids);
+      case Trigger.FaultStopped(String step) -> checkName("step", step, stepId, ids);
       case Trigger.NodeRestarted(var node) -> {
         if (node != null) {
           checkName("node", node, "", nodes);

@@ -39,7 +39,7 @@ public final class PlanGenerator {
   /** The minimum interval between two faults at which their effects can still be distinguished. */
   private static final Duration MIN_GAP = Duration.ofMillis(500);
 
-  private static final Duration MIN_STAY = Duration.ofMillis(200);
+  private static final Duration MIN_DURATION = Duration.ofMillis(200);
 
   /**
    * The inputs for generating a plan.
@@ -122,10 +122,10 @@ public final class PlanGenerator {
             this::slot,
             endNanos - openingNanos);
     if (opening.isEmpty()) {
-      goOn(leadIn, kinds.size(), missing);
+      addRandomFaults(leadIn, kinds.size(), missing);
     } else {
       missing.clear();
-      goOn(open(opening, openingNanos), 0, missing);
+      addRandomFaults(open(opening, openingNanos), 0, missing);
     }
     return new Drawn(new FaultPlan(numbered()), missing);
   }
@@ -166,9 +166,9 @@ public final class PlanGenerator {
    * @param missing the requested faults that have not been scheduled yet; scheduled ones are
    *     removed from it
    */
-  private void goOn(long beginNanos, int firstRound, List<FaultSpec> missing) {
+  private void addRandomFaults(long beginNanos, int firstRound, List<FaultSpec> missing) {
     List<FaultSpec> kinds = settings.kinds();
-    long usable = endNanos - MIN_STAY.toNanos() - beginNanos;
+    long usable = endNanos - MIN_DURATION.toNanos() - beginNanos;
     long gap = paceNanos();
     if (firstRound > 0) {
       // Jitter delays a fault by at most a quarter of the gap, so this margin lets all kinds fit.
@@ -215,7 +215,8 @@ public final class PlanGenerator {
    * which may be too short to verify it.
    */
   private boolean isTooLate(long startNanos) {
-    return endNanos - startNanos < Math.max(MIN_STAY.toNanos(), settings.duration().toNanos() / 2);
+    return endNanos - startNanos
+        < Math.max(MIN_DURATION.toNanos(), settings.duration().toNanos() / 2);
   }
 
   /** Returns a random fault duration between 75% and 125% of the requested one. */
@@ -238,7 +239,7 @@ public final class PlanGenerator {
   }
 
   private void add(long startNanos, long stayNanos, Fault fault) {
-    long stay = Math.max(MIN_STAY.toNanos(), Math.min(stayNanos, endNanos - startNanos));
+    long stay = Math.max(MIN_DURATION.toNanos(), Math.min(stayNanos, endNanos - startNanos));
     steps.add(new FaultStep("", new Trigger.At(millis(startNanos)), millis(stay), fault));
   }
 

@@ -61,7 +61,7 @@ record Situation(List<Part> parts) {
   static List<Situation> known(
       Set<FaultKind> kinds, SupportedFaults supported, boolean takingTurns) {
     List<Situation> known = new ArrayList<>();
-    Situation amnesia = survivorsWhoMissedAll(supported.nodes());
+    Situation amnesia = staleMinoritySurvives(supported.nodes());
     if (amnesia.isPossible(kinds, supported)) {
       known.add(amnesia);
     } else {
@@ -76,14 +76,14 @@ record Situation(List<Part> parts) {
     known.add(of(StandardFault.PARTITION, PartitionShape.DEAF_LEADER));
     // The node repeats every request whose response it missed.
     known.add(of(StandardFault.PARTITION, PartitionShape.DEAF));
-    known.add(leaderWhoLearnsLate());
+    known.add(deposedLeaderGetsLateMessages());
     // A smaller cluster cannot tolerate two nodes being down.
     if (takingTurns && supported.nodes() >= 5) {
-      known.add(leaderWhoWasAway());
+      known.add(laggingNodeBecomesLeader());
     }
     known.add(
         new Situation(List.of(new Part(StandardFault.KILL, Target.LEADER, 0, ALONE / 2, false))));
-    known.add(newNodesInPlaceOfAll(supported.nodes()));
+    known.add(replaceAllNodes(supported.nodes()));
     known.removeIf(situation -> !situation.isPossible(kinds, supported));
     return List.copyOf(known);
   }
@@ -95,7 +95,7 @@ record Situation(List<Part> parts) {
    * forms a quorum in which the stale nodes are the majority, and they have time to hold an
    * election.
    */
-  private static Situation survivorsWhoMissedAll(int nodes) {
+  private static Situation staleMinoritySurvives(int nodes) {
     if (nodes % 2 == 0) {
       // With an even number of nodes, splitting into halves leaves no majority to make progress,
       // and restarting one node early would not be enough.
@@ -116,7 +116,7 @@ record Situation(List<Part> parts) {
    * elected when the leader is killed. It must then send the second node the writes that both had
    * missed.
    */
-  private static Situation leaderWhoWasAway() {
+  private static Situation laggingNodeBecomesLeader() {
     return new Situation(
         List.of(
             new Part(StandardFault.KILL, Target.ONE, 0, 0.5, false),
@@ -125,7 +125,7 @@ record Situation(List<Part> parts) {
   }
 
   /** Returns a situation that replaces the nodes one by one, until no original member is left. */
-  private static Situation newNodesInPlaceOfAll(int nodes) {
+  private static Situation replaceAllNodes(int nodes) {
     return new Situation(
         IntStream.range(0, nodes)
             .mapToObj(i -> new Part(StandardFault.MEMBER, Target.ONE, i * 0.6, 0.3, i > 0))
@@ -137,7 +137,7 @@ record Situation(List<Part> parts) {
    * dropped. The others elect a new leader, while the old one still receives delayed responses and
    * believes that it is the leader.
    */
-  private static Situation leaderWhoLearnsLate() {
+  private static Situation deposedLeaderGetsLateMessages() {
     return new Situation(
         List.of(
             new Part(StandardFault.PARTITION, PartitionShape.LAGGING_LEADER, 0, 1.15, false),

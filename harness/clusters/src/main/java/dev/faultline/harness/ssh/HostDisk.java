@@ -40,17 +40,17 @@ final class HostDisk {
   /** Registers a start of the node. The result tells whether a disk fault caused its exit. */
   synchronized BooleanSupplier nodeBegins() throws IOException {
     String life = ask(Request.BEGINS, "");
-    Process knowing = agent;
-    return () -> isToBlame(knowing, life);
+    Process agentAtStart = agent;
+    return () -> causedExit(agentAtStart, life);
   }
 
   /**
    * Asks the agent whether the node's incarnation {@code life} received an injected error. If the
    * agent has died, all I/O has failed since, so the result is true.
    */
-  private synchronized boolean isToBlame(Process knowing, String life) {
+  private synchronized boolean causedExit(Process agentAtStart, String life) {
     try {
-      return Boolean.parseBoolean(ask(knowing, Request.IS_TO_BLAME, life));
+      return Boolean.parseBoolean(ask(agentAtStart, Request.IS_TO_BLAME, life));
     } catch (IOException unused) {
       return true;
     }

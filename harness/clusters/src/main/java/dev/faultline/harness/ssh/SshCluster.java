@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Sets up a cluster on hosts that are reached over SSH. */
 public final class SshCluster implements Closeable {
 
-  private static final Duration NODES_END_WITHIN = Duration.ofSeconds(60);
+  private static final Duration NODE_EXIT_TIMEOUT = Duration.ofSeconds(60);
 
   private final ClusterLayout layout;
   private final SshSettings settings;
@@ -284,7 +284,7 @@ public final class SshCluster implements Closeable {
         new ClusterInfrastructure(
             Maps.transformValues(byNode, NodeAddresses::client),
             Maps.transformValues(byNode, NodeAddresses::metrics),
-            NODES_END_WITHIN,
+            NODE_EXIT_TIMEOUT,
             this),
         inOrder,
         byNode);

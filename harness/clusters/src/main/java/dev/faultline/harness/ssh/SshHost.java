@@ -40,13 +40,13 @@ final class SshHost implements Closeable {
     void lost(String why);
   }
 
-  private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
-  private static final long ENDED_WITHIN_SECONDS = 20;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+  private static final long EXIT_TIMEOUT_SECONDS = 20;
 
   /** How long a host may take to reboot. */
-  private static final Duration BACK_WITHIN = Duration.ofMinutes(3);
+  private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(3);
 
-  private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SshCommand ssh;
   private final String directory;
@@ -138,10 +138,10 @@ final class SshHost implements Closeable {
   }
 
   private void listen(Process process) {
-    Thread.ofPlatform().daemon().name("ssh-" + ssh.node()).start(() -> answers(process));
+    Thread.ofPlatform().daemon().name("ssh-" + ssh.node()).start(() -> readResponses(process));
   }
 
-  private void answers(Process process) {
+  private void readResponses(Process process) {
     try (BufferedReader in = process.inputReader()) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] parts = line.split(" ", 3);
@@ -175,7 +175,7 @@ final class SshHost implements Closeable {
   private void reconnect() {
     CompletableFuture<?> back = new CompletableFuture<>();
     connected = back;
-    long giveUp = System.nanoTime() + (listener.mayRestart() ? BACK_WITHIN.toNanos() : 0);
+    long giveUp = System.nanoTime() + (listener.mayRestart() ? REBOOT_TIMEOUT.toNanos() : 0);
     String why = ssh.lastError();
     while (!closing && System.nanoTime() - giveUp < 0) {
       try {
@@ -197,7 +197,7 @@ final class SshHost implements Closeable {
       } catch (InterruptedException unused) {
         return;
       }
-      LockSupport.parkNanos(TRY_AGAIN_NANOS);
+      LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
     }
     back.completeExceptionally(unreachable(null));
     if (!closing) {
@@ -214,7 +214,7 @@ final class SshHost implements Closeable {
   /** Waits until a rebooting host is connected again. */
   void awaitConnection() throws IOException {
     try {
-      connected.get(BACK_WITHIN.toSeconds(), TimeUnit.SECONDS);
+      connected.get(REBOOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
       throw unreachable(e);
     }
@@ -239,7 +239,7 @@ final class SshHost implements Closeable {
       asked.remove(id);
       return CompletableFuture.failedFuture(unreachable(e));
     }
-    return answer.orTimeout(ANSWERED_WITHIN.toSeconds(), TimeUnit.SECONDS);
+    return answer.orTimeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Like {@link #request}, but waits for the output. */
@@ -278,7 +278,7 @@ final class SshHost implements Closeable {
     }
     try {
       last.getOutputStream().close();
-      if (!last.waitFor(ENDED_WITHIN_SECONDS, TimeUnit.SECONDS)) {
+      if (!last.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         last.destroyForcibly();
       }
     } catch (IOException | InterruptedException unused) {

@@ -28,15 +28,15 @@ import java.util.stream.Stream;
  * and keeps each change that still reproduces the finding. When no change succeeds, it retries them
  * all with more runs each, because a rare finding seldom reproduces on the first attempt.
  */
-final class Shrinking {
+final class ShrinkSearch {
 
   /**
    * The number of runs with which each change is tried.
    *
    * @param first the initial number
-   * @param most the maximum, to which the number grows while no change succeeds
+   * @param max the maximum, to which the number grows while no change succeeds
    */
-  record Patience(int first, int most) {
+  record Attempts(int first, int max) {
     private static final int GROWTH = 4;
   }
 
@@ -46,7 +46,7 @@ final class Shrinking {
    */
   private static final Duration MARGIN = Duration.ofMillis(100);
 
-  private static final Duration SHORTEST_RUN = Duration.ofMillis(500);
+  private static final Duration MIN_RUN_DURATION = Duration.ofMillis(500);
   private static final long STEP_MILLIS = 100;
 
   /**
@@ -54,7 +54,7 @@ final class Shrinking {
    */
   private static final Duration FIRST_FAULT = Duration.ofMillis(200);
 
-  private static final Duration SHORTEST_FAULT = Duration.ofMillis(50);
+  private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(50);
   private static final List<Integer> NODES = List.of(3);
   private static final List<Integer> PROCESSES = List.of(1, 2, 3, 4, 6, 8, 12);
   private static final List<Integer> RATES = List.of(5, 10, 20, 50, 100, 200);
@@ -64,70 +64,72 @@ final class Shrinking {
   private static final List<Integer> KEYS = List.of(1, 2);
 
   private final Trials trials;
-  private final Patience patience;
+  private final Attempts attempts;
   private final TimeLimit limit;
   private final Consumer<String> progress;
-  private ShownFinding best;
-  private int runsForEach;
+  private Reproduction best;
+  private int runsPerCandidate;
 
   /**
    * Creates a search.
    *
    * @param shown the run to start from
    */
-  Shrinking(
-      ShownFinding shown,
+  ShrinkSearch(
+      Reproduction shown,
       Trials trials,
-      Patience patience,
+      Attempts attempts,
       TimeLimit limit,
       Consumer<String> progress) {
     this.best = shown;
     this.trials = trials;
-    this.patience = patience;
+    this.attempts = attempts;
     this.limit = limit;
     this.progress = progress;
-    this.runsForEach = patience.first();
+    this.runsPerCandidate = attempts.first();
   }
 
   /**
    * Searches until nothing more can be removed or the time limit is reached, and returns the
    * smallest run.
    */
-  ShownFinding search() throws IOException, EnvironmentException {
+  Reproduction search() throws IOException, EnvironmentException {
     while (!limit.isOver()) {
-      long before = best.burden();
-      leaveOutAndLessen();
-      if (best.burden() == before) {
-        if (runsForEach >= patience.most()) {
+      long before = best.cost();
+      reduceOnce();
+      if (best.cost() == before) {
+        if (runsPerCandidate >= attempts.max()) {
           break;
         }
-        runsForEach = Math.min(runsForEach * Patience.GROWTH, patience.most());
+        runsPerCandidate = Math.min(runsPerCandidate * Attempts.GROWTH, attempts.max());
       }
     }
     return best;
   }
 
-  private void leaveOutAndLessen() throws IOException, EnvironmentException {
+  private void reduceOnce() throws IOException, EnvironmentException {
     shorten();
-    lessenAll();
-    lessen(LoadSettings.RATE, RATES);
+    reduceAll();
+    reduce(LoadSettings.RATE, RATES);
     if (best.scenario().cluster().services().isEmpty()) { // Named Compose services are kept.
-      lessen(ClusterSettings.NODES, NODES);
+      reduce(ClusterSettings.NODES, NODES);
     }
-    lessen(KEYS_AT_ONCE, KEYS);
-    lessen(LoadSettings.CONCURRENCY, PROCESSES);
+    reduce(KEYS_AT_ONCE, KEYS);
+    reduce(LoadSettings.CONCURRENCY, PROCESSES);
     smallest(
         best.candidate().plan().steps(),
-        steps -> shows(best.candidate().with(new FaultPlan(steps))));
-    comeToThePoint();
+        steps -> reproduces(best.candidate().with(new FaultPlan(steps))));
+    startFaultsEarlier();
     shorten();
     if (isSimulated()) {
       smallest(
-          ofWorld().filter(fault -> !best.scenario().world().spared().contains(fault)).toList(),
-          faults -> shows(best.candidate().with(WorldOptions.WITHOUT, allBut(faults))));
+          backgroundFaults()
+              .filter(fault -> !best.scenario().world().spared().contains(fault))
+              .toList(),
+          faults -> reproduces(best.candidate().with(WorldOptions.WITHOUT, allBut(faults))));
     }
     shortenFaults();
-    shows(best.candidate()); // Another seed may give a smaller run.
+    reproduces(best.candidate()); // Another seed may give a smaller run.
   }
 
   /**
@@ -136,15 +138,16 @@ final class Shrinking {
    */
   private void shorten() throws IOException, EnvironmentException {
     Duration now = best.scenario().load().duration();
-    Duration enough = rounded(best.lasted().plus(MARGIN));
-    if (enough.compareTo(now) < 0 && shows(lasting(enough))) {
+    Duration enough = rounded(best.timeToFinding().plus(MARGIN));
+    if (enough.compareTo(now) < 0 && reproduces(withDuration(enough))) {
       shorten();
-    } else if (now.compareTo(SHORTEST_RUN) > 0 && shows(lasting(rounded(now.dividedBy(2))))) {
+    } else if (now.compareTo(MIN_RUN_DURATION) > 0
+        && reproduces(withDuration(rounded(now.dividedBy(2))))) {
       shorten();
     }
   }
 
-  private Candidate lasting(Duration duration) {
+  private Candidate withDuration(Duration duration) {
     return best.candidate().with(LoadSettings.DURATION, HumanDuration.format(duration));
   }
 
@@ -156,7 +159,7 @@ final class Shrinking {
    * Tries to move the first fault to the earliest allowed time, shifting the others by the same
    * amount.
    */
-  private void comeToThePoint() throws IOException, EnvironmentException {
+  private void startFaultsEarlier() throws IOException, EnvironmentException {
     List<FaultStep> steps = best.candidate().plan().steps();
     Duration wait =
         steps.stream()
@@ -166,7 +169,7 @@ final class Shrinking {
             .orElse(Duration.ZERO)
             .minus(FIRST_FAULT);
     if (wait.isPositive()) {
-      shows(
+      reproduces(
           best.candidate()
               .with(new FaultPlan(steps.stream().map(step -> earlier(step, wait)).toList())));
     }
@@ -183,19 +186,19 @@ final class Shrinking {
       List<FaultStep> steps = new ArrayList<>(best.candidate().plan().steps());
       FaultStep step = steps.get(i);
       Duration half = Duration.ofMillis(step.duration().toMillis() / 2);
-      if (half.compareTo(SHORTEST_FAULT) >= 0) {
+      if (half.compareTo(MIN_FAULT_DURATION) >= 0) {
         steps.set(i, new FaultStep(step.id(), step.trigger(), half, step.fault()));
-        shows(best.candidate().with(new FaultPlan(steps)));
+        reproduces(best.candidate().with(new FaultPlan(steps)));
       }
     }
   }
 
   /** Sets {@code key} to the smallest of {@code numbers} that still reproduces the finding. */
-  private void lessen(ScenarioKey<?> key, List<Integer> numbers)
+  private void reduce(ScenarioKey<?> key, List<Integer> numbers)
       throws IOException, EnvironmentException {
     double now = Double.parseDouble(best.candidate().options().text(key).orElse(key.defaultText()));
     for (int number : numbers) {
-      if (number < now && shows(best.candidate().with(key, number).withPlanThatFits())) {
+      if (number < now && reproduces(best.candidate().with(key, number).withPlanThatFits())) {
         return;
       }
     }
@@ -205,9 +208,9 @@ final class Shrinking {
    * Tries a small load and cluster in one step. A finding that needs a large load rarely reproduces
    * at intermediate sizes.
    */
-  private void lessenAll() throws IOException, EnvironmentException {
+  private void reduceAll() throws IOException, EnvironmentException {
     if (best.scenario().load().rate() > SMALL_RATE) {
-      shows(
+      reproduces(
           best.candidate()
               .with(LoadSettings.RATE, SMALL_RATE)
               .with(ClusterSettings.NODES, NODES.getFirst())
@@ -221,7 +224,7 @@ final class Shrinking {
     return best.scenario().cluster().kind() == ClusterKind.SIMULATED;
   }
 
-  private Stream<WorldFault> ofWorld() {
+  private Stream<WorldFault> backgroundFaults() {
     return Arrays.stream(WorldFault.values())
         .filter(fault ->
             !WorldFault.ASKED_FOR.contains(fault)
@@ -229,17 +232,17 @@ final class Shrinking {
   }
 
   private String allBut(List<WorldFault> faults) {
-    return ofWorld()
+    return backgroundFaults()
         .filter(fault -> !faults.contains(fault))
         .map(WorldFault::word)
         .collect(Collectors.joining(","));
   }
 
-  private boolean shows(Candidate candidate) throws IOException, EnvironmentException {
+  private boolean reproduces(Candidate candidate) throws IOException, EnvironmentException {
     if (limit.isOver()) {
       return false;
     }
-    Optional<ShownFinding> shown = trials.show(candidate, runsForEach, best.burden());
+    Optional<Reproduction> shown = trials.reproduce(candidate, runsPerCandidate, best.cost());
     shown.ifPresent(smaller -> {
       String before = best.size();
       best = smaller;

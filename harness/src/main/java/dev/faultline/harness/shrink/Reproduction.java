@@ -22,10 +22,10 @@ import java.util.List;
  * @param history its history
  * @param results the result of each checker
  */
-record ShownFinding(
+record Reproduction(
     Candidate candidate, Scenario scenario, History history, List<CheckResult> results) {
 
-  ShownFinding {
+  Reproduction {
     results = List.copyOf(results);
   }
 
@@ -33,7 +33,7 @@ record ShownFinding(
    * Returns the cost that shrinking minimizes, which measures the run's complexity for a reader and
    * for the next run. One fault weighs as much as a hundred operations.
    */
-  long burden() {
+  long cost() {
     List<FaultStep> faults = candidate.plan().steps();
     int ofWorld =
         scenario.cluster().kind() == ClusterKind.SIMULATED
@@ -44,7 +44,7 @@ record ShownFinding(
         + 10L * scenario.load().concurrency()
         + operations()
         + (scenario.load().duration().toMillis()
-                + lasted().toMillis()
+                + timeToFinding().toMillis()
                 + faults.stream().mapToLong(step -> step.duration().toMillis()).sum())
             / 100;
   }
@@ -57,7 +57,7 @@ record ShownFinding(
             NumberText.count(scenario.cluster().nodes(), "node"),
             NumberText.count(scenario.load().concurrency(), "client"),
             NumberText.count(operations(), "operation"),
-            NumberText.duration(lasted().toNanos()));
+            NumberText.duration(timeToFinding().toNanos()));
   }
 
   /** Returns the number of operations invoked before the finding was established. */
@@ -73,7 +73,7 @@ record ShownFinding(
   }
 
   /** Returns the time from the start of the main phase until the finding was established. */
-  Duration lasted() {
+  Duration timeToFinding() {
     long beginNanos = FaultWindows.of(history).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
     return Duration.ofNanos(history.timeNanos(lastEvent()) - beginNanos);
   }

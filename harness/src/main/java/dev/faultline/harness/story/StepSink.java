@@ -4,6 +4,6 @@ import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.harness.system.NodeEvent;
 
 /** Adds a step to a story. The step's text is prefixed with the name of the event's node. */
-interface Teller {
-  void tell(NodeEvent event, Weight weight, String text);
+interface StepSink {
+  void addStep(NodeEvent event, Weight weight, String text);
 }
