@@ -73,7 +73,7 @@ public final class FindingEvidence {
     Set<FaultWindow> told = new LinkedHashSet<>();
     Set<FaultWindow> others = new LinkedHashSet<>();
     for (int i = 0; i < shown.size(); i++) {
-      String node = history.node(shown.get(i));
+      String node = OperationText.finalNode(history, shown.get(i));
       List<FaultWindow> here = new ArrayList<>();
       for (FaultWindow fault : active(shown.get(i))) {
         (strikes(fault, node) ? here : others).add(fault);
@@ -199,14 +199,13 @@ public final class FindingEvidence {
     int completion = history.counterpart(invocation);
     EventType type = text.outcome(invocation);
     boolean known = type == EventType.OK || type == EventType.FAIL;
-    String node = history.node(invocation);
     return List.of(
         "#" + history.place(invocation),
         timed ? NumberText.seconds(history.timeNanos(invocation)) : "",
         "–",
         known ? end(completion) : "?",
         history.clientName(history.process(invocation)),
-        node == null ? "" : node,
+        OperationText.route(history, invocation),
         history.f(invocation),
         text.value(invocation),
         OperationText.word(type) + remark(completion));

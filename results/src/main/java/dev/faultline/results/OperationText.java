@@ -6,6 +6,8 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the operations of a history for display: {@code read 713}, {@code cas 1 → 2}.
@@ -26,6 +28,23 @@ public record OperationText(History history, int longest) {
   public EventType outcome(int invocation) {
     int completion = history.counterpart(invocation);
     return completion < 0 ? EventType.INFO : history.type(completion);
+  }
+
+  /**
+   * Returns the node that finally received the operation invoked at {@code invocation}. After a
+   * redirect, that is not the node of the invocation. Null if the history names no node.
+   */
+  public static @Nullable String finalNode(History history, int invocation) {
+    int completion = history.counterpart(invocation);
+    String node = completion < 0 ? null : history.node(completion);
+    return node == null ? history.node(invocation) : node;
+  }
+
+  /** Like {@link #finalNode}, but names both nodes of a redirect: {@code n1 (via n2)}. */
+  public static String route(History history, int invocation) {
+    String first = history.node(invocation);
+    String last = Objects.requireNonNullElse(finalNode(history, invocation), "");
+    return first == null || first.equals(last) ? last : last + " (via " + first + ")";
   }
 
   /** Returns the word for an outcome on screens. Histories keep Jepsen's {@code info}. */

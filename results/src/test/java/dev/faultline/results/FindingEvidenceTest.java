@@ -41,6 +41,22 @@ class FindingEvidenceTest {
   }
 
   @Test
+  void aRedirectedOperationShowsTheNodeThatAnsweredAndItsFaults() {
+    History history =
+        Runs.history(
+            scratch,
+            """
+            {"time":2000000000,"process":"nemesis","type":"info","f":"start","value":{"id":"f1","fault":"pause","targets":["n1"],"effect":"pending"}}
+            {"time":2200000000,"process":0,"type":"invoke","f":"read","key":"k","value":null,"node":"n2"}
+            {"time":3400000000,"process":0,"type":"ok","f":"read","key":"k","value":1,"node":"n1"}
+            """);
+    Finding read = new Finding(Finding.Severity.VIOLATION, "a read", "k", List.of(1, 2), List.of());
+
+    assertThat(String.join(" ", lines(history, read)))
+        .containsIgnoringWhitespaces("client 0 n1 (via n2) read 1 ok n1 paused from 2.0 s");
+  }
+
+  @Test
   void faultsThatCameAndWentBetweenTheOperationsAreTold() {
     String kill =
         """

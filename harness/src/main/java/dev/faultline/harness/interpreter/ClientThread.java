@@ -7,6 +7,7 @@ import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.loop.TimedCall.OverdueException;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.Operation;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -39,6 +40,9 @@ final class ClientThread {
   /** The offset of the current node from the thread's initial node. */
   private int moves;
 
+  /** The node to which the last operation was redirected, if any. */
+  private Optional<String> redirectedTo = Optional.empty();
+
   private boolean closed;
   private @Nullable Client client;
   private @Nullable TimedCall<Client> opening;
@@ -64,6 +68,14 @@ final class ClientThread {
    */
   String node() {
     return settings.nodeOf(number, moves);
+  }
+
+  /**
+   * Returns the node to which the last operation was finally sent. It differs from {@link #node}
+   * after a redirect.
+   */
+  String finalNode() {
+    return redirectedTo.orElse(node());
   }
 
   /** Starts opening a client unless one exists or is being opened. */
@@ -124,6 +136,7 @@ final class ClientThread {
 
   private void end(Underway ended, Completion ending) {
     underway = null;
+    redirectedTo = client == null ? Optional.empty() : client.redirectedTo();
     if (ending.spoilsClient()) {
       dropClient();
     }

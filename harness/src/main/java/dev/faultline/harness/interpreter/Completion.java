@@ -1,6 +1,7 @@
 package dev.faultline.harness.interpreter;
 
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.harness.loop.Defects;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,6 @@ record Completion(Outcome outcome) {
 
   private static final String NO_CLIENT = "no-client";
   private static final String HARNESS_DEADLINE = "harness-deadline";
-  private static final String CLIENT_DEFECT = "client-defect";
 
   /**
    * Returns the completion for a client's response, which may be an outcome, an exception, or
@@ -60,14 +60,17 @@ record Completion(Outcome outcome) {
   }
 
   private static Completion defect(String message) {
-    return new Completion(new Outcome.Info(new OperationError(CLIENT_DEFECT, message, false)));
+    return new Completion(new Outcome.Info(new OperationError(Defects.CODE, message, false)));
   }
 
   @Nullable String clientDefect() {
-    return outcome instanceof Outcome.Info(OperationError error)
-            && error.code().equals(CLIENT_DEFECT)
-        ? error.message()
-        : null;
+    return switch (outcome) {
+      case Outcome.Info(OperationError error) when error.code().equals(Defects.CODE) ->
+          error.message();
+      case Outcome.Fail(OperationError error) when error.code().equals(Defects.CODE) ->
+          error.message();
+      default -> null;
+    };
   }
 
   boolean isIndeterminate() {

@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class Interpreter {
   private final ClientThread[] threads;
   private final ThreadSet allThreads;
 
+  private Consumer<FinishedOperation> observer = unused -> {};
   private ThreadSet free;
   private Processes processes;
   private @Nullable Run run;
@@ -89,6 +91,11 @@ public final class Interpreter {
       threads[thread] =
           new ClientThread(scheduler, clients.apply(thread), closer, settings, thread);
     }
+  }
+
+  /** Passes every operation to {@code observer} when it ends. Call it before {@link #run}. */
+  public void observe(Consumer<FinishedOperation> observer) {
+    this.observer = observer;
   }
 
   /**
@@ -236,14 +243,15 @@ public final class Interpreter {
       record(now, thread, process, EventType.INVOKE, operation, operation.value(), null, null);
       keys.addAll(operation.keys());
       free = free.without(thread);
-      threads[thread].perform(operation, ending -> ended(thread, process, operation, ending));
+      threads[thread].perform(operation, ending -> ended(thread, process, operation, now, ending));
       generator =
           generator.update(context(), new OperationEvent.Invoked(now, thread, process, operation));
     }
 
     // As for pump().
     @SuppressWarnings("CatchThrowable")
-    private void ended(int thread, int process, Operation operation, Completion ending) {
+    private void ended(
+        int thread, int process, Operation operation, long invokedNanos, Completion ending) {
       long now = scheduler.nowNanos();
       clientDefect = clientDefect == null ? ending.clientDefect() : clientDefect;
       if (ending.isTurnedAway()) {
@@ -256,6 +264,14 @@ public final class Interpreter {
       }
       try {
         recordEnd(now, thread, process, operation, ending.outcome());
+        observer.accept(
+            new FinishedOperation(
+                threads[thread].node(),
+                threads[thread].finalNode(),
+                operation,
+                ending.outcome(),
+                invokedNanos,
+                now));
         if (!done) {
           generator =
               generator.update(
@@ -331,7 +347,7 @@ public final class Interpreter {
       Json value,
       @Nullable OperationError error,
       Json.@Nullable Obj meta) {
-    String node = threads[thread].node();
+    String node = type == EventType.INVOKE ? threads[thread].node() : threads[thread].finalNode();
     recorder.record(
         new Event(now, process, type, operation.f(), operation.key(), value, node, error, meta));
   }

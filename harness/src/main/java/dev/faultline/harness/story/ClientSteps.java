@@ -6,6 +6,7 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.results.OperationText;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,14 +41,15 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
           history.timeNanos(invocation),
           Weight.PROOF,
           "%s asks %s to %s, and never learns the outcome"
-              .formatted(client(invocation), history.node(invocation), act(invocation)));
+              .formatted(
+                  client(invocation), OperationText.route(history, invocation), act(invocation)));
     }
     return new StoryStep(
         history.timeNanos(completion),
         Weight.PROOF,
         "%s tells %s, which asked at %s s to %s: %s"
             .formatted(
-                history.node(invocation),
+                OperationText.route(history, invocation),
                 client(invocation),
                 NumberText.seconds(history.timeNanos(invocation)),
                 act(invocation),

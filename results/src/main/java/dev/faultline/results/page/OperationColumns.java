@@ -88,7 +88,7 @@ final class OperationColumns implements PageFile.Columns {
     for (int i : invocations) {
       functions.number(history.f(i));
       keys.number(history.key(i));
-      nodes.number(history.node(i));
+      nodes.number(OperationText.finalNode(history, i));
       errors.number(error(i));
     }
   }
@@ -113,7 +113,7 @@ final class OperationColumns implements PageFile.Columns {
             this::outcome,
             i -> functions.number(history.f(i)),
             i -> keys.number(history.key(i)),
-            i -> nodes.number(history.node(i)),
+            i -> nodes.number(OperationText.finalNode(history, i)),
             i -> errors.number(error(i)),
             history::process);
     for (IntToLongFunction column : columns) {

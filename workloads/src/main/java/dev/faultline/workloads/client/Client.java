@@ -1,5 +1,6 @@
 package dev.faultline.workloads.client;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -17,6 +18,14 @@ public interface Client {
    * retried.
    */
   CompletionStage<Outcome> invoke(Operation operation);
+
+  /**
+   * Returns the node to which the last completed operation was finally sent, if it was redirected.
+   * The history records that node with the completion. May be called from any thread.
+   */
+  default Optional<String> redirectedTo() {
+    return Optional.empty();
+  }
 
   /**
    * Releases this client's resources. Idempotent; may be called while an operation is in flight.

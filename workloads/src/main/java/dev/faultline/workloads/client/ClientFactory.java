@@ -15,6 +15,15 @@ public interface ClientFactory extends AutoCloseable {
    */
   CompletionStage<Client> open(String node);
 
+  /**
+   * Returns whether an operation can succeed only if the client's node responds. That is not so if
+   * the client library uses the node merely to discover the cluster. If this returns true, a
+   * success through a killed or paused node shows that the fault had no effect.
+   */
+  default boolean dependsOnNode() {
+    return false;
+  }
+
   /** Closes the resources that this factory's clients share. */
   @Override
   void close();

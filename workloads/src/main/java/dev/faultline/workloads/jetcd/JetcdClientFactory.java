@@ -132,6 +132,11 @@ public final class JetcdClientFactory implements ClientFactory {
   }
 
   @Override
+  public boolean dependsOnNode() {
+    return true;
+  }
+
+  @Override
   public Set<Class<? extends Operation>> supports() {
     return EtcdClient.supports();
   }

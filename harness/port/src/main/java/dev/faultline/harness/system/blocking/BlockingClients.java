@@ -2,6 +2,7 @@ package dev.faultline.harness.system.blocking;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.Plugins;
+import dev.faultline.harness.loop.Defects;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -10,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +80,11 @@ public final class BlockingClients<C> implements ClientFactory {
     /** Closes {@code connection}, and unblocks any thread that is waiting for a response on it. */
     void drop(C connection);
 
+    /** See {@link ClientFactory#dependsOnNode}. */
+    default boolean dependsOnNode() {
+      return false;
+    }
+
     /** Releases the resources that all connections share. */
     default void close() {}
 
@@ -102,6 +109,9 @@ public final class BlockingClients<C> implements ClientFactory {
      * Marks that the operation may take effect from now on, or throws if it has already timed out.
      */
     void pass();
+
+    /** Records that the operation is now sent to {@code node} instead of the client's node. */
+    default void redirect(String node) {}
   }
 
   private enum Phase {
@@ -111,6 +121,7 @@ public final class BlockingClients<C> implements ClientFactory {
     ABANDONED
   }
 
+  private final Object driver;
   private final Library<C> library;
   private final Set<Class<? extends Operation>> operations;
   private final Map<String, InetSocketAddress> nodes;
@@ -123,6 +134,7 @@ public final class BlockingClients<C> implements ClientFactory {
       Set<Class<? extends Operation>> operations,
       Map<String, InetSocketAddress> nodes,
       Duration timeout) {
+    this.driver = driver;
     this.library = library;
     this.operations = operations;
     this.nodes = nodes;
@@ -139,6 +151,11 @@ public final class BlockingClients<C> implements ClientFactory {
   @Override
   public Set<Class<? extends Operation>> supports() {
     return operations;
+  }
+
+  @Override
+  public boolean dependsOnNode() {
+    return library.dependsOnNode();
   }
 
   @Override
@@ -181,6 +198,7 @@ public final class BlockingClients<C> implements ClientFactory {
   private final class NodeClient implements Client {
     private final InetSocketAddress node;
     private final AtomicReference<@Nullable C> idle = new AtomicReference<>();
+    private volatile @Nullable Attempt latest;
 
     NodeClient(InetSocketAddress node) {
       this.node = node;
@@ -189,9 +207,15 @@ public final class BlockingClients<C> implements ClientFactory {
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
       Attempt attempt = new Attempt(this, operation);
+      latest = attempt;
       return CompletableFuture.supplyAsync(attempt::perform, threads)
           .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
           .thenApply(outcome -> outcome == null ? attempt.giveUp() : outcome);
+    }
+
+    @Override
+    public Optional<String> redirectedTo() {
+      return Optional.ofNullable(latest).map(attempt -> attempt.redirectedTo);
     }
 
     @Override
@@ -205,11 +229,12 @@ public final class BlockingClients<C> implements ClientFactory {
   }
 
   /** The execution of one operation. */
-  private final class Attempt {
+  private final class Attempt implements Gate {
     private final NodeClient client;
     private final Operation operation;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
     private volatile @Nullable C connection;
+    private volatile @Nullable String redirectedTo;
 
     Attempt(NodeClient client, Operation operation) {
       this.client = client;
@@ -234,7 +259,7 @@ public final class BlockingClients<C> implements ClientFactory {
           used = library.connect(client.node);
         }
         connection = used;
-        Outcome outcome = library.perform(used, operation, this::pass);
+        Outcome outcome = library.perform(used, operation, this);
         keep(used);
         return outcome;
       } catch (ExecutionException e) {
@@ -244,14 +269,24 @@ public final class BlockingClients<C> implements ClientFactory {
       }
     }
 
-    private void pass() {
+    @Override
+    public void redirect(String node) {
+      redirectedTo = node;
+    }
+
+    @Override
+    public void pass() {
       if (!phase.compareAndSet(Phase.WORKING, Phase.PASSED) && phase.get() != Phase.PASSED) {
         throw new CancellationException("it took too long");
       }
     }
 
     private Outcome failed(Exception e) {
-      OperationError error = library.error(e, phase.get() == Phase.PASSED);
+      boolean passed = phase.get() == Phase.PASSED;
+      OperationError error =
+          Defects.isInDriver(e, driver)
+              ? new OperationError(Defects.CODE, "the driver threw " + e, !passed)
+              : library.error(e, passed);
       C used = connection;
       if (used != null && library.clear(used)) {
         keep(used);

@@ -70,7 +70,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
     return new HttpAnswers(missing, refused, failed, pointer);
   }
 
-  static boolean isElsewhere(int status) {
+  static boolean isRedirect(int status) {
     return status == 307 || status == 308;
   }
 
@@ -93,9 +93,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
     return compared
         ? new Outcome.Fail(new OperationError(OperationError.COMPARE_FAILED, said.strip(), true))
         : BlockingClients.ended(
-            operation,
-            new OperationError(
-                "http-" + status, said.strip(), failed.contains(status) || isElsewhere(status)));
+            operation, new OperationError("http-" + status, said.strip(), failed.contains(status)));
   }
 
   private static String firstLine(String body) {

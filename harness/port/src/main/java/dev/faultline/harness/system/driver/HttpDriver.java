@@ -43,8 +43,10 @@ import org.jspecify.annotations.Nullable;
  * A driver for an HTTP API that a {@linkplain dev.faultline.harness.system.file.SystemFile system
  * file} describes, with one request per operation and the meaning of the responses.
  *
- * <p>307 and 308 redirects are followed, because they mean that the request had no effect and
- * should be sent elsewhere. Many replicated services use them to point to their leader.
+ * <p>307 and 308 redirects are followed, because many replicated services use them to point to
+ * their leader. A redirect does not prove that the request had no effect: the node may have
+ * forwarded it first and lost the response. An error after a redirect is therefore indeterminate,
+ * unless the system file lists the redirect's status under {@code failed}.
  *
  * @param requests the requests for {@code read}, {@code write}, {@code cas}, and the system's
  *     custom operations and rules, by name
@@ -175,7 +177,7 @@ public record HttpDriver(
   /** Sends a request that is not for a single key, and blocks until it has the response. */
   HttpResponse<String> ask(InetSocketAddress node, Request request, Duration timeout)
       throws IOException {
-    Requests sender = new Requests(timeout);
+    Requests sender = new Requests(Map.of(), timeout);
     try {
       HttpRequest.Builder asked =
           HttpRequest.newBuilder(
@@ -202,11 +204,12 @@ public record HttpDriver(
         known.add(each.getClass());
       }
     }
-    return new BlockingClients<>(this, new Requests(timeout), known, endpoints, timeout);
+    return new BlockingClients<>(this, new Requests(endpoints, timeout), known, endpoints, timeout);
   }
 
   /** Sends one request per operation, over the pooled connections of the JDK's HTTP client. */
   private final class Requests implements BlockingClients.Library<String> {
+    private final Map<String, InetSocketAddress> endpoints;
     private final HttpClient.Builder builder;
     private final Duration timeout;
 
@@ -222,7 +225,8 @@ public record HttpDriver(
      */
     private volatile boolean findsValues;
 
-    Requests(Duration timeout) {
+    Requests(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+      this.endpoints = endpoints;
       // Shorter than the operation timeout, so that a request that was never sent fails definitely.
       Duration connecting = timeout.multipliedBy(9).dividedBy(10);
       HttpClient.Builder plain =
@@ -253,25 +257,51 @@ public record HttpDriver(
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
       URI uri = URI.create(origin + filledIn(request.path(), operation));
       gate.pass();
+      boolean mayHaveApplied = false;
       for (int redirects = 0; ; redirects++) {
         HttpRequest.Builder asked =
             HttpRequest.newBuilder(uri)
                 .timeout(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
         addHeaders(asked, request);
-        HttpResponse<String> answer =
-            operation.isReadOnly()
-                ? send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)))
-                : sendOnce(asked, request.method(), body);
-        Optional<String> elsewhere = answer.headers().firstValue("Location");
-        if (!HttpAnswers.isElsewhere(answer.statusCode())
-            || elsewhere.isEmpty()
-            || redirects == MAX_REDIRECTS) {
-          return operation instanceof NamedOperation
-              ? customOutcome(request, operation, answer)
-              : outcome(operation, answer);
+        HttpResponse<String> answer;
+        try {
+          answer =
+              operation.isReadOnly()
+                  ? send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)))
+                  : sendOnce(asked, request.method(), body);
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+          if (mayHaveApplied) {
+            throw new IOException("redirected to " + uri.getAuthority() + ", then " + e, e);
+          }
+          throw e;
         }
-        uri = uri.resolve(elsewhere.get());
+        Optional<String> location = answer.headers().firstValue("Location");
+        if (!HttpAnswers.isRedirect(answer.statusCode())
+            || location.isEmpty()
+            || redirects == MAX_REDIRECTS) {
+          Outcome outcome =
+              operation instanceof NamedOperation
+                  ? customOutcome(request, operation, answer)
+                  : outcome(operation, answer);
+          return mayHaveApplied ? indeterminateIfFailed(outcome) : outcome;
+        }
+        mayHaveApplied |=
+            !operation.isReadOnly() && !answers.failed().contains(answer.statusCode());
+        uri = uri.resolve(location.get());
+        gate.redirect(RedirectTargets.nodeAt(uri, endpoints));
       }
+    }
+
+    /**
+     * Turns an error status into an unknown outcome. A failed comparison is kept, because like a
+     * success it is the result of executing the request.
+     */
+    private static Outcome indeterminateIfFailed(Outcome outcome) {
+      return outcome instanceof Outcome.Fail(OperationError error)
+              && !error.code().equals(OperationError.COMPARE_FAILED)
+          ? new Outcome.Info(
+              new OperationError(error.code(), error.message() + " (after a redirect)", false))
+          : outcome;
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request)
@@ -313,6 +343,11 @@ public record HttpDriver(
       return seen instanceof Json.Text(String text) && !findsValues
           ? HttpAnswers.unreadable(text)
           : outcome;
+    }
+
+    @Override
+    public boolean dependsOnNode() {
+      return true;
     }
 
     /** Classifies a failure to connect as definite, since no request was sent. */

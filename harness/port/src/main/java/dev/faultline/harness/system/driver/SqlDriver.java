@@ -23,6 +23,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operation fails definitely if an error occurs before its COMMIT is sent, or if the COMMIT
  * reports a rollback. After any other error in a COMMIT, the outcome is unknown. A transaction that
- * times out is prevented from committing before its failure is reported.
+ * times out is prevented from committing before its failure is reported. If a statement can commit
+ * by itself, or the database has no transactions, errors are treated like those of a COMMIT.
  *
  * @param driver the JDBC driver that accepts {@code url}
  * @param url a node's JDBC URL; <code>{client}</code> stands for its host and port, and <code>
@@ -96,6 +98,12 @@ public record SqlDriver(
   private static final Pattern CHANGES_ROWS =
       Pattern.compile("\\s*(insert|update|merge|replace|upsert)\\b", Pattern.CASE_INSENSITIVE);
 
+  /** Matches procedure calls, transaction control, and DDL, which commits implicitly in MySQL. */
+  private static final Pattern MAY_COMMIT =
+      Pattern.compile(
+          "(^|;)[\\s{]*(call|exec|execute|do|begin|start|commit|end|create|alter|drop|truncate)\\b",
+          Pattern.CASE_INSENSITIVE);
+
   /**
    * An SQL statement with {@code ?} placeholders and the variable that each stands for, such as
    * key, value or expected.
@@ -115,6 +123,10 @@ public record SqlDriver(
           Pattern.compile("(?<![:\\w]):(" + String.join("|", names) + ")\\b").matcher(text);
       List<String> parameters = found.results().map(one -> one.group(1)).toList();
       return new Statement(found.replaceAll("?"), parameters);
+    }
+
+    private boolean mayCommit() {
+      return MAY_COMMIT.matcher(sql).find();
     }
 
     private boolean countsRows() {
@@ -353,9 +365,13 @@ public record SqlDriver(
     public Outcome perform(Connection database, Operation operation, BlockingClients.Gate gate)
         throws SQLException {
       preparation.run(database, prepare);
+      boolean isAtomic = operation.isReadOnly() || canRollBack(database, operation);
+      if (!isAtomic) {
+        gate.pass();
+      }
       Outcome outcome =
           operation instanceof NamedOperation named
-              ? perform(database, named)
+              ? perform(database, named, isAtomic)
               : new Rows(database).perform(operation);
       if (outcome instanceof Outcome.Ok) {
         gate.pass();
@@ -366,23 +382,43 @@ public record SqlDriver(
       return outcome;
     }
 
+    /** Returns whether nothing that {@code operation} does takes effect before the COMMIT. */
+    private boolean canRollBack(Connection database, Operation operation) throws SQLException {
+      Collection<Statement> used =
+          operation instanceof NamedOperation named
+              ? own.getOrDefault(named.name(), List.of())
+              : statements.values();
+      return used.stream().noneMatch(Statement::mayCommit)
+          && database.getMetaData().supportsTransactions();
+    }
+
+    @Override
+    public boolean dependsOnNode() {
+      return url.contains("{client}") && !url.contains("{clients}");
+    }
+
     /**
      * Executes the statements of a custom operation. If a statement that should modify rows changes
      * none, the whole operation fails: for example, a transfer that debited no account must not
      * credit another.
      */
-    private Outcome perform(Connection database, NamedOperation operation) throws SQLException {
+    private Outcome perform(Connection database, NamedOperation operation, boolean isAtomic)
+        throws SQLException {
       Json answer = Json.NULL;
       String query = "";
+      boolean canUndo = true;
       for (Statement each : Objects.requireNonNull(own.get(operation.name()), operation.name())) {
         try (PreparedStatement statement = each.with(database, operation.arguments())) {
           if (statement.execute()) {
             answer = first(statement.getResultSet());
             query = each.sql();
           } else if (statement.getUpdateCount() == 0 && each.countsRows()) {
-            return new Outcome.Fail(
-                new OperationError("no-row", "the statement changed no rows: " + each.sql(), true));
+            return BlockingClients.ended(
+                operation,
+                new OperationError(
+                    "no-row", "the statement changed no rows: " + each.sql(), canUndo));
           }
+          canUndo = isAtomic;
         }
       }
       return operation.isReadOnly()

@@ -3,11 +3,13 @@ package dev.faultline.harness.system.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.RawServer;
@@ -21,6 +23,8 @@ import dev.faultline.workloads.client.Outcome;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,6 +169,84 @@ class HttpDriverTest {
     status = 307;
     assertThat(perform(new Operation.Write("x", 8))).isInstanceOf(Outcome.Ok.class);
     assertThat(heard).containsExactly("PUT /kv/x {\"value\": 8}", "PUT /elsewhere {\"value\": 8}");
+  }
+
+  /** Redirects the key {@code moved} to {@code location}, and writes it. */
+  private Outcome writeRedirectedTo(String location) throws Exception {
+    HttpContext context =
+        server.createContext(
+            "/kv/moved",
+            exchange -> {
+              exchange.getResponseHeaders().add("Location", location);
+              exchange.sendResponseHeaders(307, -1);
+              exchange.close();
+            });
+    Outcome outcome = perform(new Operation.Write("moved", 8));
+    server.removeContext(context);
+    return outcome;
+  }
+
+  /** The first node may have forwarded the write before it redirected. */
+  @Test
+  void anErrorAfterARedirectIsDefiniteOnlyIfTheFileSaysSo() throws Exception {
+    status = 503;
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      List<String> locations =
+          List.of("http://127.0.0.1:" + notListening.getLocalPort() + "/kv", "/kv/x", "/kv/moved");
+      for (String location : locations) {
+        assertThat(writeRedirectedTo(location)).as(location).isInstanceOf(Outcome.Info.class);
+      }
+      file = FILE.replace("[503]", "[307, 503]");
+      for (String location : locations) {
+        assertThat(writeRedirectedTo(location)).as(location).isInstanceOf(Outcome.Fail.class);
+      }
+    }
+  }
+
+  @Test
+  void aClientNamesTheNodeThatAnsweredAfterARedirect() throws Exception {
+    HttpServer follower =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    follower.createContext(
+        "/kv/moved",
+        exchange -> {
+          String leader = "http://127.0.0.1:" + server.getAddress().getPort();
+          exchange.getResponseHeaders().add("Location", leader + "/kv/x");
+          exchange.sendResponseHeaders(307, -1);
+          exchange.close();
+        });
+    follower.start();
+    Map<String, InetSocketAddress> nodes =
+        Map.of("n1", server.getAddress(), "n2", follower.getAddress());
+    try (ClientFactory clients = system(file).clients(nodes, Duration.ofSeconds(20))) {
+      Client client = clients.open("n2").toCompletableFuture().get();
+      assertThat(invoke(client, new Operation.Write("moved", 8))).isInstanceOf(Outcome.Ok.class);
+      assertThat(client.redirectedTo()).contains("n1");
+      invoke(client, new Operation.Read("other"));
+      assertThat(client.redirectedTo()).isEmpty();
+    } finally {
+      follower.stop(0);
+    }
+  }
+
+  @Test
+  void redirectTargetsAreMatchedByAddressOrName() {
+    Map<String, InetSocketAddress> nodes =
+        Map.of(
+            "n1", new InetSocketAddress("127.0.0.1", 7001),
+            "n2", new InetSocketAddress("127.0.0.2", 80));
+    assertThat(
+            Stream.of("localhost:7001", "127.0.0.2", "n2:8080", "127.0.0.1:7002")
+                .map(target -> RedirectTargets.nodeAt(URI.create("http://" + target), nodes)))
+        .containsExactly("n1", "n2", "n2", "127.0.0.1:7002");
+  }
+
+  @Test
+  void anOperationWithoutARequestIsADefect() throws Exception {
+    file = FILE.replaceAll("  cas: .*\n", "");
+    assertThat(error(perform(new Operation.CompareAndSet("x", 8, 9))).code())
+        .isEqualTo(Defects.CODE);
   }
 
   @Test

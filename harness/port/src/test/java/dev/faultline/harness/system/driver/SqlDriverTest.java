@@ -120,6 +120,25 @@ class SqlDriverTest {
     }
   }
 
+  @Test
+  void anErrorIsNotDefiniteIfAStatementMayHaveCommitted() throws Exception {
+    String file =
+        FILE.replace(
+            "write: merge into kv values (:key, :value)",
+            "write: merge into kv values (:key, :value); %s select 1 / length(left(:key, 0))");
+    Operation write = new Operation.Write("k", 7);
+    try (ClientFactory clients =
+        system(file.formatted("")).clients(NODES, Duration.ofSeconds(30))) {
+      assertThat(invoke(open(clients), write)).isInstanceOf(Outcome.Fail.class);
+      assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.NULL));
+    }
+    try (ClientFactory clients =
+        system(file.formatted("commit;")).clients(NODES, Duration.ofSeconds(30))) {
+      assertThat(invoke(open(clients), write)).isInstanceOf(Outcome.Info.class);
+      assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.of(7)));
+    }
+  }
+
   private static void assertSwaps(Client client) {
     invoke(client, new Operation.Write("k", 7));
     assertThat(invoke(client, new Operation.CompareAndSet("k", 8, 9)))
