@@ -141,6 +141,46 @@ class HostScriptIT {
   }
 
   @Test
+  void aNodeThatDaemonizesRunsUntilItsDaemonExits() throws Exception {
+    assertThat(
+            run(
+                """
+                start() {
+                  rm -f $run/pid
+                  host start_node setsid -f env -i sh -c 'echo $$ >pid; exec sleep 600'
+                  await '[ -s $run/pid ] && [ -s $run/exit ] && [ ! -e $run/session ]'
+                  pid=$(cat $run/pid)
+                }
+                start
+                echo "exit:$(host heartbeat 80)"
+                host pause_node; host node_state
+                echo "exit:$(host kill_node)$(host heartbeat 80)"; state $pid
+                start
+                host heartbeat 80
+                kill $pid; await '[ $(state $pid) = dead ]'
+                echo "exit:$(host heartbeat 80)"
+                """))
+        .containsExactly("exit:", "paused", "exit:", "dead", "exit:-1");
+  }
+
+  @Test
+  void aServerThatExitsAndLeavesAHelperIsNotADaemon() throws Exception {
+    assumeInstalled("python3");
+    assertThat(
+            run(
+                """
+                host start_node python3 -c 'if 1:
+                  import os, socket, subprocess, time
+                  subprocess.Popen(["sleep", "600"])
+                  server = socket.create_server(("", 80))
+                  while not os.path.exists("listened"): time.sleep(0.02)'
+                await '[ -n "$(host heartbeat 80)" ]'
+                host heartbeat 80
+                """))
+        .containsExactly("0");
+  }
+
+  @Test
   void theNodeOfARunWithALongerNameIsNotKilled() throws Exception {
     assertThat(
             run(

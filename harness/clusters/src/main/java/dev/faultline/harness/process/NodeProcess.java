@@ -12,7 +12,6 @@ import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +52,7 @@ final class NodeProcess implements ClusterNode {
   }
 
   private final String name;
+  private final int clientPort;
   private Start start;
   private ClockState clockState = ClockState.RIGHT;
   private final Joining joining;
@@ -74,6 +74,7 @@ final class NodeProcess implements ClusterNode {
    */
   NodeProcess(
       String name,
+      int clientPort,
       Start start,
       Joining joining,
       NodeDisk disk,
@@ -81,6 +82,7 @@ final class NodeProcess implements ClusterNode {
       RunLedger ledger,
       IntConsumer onUnaskedExit) {
     this.name = name;
+    this.clientPort = clientPort;
     this.start = start;
     this.joining = joining;
     this.disk = disk;
@@ -95,7 +97,7 @@ final class NodeProcess implements ClusterNode {
    */
   private final class Life {
 
-    private final Process process;
+    private final NodeProgram program;
     private final BooleanSupplier diskIsToBlame;
     private volatile boolean endAskedFor;
 
@@ -105,39 +107,23 @@ final class NodeProcess implements ClusterNode {
      */
     private List<ProcessHandle> askedToEnd = List.of();
 
-    Life(Process process, BooleanSupplier diskIsToBlame) {
-      this.process = process;
+    Life(NodeProgram program, BooleanSupplier diskIsToBlame) {
+      this.program = program;
       this.diskIsToBlame = diskIsToBlame;
     }
 
-    ProcessTree tree() {
-      return new ProcessTree(process.toHandle(), marker);
-    }
-
     void watch() {
-      var unused = process.onExit().thenAccept(this::ended);
+      Thread.ofPlatform().daemon().name("exit-of-" + name).start(this::reportExit);
     }
 
-    private void ended(Process ended) {
-      if (!isEndExcused()) {
-        if (ended.exitValue() == 0) {
-          explainDaemon();
+    private void reportExit() {
+      try {
+        int exitCode = program.awaitExit();
+        if (!isEndExcused()) {
+          onUnaskedExit.accept(exitCode);
         }
-        onUnaskedExit.accept(ended.exitValue());
-      }
-    }
-
-    /** Adds a hint to the node's log, whose last lines are shown with the exit. */
-    private void explainDaemon() {
-      if (!marker.processes().isEmpty()) {
-        try {
-          Files.writeString(
-              log,
-              "faultline: the program exited and left a daemon. Run the server in the foreground.\n",
-              StandardOpenOption.APPEND);
-        } catch (IOException unused) {
-          // The exit is reported without the hint.
-        }
+      } catch (InterruptedException unused) {
+        Thread.currentThread().interrupt();
       }
     }
 
@@ -154,7 +140,7 @@ final class NodeProcess implements ClusterNode {
      * unexpected.
      */
     void askForEnd() {
-      if (process.isAlive()) {
+      if (program.isRunning()) {
         endAskedFor = true;
       }
     }
@@ -166,7 +152,7 @@ final class NodeProcess implements ClusterNode {
    */
   @Override
   public void start() throws IOException {
-    if (pid().isPresent()) {
+    if (isRunning()) {
       return;
     }
     BooleanSupplier diskIsToBlame = disk.nodeBegins();
@@ -181,7 +167,7 @@ final class NodeProcess implements ClusterNode {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().putAll(launch.environment());
     Process started = builder.start();
-    Life next = new Life(started, diskIsToBlame);
+    Life next = new Life(new NodeProgram(started, marker, clientPort), diskIsToBlame);
     life = next;
     try {
       ProcessSweeper.note(ledger, started.toHandle(), name);
@@ -200,17 +186,23 @@ final class NodeProcess implements ClusterNode {
       return;
     }
     current.askForEnd();
-    Set<ProcessHandle> hit = current.tree().kill();
+    Set<ProcessHandle> hit = current.program.tree().kill();
     current.askedToEnd.forEach(ProcessHandle::destroyForcibly);
-    if (!ProcessTree.exitsWithin(current.process.onExit(), GONE_WITHIN_SECONDS)) {
+    if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), GONE_WITHIN_SECONDS)) {
       throw new IOException(
-          name + " (process " + current.process.pid() + ") is still running after SIGKILL");
+          name
+              + " (process "
+              + current.program.launcher().pid()
+              + ") is still running after SIGKILL");
     }
     if (!ProcessTree.haveEnded(hit, GONE_WITHIN_SECONDS)
         || !ProcessTree.haveEnded(current.askedToEnd, GONE_WITHIN_SECONDS)) {
       throw new IOException("a child process of " + name + " is still running after SIGKILL");
     }
     marker.killAll(GONE_WITHIN_SECONDS); // Daemons outlive a root that has already exited.
+    if (current.program.isRunning()) { // Also settles its state before the next start.
+      throw new IOException("a daemon of " + name + " is still running after SIGKILL");
+    }
     disk.nodeIsGone();
   }
 
@@ -221,7 +213,7 @@ final class NodeProcess implements ClusterNode {
   @Override
   public void mayEnd(boolean may) {
     Life current = life;
-    if (!may && current != null && !current.process.isAlive()) {
+    if (!may && current != null && !current.program.isRunning()) {
       current.endAskedFor = true;
     }
     mayEnd = may;
@@ -235,7 +227,7 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public void join(List<String> members) throws IOException {
-    if (pid().isEmpty()) {
+    if (!isRunning()) {
       endClock(start);
       start = joining.with(members);
       if (start.clock() != null) {
@@ -264,13 +256,13 @@ final class NodeProcess implements ClusterNode {
       return;
     }
     current.askForEnd();
-    current.askedToEnd = current.tree().terminate();
+    current.askedToEnd = current.program.tree().terminate();
     try {
       resume(); // A stopped process does not handle SIGTERM.
     } catch (IOException unused) {
       // It has just exited.
     }
-    if (!ProcessTree.exitsWithin(current.process.onExit(), graceSeconds())
+    if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), graceSeconds())
         || !ProcessTree.haveEnded(current.askedToEnd, graceSeconds())) {
       kill();
     }
@@ -280,25 +272,28 @@ final class NodeProcess implements ClusterNode {
   @Override
   public void pause() throws IOException {
     Life current = life;
-    if (current == null || !current.process.isAlive()) {
+    if (current == null || !current.program.isRunning()) {
       throw new IOException(name + " is not running");
     }
-    current.tree().stop();
+    current.program.tree().stop();
   }
 
   @Override
   public void resume() throws IOException {
     Life current = life;
-    if (current != null && current.process.isAlive()) {
-      current.tree().resume();
+    if (current != null && current.program.isRunning()) {
+      current.program.tree().resume();
     }
   }
 
   Optional<Long> pid() {
     Life current = life;
-    return current != null && current.process.isAlive()
-        ? Optional.of(current.process.pid())
-        : Optional.empty();
+    return current == null ? Optional.empty() : current.program.pid();
+  }
+
+  private boolean isRunning() {
+    Life current = life;
+    return current != null && current.program.isRunning();
   }
 
   @Override
@@ -312,20 +307,20 @@ final class NodeProcess implements ClusterNode {
     if (current == null) {
       return NodeCondition.DOWN;
     }
-    if (!current.process.isAlive()) {
+    if (!current.program.isRunning()) {
       return current.isEndExcused() ? NodeCondition.DOWN : NodeCondition.EXITED;
     }
-    return current.tree().isStopped() ? NodeCondition.PAUSED : NodeCondition.RUNNING;
+    return current.program.tree().isStopped() ? NodeCondition.PAUSED : NodeCondition.RUNNING;
   }
 
   @Override
   public void setDisk(DiskState state) throws IOException {
-    disk.become(state, () -> pid().isPresent());
+    disk.become(state, this::isRunning);
   }
 
   @Override
   public DiskState tryDisk() throws IOException {
-    return disk.tryOut(pid().isPresent());
+    return disk.tryOut(isRunning());
   }
 
   @Override

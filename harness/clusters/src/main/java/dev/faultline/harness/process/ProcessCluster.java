@@ -84,6 +84,7 @@ public final class ProcessCluster {
             node,
             new NodeProcess(
                 node,
+                client.getPort(),
                 start(layout, addresses),
                 members -> joining(layout, addresses.joining(members)),
                 disk,

@@ -4,7 +4,8 @@ import com.sun.jna.Library;
 import com.sun.jna.Native;
 import dev.faultline.harness.ledger.ProcessTable;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A process and its descendants, which are signalled together. A node's program may be a script
  * that starts the server and waits for it, and stopping the script would not stop the server.
  *
- * <p>With a {@link ProcessMarker}, the tree also includes daemons that have detached from the root.
+ * <p>With a {@link ProcessMarker}, the tree also includes daemons that have detached from the root,
+ * and it outlives the root.
  */
 public final class ProcessTree {
 
@@ -41,7 +43,7 @@ public final class ProcessTree {
     long giveUp = System.nanoTime() + STOPPED_WITHIN_NANOS;
     for (ProcessHandle process : all) {
       while (!ProcessTable.isStopped(process.pid())) {
-        if (!process.equals(root) && ProcessTable.isGone(process.pid())) {
+        if (isGone(process)) {
           break;
         }
         if (System.nanoTime() - giveUp > 0) {
@@ -58,23 +60,24 @@ public final class ProcessTree {
    */
   private Set<ProcessHandle> sendStop() throws IOException {
     Set<ProcessHandle> all = new LinkedHashSet<>();
-    Signal.STOP.send(root.pid());
-    all.add(root);
-    List<ProcessHandle> found = descendants();
+    send(Signal.STOP, root); // Finding the others takes a few milliseconds.
+    List<ProcessHandle> found = members();
     while (!all.containsAll(found)) {
       for (ProcessHandle process : found) {
         if (all.add(process)) {
           send(Signal.STOP, process);
         }
       }
-      found = descendants();
+      found = members();
     }
     return all;
   }
 
   private static void send(Signal signal, ProcessHandle process) throws IOException {
     try {
-      signal.send(process.pid());
+      if (process.isAlive()) { // Compares the start time, in case the pid has been reused.
+        signal.send(process.pid());
+      }
     } catch (IOException e) {
       if (!ProcessTable.isGone(process.pid())) {
         throw e;
@@ -82,55 +85,78 @@ public final class ProcessTree {
     }
   }
 
-  private List<ProcessHandle> descendants() {
-    // The JDK finds descendants by pid alone, and the pid of an exited root may have been reused.
-    Set<ProcessHandle> all =
-        new LinkedHashSet<>(root.isAlive() ? root.descendants().toList() : List.of());
+  private static boolean isGone(ProcessHandle process) {
+    return !process.isAlive() || ProcessTable.isGone(process.pid());
+  }
+
+  /** Returns the live processes of the tree, starting with the root if it is one. */
+  private List<ProcessHandle> members() {
+    Set<ProcessHandle> all = new LinkedHashSet<>();
+    addWithDescendants(root, all);
     if (marker != null) {
-      all.addAll(marker.processes());
-      all.remove(root);
+      List<ProcessHandle> marked = marker.processes();
+      // The descendants of a daemon may have lost the marker, since su and sudo reset limits.
+      roots(marked).stream()
+          .filter(daemon -> !all.contains(daemon))
+          .forEach(daemon -> addWithDescendants(daemon, all));
+      all.addAll(marked);
     }
     return List.copyOf(all);
   }
 
+  private static void addWithDescendants(ProcessHandle process, Set<ProcessHandle> all) {
+    // The JDK finds descendants by pid alone, and the pid of an exited process may have been
+    // reused.
+    if (process.isAlive()) {
+      all.add(process);
+      process.descendants().forEach(all::add);
+    }
+  }
+
+  /** Returns those of {@code processes} whose parent is not among them, the oldest first. */
+  static List<ProcessHandle> roots(List<ProcessHandle> processes) {
+    return processes.stream()
+        .filter(process -> process.parent().filter(processes::contains).isEmpty())
+        .sorted(Comparator.comparing(process -> process.info().startInstant().orElse(Instant.MAX)))
+        .toList();
+  }
+
   void resume() throws IOException {
-    Signal.CONTINUE.send(root.pid());
-    for (ProcessHandle process : descendants()) {
+    for (ProcessHandle process : members()) {
       send(Signal.CONTINUE, process);
     }
   }
 
-  /** Returns whether every thread of every live process in the tree is stopped. */
+  /** Returns whether the tree has live processes, and every thread of each is stopped. */
   boolean isStopped() throws IOException {
-    if (!ProcessTable.isStopped(root.pid())) {
+    if (!isGone(root) && !ProcessTable.isStopped(root.pid())) {
       return false;
     }
-    for (ProcessHandle process : descendants()) {
-      if (!ProcessTable.isStopped(process.pid()) && !ProcessTable.isGone(process.pid())) {
+    boolean any = false;
+    for (ProcessHandle process : members()) {
+      if (ProcessTable.isStopped(process.pid())) {
+        any = true;
+      } else if (!isGone(process)) {
         return false;
       }
     }
-    return true;
+    return any;
   }
 
   /** Sends SIGTERM to all processes, and returns them. */
   List<ProcessHandle> terminate() {
-    List<ProcessHandle> all = new ArrayList<>(descendants());
-    all.add(root);
+    List<ProcessHandle> all = members().reversed();
     all.forEach(ProcessHandle::destroy);
     return all;
   }
 
   /** Sends SIGKILL to all processes and returns them, without waiting for them to exit. */
   Set<ProcessHandle> kill() {
-    if (!root.isAlive()) {
-      return Set.of(); // Its pid may have been reused.
-    }
-    Set<ProcessHandle> all = new LinkedHashSet<>(List.of(root));
+    Set<ProcessHandle> all = new LinkedHashSet<>();
     try {
       all.addAll(sendStop()); // Stop them first, so that none can fork.
     } catch (IOException unused) {
-      all.addAll(descendants());
+      all.addAll(members());
     }
     all.forEach(ProcessHandle::destroyForcibly);
     return all;

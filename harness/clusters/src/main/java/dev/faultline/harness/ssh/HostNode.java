@@ -42,6 +42,7 @@ final class HostNode implements ClusterNode {
   }
 
   private final String name;
+  private final int clientPort;
   private final SshHost host;
   private final Setup setup;
 
@@ -102,6 +103,7 @@ final class HostNode implements ClusterNode {
       boolean clockMayBeSet)
       throws IOException {
     this.name = node.node();
+    this.clientPort = node.client().getPort();
     this.data = node.dataDirectory();
     this.disk = disk;
     this.host = host;
@@ -160,7 +162,9 @@ final class HostNode implements ClusterNode {
   /** Sends a heartbeat. The reply is handled asynchronously because that may query the disk. */
   void heartbeat() {
     Life current = life;
-    var unused = host.request("heartbeat").thenAcceptAsync(code -> exited(current, code));
+    var unused =
+        host.request("heartbeat", Integer.toString(clientPort))
+            .thenAcceptAsync(code -> exited(current, code));
   }
 
   /** Returns whether a custom fault may be rebooting the host. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.OrphanSweeper;
@@ -12,13 +13,16 @@ import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.LocalCommand;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +34,7 @@ class DaemonTest {
 
   @TempDir Path directory;
   private RunLedger ledger;
+  private int port;
   private final List<ProcessHandle> daemons = new ArrayList<>();
   private final List<NodeProcess> nodes = new ArrayList<>();
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
@@ -73,6 +78,7 @@ class DaemonTest {
     NodeProcess node =
         new NodeProcess(
             name,
+            port,
             start,
             _ -> start,
             NodeDisk.ofTheMachine(directory.resolve("data")),
@@ -85,13 +91,52 @@ class DaemonTest {
   }
 
   @Test
-  void aDaemonIsKilledAfterItsNodeHasExited() throws IOException {
-    NodeProcess node = start("n1", "");
+  void aDaemonIsKilledAfterItsNodeHasFailed() throws IOException {
+    NodeProcess node = start("n1", "; exit 3");
     long daemon = daemon("n1");
-    assertThat(exit.join()).isZero();
-    assertThat(directory.resolve("n1.log")).content().contains("Run the server in the foreground");
+    assertThat(exit.join()).isEqualTo(3);
     node.end();
     assertThat(ProcessTable.isGone(daemon)).isTrue();
+  }
+
+  @Test
+  void aNodeThatDaemonizesIsPausedKilledAndRestarted() throws IOException {
+    NodeProcess node = start("n1", "");
+    long daemon = daemon("n1");
+    await().until(() -> node.pid().equals(Optional.of(daemon)));
+    assertThat(node.condition()).isEqualTo(NodeCondition.RUNNING);
+    node.pause();
+    assertThat(ProcessTable.isStopped(daemon)).isTrue();
+    assertThat(node.condition()).isEqualTo(NodeCondition.PAUSED);
+    node.resume();
+    await().until(() -> node.condition() == NodeCondition.RUNNING);
+    node.kill();
+    assertThat(ProcessTable.isGone(daemon)).isTrue();
+    assertThat(node.condition()).isEqualTo(NodeCondition.DOWN);
+    Files.delete(directory.resolve("n1"));
+    node.start();
+    assertThat(daemon("n1")).isNotEqualTo(daemon);
+    assertThat(exit).isNotDone();
+  }
+
+  @Test
+  void theExitOfADaemonIsReported() throws IOException {
+    NodeProcess node = start("n1", "");
+    long daemon = daemon("n1");
+    await().until(() -> node.pid().equals(Optional.of(daemon)));
+    daemons.forEach(ProcessHandle::destroyForcibly);
+    assertThat(exit.join()).isEqualTo(NodeProgram.UNKNOWN_EXIT_CODE);
+    assertThat(node.condition()).isEqualTo(NodeCondition.EXITED);
+  }
+
+  @Test
+  void listeningPortsAreFound() throws IOException {
+    try (ServerSocket server = new ServerSocket()) {
+      server.bind(Loopback.at(0));
+      port = server.getLocalPort();
+      assertThat(ListeningPorts.contains(port)).isTrue();
+    }
+    assertThat(ListeningPorts.contains(port)).isFalse();
   }
 
   @Test

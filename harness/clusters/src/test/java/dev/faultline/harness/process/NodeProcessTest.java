@@ -164,6 +164,7 @@ class NodeProcessTest {
     NodeProcess process =
         new NodeProcess(
             "n1",
+            0,
             new NodeProcess.Start(Launch.of(List.of(command)), null),
             members ->
                 new NodeProcess.Start(

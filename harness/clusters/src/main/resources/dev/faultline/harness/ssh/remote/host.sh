@@ -99,7 +99,7 @@ with_variable() {
 start_node() {
   [ -z "$(node_processes)" ] || { echo running && return; }
   take_exit_code
-  rm -f "$here/session"
+  rm -f "$here/session" "$here/listened" "$here/daemon"
   [ -p "$here/in" ] || mkfifo "$here/in" || return
   FAULTLINE_NODE=$here/ setsid sh "$here/host.sh" supervise "$@" <>"$here/in" >>"$here/node.log" 2>&1 &
   until [ -s "$here/session" ] || [ -s "$here/exit" ] || ! kill -0 $! 2>/dev/null; do sleep 0.02; done
@@ -150,15 +150,39 @@ signal_node() {
 
 # Prints the exit code of a node that has exited on its own, and forgets it.
 take_exit_code() {
-  stored exit
+  exit_code
   rm -f "$here/exit"
 }
+
+# Prints the exit code of the node's program, or -1 if it had daemonized: the exit code of a daemon cannot be observed.
+exit_code() { [ ! -s "$here/exit" ] || if [ -e "$here/daemon" ]; then echo -1; else stored exit; fi; }
+
+# Prints the exit code of a node that has exited on its own. A program that exits with 0 and leaves processes behind has
+# daemonized, and runs until the last of them exits. The exception is a program whose client port $1 closes with it: that was the
+# server itself, and what it left behind are helpers.
+check_exit() {
+  case $(stored exit) in
+    "") [ -e "$here/listened" ] || [ ! -s "$here/session" ] || ! is_listening "$1" || : >"$here/listened" ;;
+    0)
+      if [ -e "$here/session" ]; then return; fi # The supervisor has not exited yet.
+      if { [ -e "$here/daemon" ] || [ ! -e "$here/listened" ] || is_listening "$1"; } && [ -n "$(node_processes)" ]; then
+        : >"$here/daemon"
+      else
+        exit_code
+      fi
+      ;;
+    *) exit_code ;;
+  esac
+}
+
+is_listening() { case ,$(used_ports) in *,"$(printf %04X "$1")",*) ;; *) return 1 ;; esac; }
 
 # Kills all processes of the node, including those that are forked meanwhile. Prints the exit code if the node had already exited.
 kill_node() {
   session=$(node_session)
   found=$(node_processes "$session")
   [ -n "$found" ] || take_exit_code
+  rm -f "$here/exit" # Otherwise a heartbeat would report that a daemon has exited on its own.
   while [ -n "$found" ]; do
     signal_node KILL "$found"
     sleep 0.05
@@ -189,7 +213,7 @@ stop_node() {
 node_state() {
   found=$(node_processes)
   if [ -z "$found" ]; then
-    if [ -s "$here/exit" ]; then stored exit; else echo down; fi
+    if [ -s "$here/exit" ]; then exit_code; else echo down; fi
     return
   fi
   for one in $found; do
@@ -460,10 +484,10 @@ guard() {
   leave
 }
 
-# Records a heartbeat, and prints the node's exit code if it has exited on its own.
+# Records a heartbeat, and prints the node's exit code if it has exited on its own. $1 is the node's client port.
 heartbeat() {
   uptime >"$here/heard"
-  [ ! -s "$here/exit" ] || cat "$here/exit"
+  [ $# -eq 0 ] || check_exit "$1"
 }
 
 # Cleans up after this user's runs whose guard is gone, usually because of a reboot. Prints their directories. Containers can share
