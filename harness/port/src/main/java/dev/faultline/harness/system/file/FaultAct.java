@@ -22,8 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An action of a {@linkplain FileFault fault in a system file}: a local command, such as {@code
@@ -53,8 +57,10 @@ sealed interface FaultAct {
 
   /** Returns those of the {@link #HANDLES} that this action uses. */
   default List<String> handles() {
-    return List.of();
+    return HANDLES.stream().filter(this::uses).toList();
   }
+
+  boolean uses(String variable);
 
   /**
    * Parses the action under {@code key} in {@code fault}.
@@ -90,13 +96,29 @@ sealed interface FaultAct {
    */
   record OfCommand(boolean isForShell, List<Template> words, Path here) implements FaultAct {
 
+    /** Matches the text between unquoted shell operators. */
+    private static final Pattern SIMPLE_COMMAND =
+        Pattern.compile(
+            "(?:[^;&|<>\\n'\"\\\\]++|\\\\.|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\")++",
+            Pattern.DOTALL);
+
     @Override
-    public List<String> handles() {
-      return HANDLES.stream().filter(this::uses).toList();
+    public boolean uses(String variable) {
+      return words.stream().anyMatch(word -> word.uses(variable));
     }
 
-    boolean uses(String variable) {
-      return words.stream().anyMatch(word -> word.uses(variable));
+    /**
+     * Returns whether {@code {data}} occurs outside every command that {@code isRemote} accepts.
+     * The target of a redirection, and whatever follows an unquoted operator, are on this machine.
+     */
+    boolean usesDataLocally(Predicate<String> isRemote) {
+      String text = words.stream().map(Template::text).collect(Collectors.joining(" "));
+      Stream<String> commands =
+          isForShell
+              ? SIMPLE_COMMAND.matcher(text).results().map(MatchResult::group)
+              : Stream.of(text);
+      return uses("data")
+          && commands.anyMatch(command -> command.contains("{data}") && !isRemote.test(command));
     }
 
     @Override
@@ -161,9 +183,17 @@ sealed interface FaultAct {
     private static final int GONE = 410;
 
     @Override
+    public boolean uses(String variable) {
+      return place.uses(variable) || body.uses(variable);
+    }
+
+    @Override
     public String perform(FaultedNode node) throws IOException, InterruptedException {
-      String filled = place.fillIn(node.addresses(), SystemOptions.STANDARD);
-      String text = body.fillIn(node.addresses(), SystemOptions.STANDARD);
+      if (!node.handles().keySet().containsAll(handles())) {
+        throw new IOException(node.name() + " is not running");
+      }
+      String filled = place.with(node.handles()).fillIn(node.addresses(), SystemOptions.STANDARD);
+      String text = body.with(node.handles()).fillIn(node.addresses(), SystemOptions.STANDARD);
       if (!filled.startsWith("/")) {
         return ask(node, filled, text);
       }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,9 @@ record FileFault(
 
   /** The value of {@code probe} for a fault that is expected to make nodes exit. */
   private static final String DOWN = "down";
+
+  /** Matches a command that reaches another host. */
+  private static final Pattern REMOTE = Pattern.compile("\\{host}|(^|[\\s/(])(ssh|scp)\\s");
 
   private static final int MAX_TRIES = 40;
   private static final long AGAIN_AFTER_MILLIS = 200;
@@ -195,13 +199,15 @@ record FileFault(
     return switch (cluster) {
       case "process" -> named(handles, "pid", cluster);
       case "docker" -> named(handles, "container", cluster).or(this::dataOutsideContainer);
-      case "ssh" -> named(handles, "host", cluster);
+      case "ssh" -> named(handles, "host", cluster).or(this::dataOutsideHost);
       case "existing" -> named(handles, "node", cluster).or(this::unknownData);
       default ->
           acts.stream().anyMatch(FaultAct.OfCommand.class::isInstance)
               ? Optional.of(
                   "it runs a command, which cannot reach simulated nodes; use an HTTP request instead")
-              : Optional.empty();
+              : handles.stream()
+                  .findFirst()
+                  .map("it uses {%s}, which simulated nodes do not have"::formatted);
     };
   }
 
@@ -217,10 +223,22 @@ record FileFault(
    * path such as {@code /var/lib/etcd} may hold real data.
    */
   private Optional<String> dataOutsideContainer() {
-    return commandsWithData().allMatch(command -> command.uses("container"))
+    return commandsWithData()
+            .noneMatch(command -> command.usesDataLocally(part -> part.contains("{container}")))
         ? Optional.empty()
         : Optional.of(
             "its command runs on this machine, but {data} is a path inside the container; use 'docker exec {container} ...'");
+  }
+
+  /**
+   * Rejects commands that use a host's data path on this machine, where they would succeed without
+   * affecting the node.
+   */
+  private Optional<String> dataOutsideHost() {
+    return commandsWithData().noneMatch(command -> command.usesDataLocally(REMOTE.asPredicate()))
+        ? Optional.empty()
+        : Optional.of(
+            "its command runs on this machine, but {data} is a path on the node's host; use 'ssh {host} ...', and quote the remote command if it has operators such as && or >");
   }
 
   /**

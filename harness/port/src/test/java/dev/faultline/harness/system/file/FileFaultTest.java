@@ -136,6 +136,14 @@ class FileFaultTest {
           .containsExactly("POST /backup {\"by\": \"n2\"}", "GET /backup ", "DELETE /backup ");
       assertThat(fault.refusal("simulated")).isEmpty();
       assertThat(fault.reach()).isEqualTo(Reach.CLUSTER);
+      FaultProvider byPid =
+          fault("{begin: 'POST /dump/{pid} pid={pid}', end: 'DELETE /dump/{pid}'}");
+      byPid.begin(node);
+      byPid.end(node(false, 1));
+      assertThat(asked).endsWith("POST /dump/4711 pid=4711");
+      assertThat(byPid.refusal("process")).isEmpty();
+      assertThat(byPid.refusal("ssh").orElseThrow()).contains("{pid}", "use {host}");
+      assertThat(byPid.refusal("simulated").orElseThrow()).contains("{pid}");
       FaultProvider refused = fault("{begin: DELETE /backup}");
       assertThatThrownBy(() -> refused.begin(node))
           .hasMessageContaining("/backup returned HTTP 404 state: running");
@@ -162,6 +170,32 @@ class FileFaultTest {
         .isInstanceOf(UserError.class)
         .hasMessageContaining("db.yaml:5:")
         .hasMessageContaining(why);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '#',
+      quoteCharacter = '`',
+      value = {
+        "ssh # rm -f {data}/wal # true",
+        "ssh # [rm, '{data}/wal'] # true",
+        "ssh # ssh {host} sync && rm {data}/wal # true",
+        "ssh # ssh {host} echo x >{data}/wal # true",
+        "ssh # ssh {host} rm {data}/wal # false",
+        "ssh # ssh {host} 'sync && echo x >{data}/wal' 2>&1 # false",
+        "ssh # ssh {host} \"sync; rm {data}/wal\" # false",
+        "ssh # ssh {node} rm {data}/wal # false",
+        "ssh # [./wipe, '{host}', '{data}'] # false",
+        "docker # docker exec {container} true; rm {data}/wal # true",
+        "docker # docker exec {container} sh -c 'true; rm {data}/wal' # false",
+        "process # rm -f {data}/wal # false"
+      })
+  void aRemoteDataPathMustNotBeUsedOnThisMachine(String cluster, String command, boolean refused)
+      throws IOException {
+    Optional<String> refusal = fault("\n    begin: " + command).refusal(cluster);
+    assertThat(refusal.filter(reason -> reason.contains("runs on this machine")).isPresent())
+        .isEqualTo(refused);
+    assertThat(refusal.isPresent()).isEqualTo(refused);
   }
 
   @ParameterizedTest
