@@ -1,7 +1,9 @@
 package dev.faultline.checkers.logs;
 
 import java.io.BufferedReader;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,7 +65,7 @@ final class NodeAlarms {
     return all;
   }
 
-  /** Returns the errors in the logs, grouped by similarity, in order of first appearance. */
+  /** Returns the errors logged before the final shutdown, grouped by similarity, in order. */
   List<AlarmGroup> alarms() throws IOException {
     Map<String, AlarmGroup> groups = new LinkedHashMap<>();
     for (Path file : files) {
@@ -111,7 +113,8 @@ final class NodeAlarms {
   }
 
   private void scan(Path file, Map<String, AlarmGroup> groups) throws IOException {
-    try (BufferedReader reader = reader(file)) {
+    try (BufferedReader reader =
+        reader(new Prefix(Files.newInputStream(file), ShutdownMark.bytesBefore(file)))) {
       AlarmGroup current = null;
       boolean expected = false;
       long number = 0;
@@ -172,10 +175,37 @@ final class NodeAlarms {
   }
 
   private static BufferedReader reader(Path file) throws IOException {
+    return reader(Files.newInputStream(file));
+  }
+
+  private static BufferedReader reader(InputStream in) {
     // Unlike Files.newBufferedReader, this tolerates invalid UTF-8, which a crashing node may
     // write.
-    return new BufferedReader(
-        new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+    return new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+  }
+
+  /** The first bytes of a stream. */
+  private static final class Prefix extends FilterInputStream {
+
+    private long remaining;
+
+    Prefix(InputStream in, long sizeBytes) {
+      super(in);
+      this.remaining = sizeBytes;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return remaining-- <= 0 ? -1 : super.read();
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int count =
+          remaining <= 0 ? -1 : super.read(buffer, offset, (int) Math.min(length, remaining));
+      remaining -= Math.max(0, count);
+      return count;
+    }
   }
 
   /** A group of similar errors from one node. Only the lines of the first occurrence are kept. */

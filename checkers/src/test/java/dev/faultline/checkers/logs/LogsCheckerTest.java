@@ -12,6 +12,7 @@ import dev.faultline.checkers.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,6 +45,19 @@ class LogsCheckerTest {
           Sentences.check(LogsChecker.Trouble.ALARM, finding);
           assertThat(finding.lines()).hasSize(3).last().asString().contains("Caused by");
         });
+  }
+
+  @Test
+  void errorsDuringTheFinalShutdownAreNoWarnings() throws IOException {
+    log("n1", List.of("12:00:01 FATAL: could not écrire"));
+    ShutdownMark.write(logs);
+    Files.writeString(
+        logs.resolve("n1/node.log"),
+        "12:00:09 FATAL: terminating connection due to administrator command\n",
+        StandardOpenOption.APPEND);
+    assertThat(check(new Script(), logs).findings())
+        .singleElement()
+        .satisfies(finding -> assertThat(finding.claim()).endsWith("could not écrire"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.logs.ShutdownMark;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterEvents;
@@ -120,6 +121,15 @@ final class LocalEnvironment implements RunEnvironment {
   @Override
   public InstantSource wallClock() {
     return InstantSource.system();
+  }
+
+  @Override
+  public void ends() {
+    try {
+      ShutdownMark.write(directory.logs());
+    } catch (IOException unused) {
+      // Errors that are logged during the shutdown are then reported as warnings.
+    }
   }
 
   @Override

@@ -96,6 +96,9 @@ interface RunEnvironment extends AutoCloseable {
   /** Called just before all faults are healed. */
   default void heals() {}
 
+  /** Called after the final reads, just before the clients and the cluster are shut down. */
+  default void ends() {}
+
   /** Returns the harness's own scheduling delays and GC pauses since the clients started. */
   default HarnessHealth health() {
     return new HarnessHealth(0, 0, 0);
