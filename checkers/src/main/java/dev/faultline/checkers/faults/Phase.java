@@ -40,6 +40,18 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
    */
   public static final String TASKS_PER_PROCESSOR = "tasksPerProcessor";
 
+  /**
+   * The member of {@link #UNRECOVERED} that says why the system is not to blame, such as a fault
+   * that could not be removed. Absent if there is no such reason.
+   */
+  public static final String DOUBT = "doubt";
+
+  /**
+   * The member of {@link #RECOVERED} that lists the nodes that served no clients, which as many
+   * nodes did before the faults. Absent if there are none.
+   */
+  public static final String NOT_SERVING = "notServing";
+
   /** The final reads are performed. */
   public static final String FINAL = "final";
 

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.recovery;
 
+import static dev.faultline.checkers.json.Members.elements;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks that the phase {@code heal} is followed by {@code recovered}. A failure to recover is a
@@ -83,7 +85,7 @@ public final class RecoveryChecker implements Checker {
     Optional<Phase> recovered = faults.phase(Phase.RECOVERED);
     Judgement judgement =
         heal.isPresent() && recovered.isPresent()
-            ? recovered(recoveryNanos(heal.get(), recovered.get()), availability)
+            ? recovered(heal.get(), recovered.get(), availability)
             : notRecovered(recording.history(), faults);
     return judgement
         .with("medianNanosToFirstOk", new Json.Obj(medians))
@@ -92,16 +94,26 @@ public final class RecoveryChecker implements Checker {
         .by(name(), startNanos);
   }
 
-  private static Judgement recovered(long nanos, List<Availability> availability) {
+  private static Judgement recovered(Phase heal, Phase recovered, List<Availability> availability) {
+    long nanos = recovered.timeNanos() - heal.timeNanos();
+    String notServing =
+        elements(recovered.value(), Phase.NOT_SERVING).stream()
+            .flatMap(
+                node -> node instanceof Json.Text(String name) ? Stream.of(name) : Stream.empty())
+            .collect(Collectors.joining(", "));
     String medians =
         Availability.medianNanosToFirstOk(availability).entrySet().stream()
             .map(entry -> entry.getKey() + " " + Times.span(entry.getValue()))
             .collect(Collectors.joining(", "));
     return new Judgement(
             List.of(),
-            "recovered %s after healing%s"
+            "recovered %s after healing%s%s"
                 .formatted(
                     Times.span(nanos),
+                    notServing.isEmpty()
+                        ? ""
+                        : ", without %s (no more nodes served clients before the faults)"
+                            .formatted(notServing),
                     medians.isEmpty() ? "" : "; first success after a fault (median): " + medians),
             null)
         .with("recoveryNanos", nanos);
@@ -159,6 +171,10 @@ public final class RecoveryChecker implements Checker {
                 Times.span(next.timeNanos() - heal.timeNanos()),
                 Times.moment(heal.timeNanos()),
                 missing.isEmpty() ? "" : ": " + missing);
+    String doubt = text(next.value(), Phase.DOUBT);
+    if (!doubt.isEmpty()) {
+      return unknown(claim + "; this is inconclusive because " + doubt);
+    }
     long lateNanos = number(next.value(), Phase.LATE);
     long tasks = number(next.value(), Phase.TASKS_PER_PROCESSOR);
     if (lateNanos >= TOO_LATE_NANOS || tasks >= TOO_MANY_TASKS) {
@@ -185,12 +201,6 @@ public final class RecoveryChecker implements Checker {
 
   private static Judgement unknown(String reason) {
     return new Judgement(List.of(), "", reason);
-  }
-
-  private static long recoveryNanos(Phase heal, Phase recovered) {
-    return recovered.value().members().get("nanos") instanceof Json.Int(long nanos)
-        ? nanos
-        : recovered.timeNanos() - heal.timeNanos();
   }
 
   private static Json window(Availability seen) {

@@ -30,7 +30,8 @@ class RecoveryCheckerTest {
                 .phase("main")
                 .at(100)
                 .phase("heal")
-                .nemesis("phase", "{\"phase\":\"recovered\",\"nanos\":1900000000}"));
+                .at(2_000) // Earlier releases stored only the time after the nodes had restarted.
+                .nemesis("phase", "{\"phase\":\"recovered\",\"nanos\":308000000}"));
     assertThat(result.verdict()).isEqualTo(Verdict.valid());
     assertThat(result.summary()).isEqualTo("recovered 1.9 s after healing");
   }

@@ -14,6 +14,18 @@ public interface FaultLog {
    */
   default void placed(String id) {}
 
+  /** Called just before the removal of fault {@code id} begins. */
+  default void removing(String id) {}
+
+  /** Called when an action that injects a fault has failed, so the cluster's state is uncertain. */
+  default void injectionFailed(String error) {}
+
+  /** Called when an action that removes a fault has failed, so the fault may still be active. */
+  default void removalFailed(String error) {}
+
+  /** Called when killing a node has failed, possibly while its unsynced writes were discarded. */
+  default void killFailed(String error) {}
+
   /**
    * Called after links and nodes have been instructed to remove a fault. The removal has not been
    * verified yet; {@link #trouble} reports if it failed. Follows every {@link #started}.

@@ -20,7 +20,7 @@ public record FaultRecord(
   }
 
   /** Returns a copy with an updated effect and detail. */
-  FaultRecord with(Effect newEffect, String newDetail) {
+  public FaultRecord with(Effect newEffect, String newDetail) {
     return new FaultRecord(id, fault, targets, newEffect, newDetail);
   }
 }

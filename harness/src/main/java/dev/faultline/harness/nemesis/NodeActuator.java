@@ -37,6 +37,8 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
   }
 
   private static final String JOIN = "join";
+  private static final String LEAVE = "leave";
+  private static final String KILL = "kill";
 
   private final String node;
   private final PlanRunner runner;
@@ -81,7 +83,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     }
     if (wanted == NodeCondition.ABSENT) {
       left = true;
-      return observed == wanted ? List.of() : List.of(new Act("leave", () -> cluster.leave(node)));
+      return observed == wanted ? List.of() : List.of(new Act(LEAVE, () -> cluster.leave(node)));
     }
     boolean isOut = left || observed == NodeCondition.ABSENT;
     if (isOut && wanted != NodeCondition.DOWN) {
@@ -90,7 +92,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     if (observed == wanted || observed == NodeCondition.ABSENT) {
       return List.of();
     }
-    Act kill = new Act("kill", () -> cluster.kill(node));
+    Act kill = new Act(KILL, () -> cluster.kill(node));
     Act pause = new Act("pause", () -> cluster.pause(node));
     Act resume = new Act("resume", () -> cluster.resume(node));
     Act start =
@@ -143,15 +145,24 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
         (unused, error) -> {
           if (error != null) {
             known = null;
-            then.accept(
-                act.takesAgreement() && StageFailure.isSilence(error)
-                    ? Settled.WELL // Still in progress; later checks of the node reveal a problem.
-                    : Settled.failed(
-                        node + ": " + act.name() + " failed: " + StageFailure.words(error)));
+            then.accept(outcomeOfFailed(act, error));
             return;
           }
           act.done().run();
           perform(acts.subList(1, acts.size()), wanted, then);
         });
+  }
+
+  private Settled outcomeOfFailed(Act act, Throwable error) {
+    if (act.takesAgreement() && StageFailure.isSilence(error)) {
+      return Settled.WELL; // Still in progress; later checks of the node reveal a problem.
+    }
+    String message = node + ": " + act.name() + " failed: " + StageFailure.words(error);
+    if (act.name().equals(KILL)) {
+      runner.log.killFailed(message);
+    }
+    return act.name().equals(JOIN) || act.name().equals(LEAVE)
+        ? Settled.refused(message)
+        : Settled.failed(message);
   }
 }

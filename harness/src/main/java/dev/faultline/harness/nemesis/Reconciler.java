@@ -71,15 +71,25 @@ final class Reconciler<S> {
    * The outcome of an attempt to reach a desired state.
    *
    * @param errors the actions that failed; empty if all succeeded
+   * @param defects those errors that are not the system's refusal of a membership change
    * @param skewNanos the time between the first and the last link change; 0 if no link changed
    */
-  record Settled(List<String> errors, long skewNanos) {
+  record Settled(List<String> errors, List<String> defects, long skewNanos) {
 
     /** A successful outcome in which no link changed. */
     static final Settled WELL = new Settled(List.of(), 0);
 
     Settled {
       errors = List.copyOf(errors);
+      defects = List.copyOf(defects);
+    }
+
+    Settled(List<String> errors, long skewNanos) {
+      this(errors, errors, skewNanos);
+    }
+
+    static Settled refused(String error) {
+      return new Settled(List.of(error), List.of(), 0);
     }
 
     static Settled failed(String error) {
@@ -89,7 +99,9 @@ final class Reconciler<S> {
     Settled and(Settled other) {
       List<String> both = new ArrayList<>(errors);
       both.addAll(other.errors);
-      return new Settled(both, Math.max(skewNanos, other.skewNanos));
+      List<String> allDefects = new ArrayList<>(defects);
+      allDefects.addAll(other.defects);
+      return new Settled(both, allDefects, Math.max(skewNanos, other.skewNanos));
     }
   }
 }

@@ -78,6 +78,7 @@ final class StepRun {
         fault,
         settled -> {
           settled.errors().forEach(this::trouble); // Report even failures that arrive late.
+          settled.defects().forEach(runner.log::injectionFailed);
           if (state != State.ACTIVE) {
             return;
           }
@@ -149,7 +150,13 @@ final class StepRun {
       conclude(looked.effect(), looked.detail());
     }
     note(record.effect(), why);
-    runner.reconciler.remove(fault, settled -> takenAway(fault, settled.errors()));
+    runner.log.removing(step.id());
+    runner.reconciler.remove(
+        fault,
+        settled -> {
+          settled.defects().forEach(runner.log::removalFailed);
+          takenAway(fault, settled.errors());
+        });
   }
 
   /**

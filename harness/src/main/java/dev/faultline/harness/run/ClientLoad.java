@@ -1,6 +1,7 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.Interpreter;
 import dev.faultline.harness.interpreter.InterpreterSettings;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Runs the client workload: operations at a steady rate until the cluster has recovered, followed
@@ -64,7 +66,8 @@ final class ClientLoad {
       Scheduler scheduler,
       ClientFactory clients,
       ClientFactory patient,
-      Recorder recorder) {
+      Recorder recorder,
+      Consumer<FinishedOperation> observer) {
     this.request = request;
     this.nodes = nodes;
     Scenario scenario = request.scenario();
@@ -81,6 +84,7 @@ final class ClientLoad {
             thread -> isPatient(thread, nodes.size()) ? waiting : hasty,
             recorder,
             scenario.seed().fork("clients").random());
+    interpreter.observe(observer);
   }
 
   /**

@@ -45,6 +45,9 @@ record ClusterPhase(
     Interruptions interruptions,
     @Nullable MetricsCollector metrics) {
 
+  /** The exit codes of POSIX shells and env(1) for a program that is not executable or missing. */
+  private static final List<Integer> CANNOT_EXECUTE = List.of(126, 127);
+
   private static final Duration VERSION_WITHIN = Duration.ofSeconds(3);
 
   private static final Duration MARGIN = Duration.ofMinutes(5);
@@ -225,6 +228,10 @@ record ClusterPhase(
           || (log.tellsOfAFullDisk() && !request.plan().kinds().contains(StandardFault.DISK))
           || log.tellsOfATakenPort()) {
         interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());
+      } else if (CANNOT_EXECUTE.contains(exit.exitCode())) {
+        interruptions.lose(
+            "node %s could not execute a program (exit code %s): %s"
+                .formatted(exit.node(), exit.exitCode(), log.lastLine()));
       } else {
         interruptions.tell(life -> life.nodeExited(exit));
       }

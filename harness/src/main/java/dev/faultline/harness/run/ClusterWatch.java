@@ -1,7 +1,9 @@
 package dev.faultline.harness.run;
 
 import com.google.common.collect.Maps;
+import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +36,9 @@ final class ClusterWatch {
    * blame the system for the elapsed time.
    */
   private static final int MIN_LOOKS = 10;
+
+  /** Systems without terms report 0 or 1 for every leader; see {@link NodeStatus#of}. */
+  private static final long MAX_PLACEHOLDER_TERM = 1;
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final Duration ANSWER_WITHIN = Duration.ofMillis(1_500);
@@ -57,7 +63,12 @@ final class ClusterWatch {
                 answers.values().stream()
                     .filter(answer -> !answer.isCompletedExceptionally())
                     .map(CompletableFuture::resultNow)
-                    .toList()));
+                    .toList(),
+                answers.values().stream()
+                    .filter(answer -> answer.state() == Future.State.FAILED)
+                    .map(answer -> StageFailure.cause(answer.exceptionNow()))
+                    .filter(Defects::isProgrammingError)
+                    .findFirst()));
   }
 
   /**
@@ -171,12 +182,17 @@ final class ClusterWatch {
   }
 
   /**
-   * Returns whether {@code found} replaces {@code last} as leader. If the terms are equal, as in
-   * systems without terms, it does so once {@code last} no longer claims leadership.
+   * Returns whether {@code found} replaces {@code last} as leader. In a system without terms, it
+   * does so once {@code last} no longer claims leadership.
+   *
+   * <p>In a system with terms, a second leader of the same term is ignored until it reports a later
+   * one. etcd reports the term of the last entry that it applied, so a new leader shows its
+   * predecessor's term until its own first entry is committed.
    */
   private static boolean succeeds(NodeStatus found, NodeStatus last, ClusterView view) {
     return found.term() > last.term()
         || (found.term() == last.term()
+            && found.term() <= MAX_PLACEHOLDER_TERM
             && view.statuses().stream()
                 .filter(NodeStatus::claimsLeadership)
                 .noneMatch(status -> status.node().equals(last.node())));
@@ -194,8 +210,9 @@ final class ClusterWatch {
    * The statuses of a cluster's nodes from one poll.
    *
    * @param statuses one status for each node that responded
+   * @param defect a programming error that one of the queries threw
    */
-  record ClusterView(List<NodeStatus> statuses) {
+  record ClusterView(List<NodeStatus> statuses, Optional<Throwable> defect) {
 
     ClusterView {
       statuses = List.copyOf(statuses);

@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.FaultLog;
@@ -10,6 +11,7 @@ import dev.faultline.harness.nemesis.FaultRecord;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -18,36 +20,91 @@ import java.util.function.Consumer;
  */
 final class FaultReporter implements FaultLog {
 
+  /** Receives the events that affect the course of the run. */
+  interface Listener {
+
+    Listener NONE = new Listener() {};
+
+    /** Called before each fault is injected. */
+    default void injecting() {}
+
+    default void nodeExited(String node) {}
+
+    /** Called when the run cannot continue, because a node may have been left with damaged data. */
+    default void abort(String reason) {}
+  }
+
   private final Scheduler scheduler;
   private final Recorder recorder;
   private final Consumer<String> ledger;
   private final Consumer<String> people;
-  private final Consumer<String> onNodeExited;
+  private final Listener listener;
+  private final HaltedNodes halted = new HaltedNodes();
   private final Map<String, String> active = new LinkedHashMap<>();
   private final Map<String, Long> placed = new HashMap<>();
+  private Optional<String> failedInjection = Optional.empty();
+  private Optional<String> failedRemoval = Optional.empty();
 
   FaultReporter(
       Scheduler scheduler,
       Recorder recorder,
       Consumer<String> ledger,
       Consumer<String> people,
-      Consumer<String> onNodeExited) {
+      Listener listener) {
     this.scheduler = scheduler;
     this.recorder = recorder;
     this.ledger = ledger;
     this.people = people;
-    this.onNodeExited = onNodeExited;
+    this.listener = listener;
   }
 
   String active() {
     return String.join(", ", active.values());
   }
 
+  /** Checks the active kills and pauses against an operation that needed its node to respond. */
+  void observe(FinishedOperation finished) {
+    halted.observe(finished);
+  }
+
+  /** Describes the first fault that could not be removed, if any. */
+  Optional<String> failedRemoval() {
+    return failedRemoval;
+  }
+
+  /** Describes the first fault that could not be removed or injected, if any. */
+  Optional<String> failedAction() {
+    return failedRemoval.or(() -> failedInjection);
+  }
+
+  @Override
+  public void injectionFailed(String error) {
+    failedInjection =
+        failedInjection.or(() -> Optional.of("a fault could not be injected: " + error));
+  }
+
+  @Override
+  public void removalFailed(String error) {
+    failedRemoval = failedRemoval.or(() -> Optional.of("a fault could not be removed: " + error));
+  }
+
+  @Override
+  public void killFailed(String error) {
+    listener.abort("a fault could not be injected: " + error);
+  }
+
+  @Override
+  public void removing(String id) {
+    halted.removing(id);
+  }
+
   @Override
   public void started(FaultRecord fault) {
     if (fault.effect() == Effect.PENDING) {
       ledger.accept("fault " + fault);
+      listener.injecting();
     }
+    halted.started(fault);
     active.put(fault.id(), words(fault));
     record("start", fault);
     people.accept("fault injected: " + words(fault));
@@ -56,10 +113,12 @@ final class FaultReporter implements FaultLog {
   @Override
   public void placed(String id) {
     placed.put(id, scheduler.nowNanos());
+    halted.placed(id, scheduler.nowNanos());
   }
 
   @Override
-  public void stopped(FaultRecord fault) {
+  public void stopped(FaultRecord probed) {
+    FaultRecord fault = halted.stopped(probed);
     active.remove(fault.id());
     record("stop", fault);
     people.accept(outcome(fault));
@@ -72,7 +131,7 @@ final class FaultReporter implements FaultLog {
 
   @Override
   public void nodeExited(String node) {
-    onNodeExited.accept(node);
+    listener.nodeExited(node);
   }
 
   @Override

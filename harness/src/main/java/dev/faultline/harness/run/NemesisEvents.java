@@ -77,22 +77,28 @@ public final class NemesisEvents {
    * Returns the event for a cluster that was observed to have recovered {@code nanos} after healing
    * began.
    */
-  static Event recovered(long timeNanos, long nanos) {
-    return phase(timeNanos, of("recovered").with("nanos", Json.of(nanos)));
+  static Event recovered(long timeNanos, long nanos, List<String> notServing) {
+    Json.Obj value = of(Phase.RECOVERED).with("nanos", Json.of(nanos));
+    Json nodes = new Json.Array(notServing.stream().map(Json::of).toList());
+    return phase(timeNanos, notServing.isEmpty() ? value : value.with(Phase.NOT_SERVING, nodes));
   }
 
   /**
    * Returns the event for a cluster that did not recover in time. {@code missing} describes the
-   * unmet condition.
+   * unmet condition, and {@code doubt} any reason why the system is not to blame for it.
    */
   static Event unrecovered(
-      long timeNanos, String missing, long lateNanos, double tasksPerProcessor) {
-    return phase(
-        timeNanos,
+      long timeNanos,
+      String missing,
+      Optional<String> doubt,
+      long lateNanos,
+      double tasksPerProcessor) {
+    Json.Obj value =
         of(Phase.UNRECOVERED)
             .with(Phase.MISSING, Json.of(missing))
             .with(Phase.LATE, Json.of(lateNanos))
-            .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(tasksPerProcessor))));
+            .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(tasksPerProcessor)));
+    return phase(timeNanos, doubt.map(why -> value.with(Phase.DOUBT, Json.of(why))).orElse(value));
   }
 
   /**

@@ -1,8 +1,11 @@
 package dev.faultline.harness.run;
 
 import com.google.common.base.Throwables;
-import com.google.common.collect.Iterables;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.loop.Defects;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
@@ -13,13 +16,16 @@ import dev.faultline.workloads.log.LogOperation;
 import dev.faultline.workloads.objects.QueueOperation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,9 +34,8 @@ import java.util.stream.Stream;
  * healing. If nodes do not report their applied index, the leader must accept a write over a new
  * connection.
  *
- * <p>If nodes report no status at all, every node must accept a write, provided that all did before
- * the faults. Otherwise some nodes are read-only replicas, so one node must accept a write and all
- * others at least a read. Confined to the scheduler's thread.
+ * <p>If nodes report no status at all, as many of them as {@linkplain ServiceBaseline before the
+ * faults} must accept a write, serve a read, and respond. Confined to the scheduler's thread.
  */
 final class RecoveryWait {
 
@@ -40,30 +45,38 @@ final class RecoveryWait {
    */
   private static final String KEY = "faultline-recovery";
 
+  private static final Operation READ = new Operation.Read(KEY);
+
   private final Cluster cluster;
   private final ClientFactory clients;
   private final ClusterWatch watch;
   private final Duration answerWithin;
-  private final Operation lastResort;
+  private final Operation fallback;
+  private final ServiceBaseline baseline;
+
+  /** The nodes on which the probe succeeded when the run began. */
+  private final Set<String> probeWorksOn = new LinkedHashSet<>();
+
+  /** The best service that each node has given to the workload's clients since healing. */
+  private final Map<String, ServiceLevel> sinceHealing = new LinkedHashMap<>();
+
+  private long healedNanos = Long.MAX_VALUE;
   private long written;
-  private boolean allTakeWrites;
+  private Optional<String> doubt = Optional.empty();
+  private List<String> notServing = List.of();
 
-  /** The nodes on which {@code operation} failed, and the error from the first of them. */
-  private record Silent(Operation operation, List<String> nodes, String answer) {
-
-    /** Describes the failure; returns an empty string if no node failed. */
-    String complaint() {
-      return nodes.isEmpty()
-          ? ""
-          : "no %s succeeded through %s (%s)"
-              .formatted(operation.f(), String.join(", ", nodes), answer);
-    }
-  }
+  /**
+   * The result of a probe on one node.
+   *
+   * @param error empty if the probe succeeded
+   * @param isDefect whether the error is a bug in the client
+   */
+  private record Answer(Operation probe, ServiceLevel level, String error, boolean isDefect) {}
 
   /**
    * Creates a recovery check.
    *
-   * @param lastResort the probe operation for a system that supports neither writes nor messages; a
+   * @param fallback the probe operation for a system that supports neither writes nor messages; a
    *     read if empty
    */
   RecoveryWait(
@@ -71,122 +84,276 @@ final class RecoveryWait {
       ClientFactory clients,
       ClusterWatch watch,
       Duration answerWithin,
-      Optional<Operation> lastResort) {
-    this.lastResort = lastResort.orElse(new Operation.Read(KEY));
+      Optional<Operation> fallback) {
+    this.fallback = fallback.orElse(READ);
     this.cluster = cluster;
     this.clients = clients;
     this.watch = watch;
     this.answerWithin = answerWithin;
+    this.baseline = new ServiceBaseline(cluster.nodes().size());
   }
 
-  /**
-   * Determines, before any fault, whether all nodes accept writes. Completes when all have
-   * responded or timed out.
-   */
-  CompletionStage<?> meet() {
-    return tellsLeader()
-        ? CompletableFuture.completedFuture(null)
-        : silent(cluster.nodes(), write())
-            .thenAccept(silent -> allTakeWrites = silent.nodes().isEmpty());
+  /** Probes every node before any fault. Completes when all have responded or timed out. */
+  CompletionStage<?> measureBaseline() {
+    if (reportsStatus()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (usesHealthChecks()) { // Every node has passed its health check during startup.
+      baseline.observe(cluster.nodes(), ServiceLevel.READS);
+    }
+    Operation probe = nextProbe();
+    return probe(cluster.nodes(), probe)
+        .thenAccept(answers -> {
+          ServiceLevel level = ServiceLevel.requiredBy(probe);
+          probeWorksOn.addAll(nodesWith(level, answers));
+          baseline.observe(probeWorksOn, level);
+          baseline.observe(nodesWith(ServiceLevel.RESPONDS, answers), ServiceLevel.RESPONDS);
+        });
   }
 
-  private boolean tellsLeader() {
+  /** Takes an operation of the workload into account. */
+  void observe(FinishedOperation finished) {
+    if (reportsStatus()) {
+      return;
+    }
+    if (healedNanos == Long.MAX_VALUE) {
+      baseline.observe(finished);
+    } else if (finished.invokedNanos() >= healedNanos) {
+      sinceHealing.merge(
+          finished.node(),
+          ServiceLevel.shownBy(finished.operation(), finished.outcome()),
+          Comparators::max);
+    }
+  }
+
+  /** Ends the period in which the cluster's normal service is measured. */
+  void faultsBegin() {
+    baseline.faultsBegin();
+  }
+
+  private boolean reportsStatus() {
     return cluster.capabilities().contains(Capability.LEADER);
   }
 
-  /**
-   * Completes when the cluster has recovered, or exceptionally with the unmet condition after
-   * {@code patience}.
-   */
-  CompletionStage<?> await(Duration patience) {
-    return tellsLeader()
-        ? untilLevel(patience)
-        : watch.until(this::nodesThatDoNotServe, patience, Silent::complaint);
+  private boolean usesHealthChecks() {
+    return clients.supports().isEmpty();
   }
 
-  private CompletionStage<?> untilLevel(Duration patience) {
+  /**
+   * Completes when the cluster has recovered, or after {@code patience} with a {@link
+   * TimeoutException} that describes the unmet condition.
+   */
+  CompletionStage<?> await(long nowNanos, Duration patience) {
+    healedNanos = nowNanos;
+    return reportsStatus()
+        ? untilCaughtUp(patience)
+        : watch.until(this::probeAllNodes, patience, this::shortfall);
+  }
+
+  /** Returns why the last unsuccessful check says nothing about the system, if that is so. */
+  Optional<String> doubt() {
+    return doubt;
+  }
+
+  /** Returns the nodes that served no probe in the last check. */
+  List<String> notServing() {
+    return notServing;
+  }
+
+  private CompletionStage<?> untilCaughtUp(Duration patience) {
     return watch
         .look()
         .thenCompose(atHeal -> {
           long target = Math.max(atHeal.highestCommit(), 1);
-          return watch.until(watch::look, patience, view -> view.missing(target, cluster.nodes()));
+          return watch.until(
+              watch::look,
+              patience,
+              view -> {
+                doubt = view.defect().map(defect -> "the status query threw " + defect);
+                return view.missing(target, cluster.nodes());
+              });
         })
         .thenCompose(view ->
             view.leader().orElseThrow().tellsApplied()
-                ? CompletableFuture.<Silent>completedFuture(null)
-                : watch.until(this::leaderThatDoesNotServe, patience, Silent::complaint));
+                ? CompletableFuture.<Map<String, Answer>>completedFuture(null)
+                : watch.until(
+                    this::probeLeader, patience, answers -> describe(failed(answers), answers)));
   }
 
   /**
    * Attempts a write on the leader. The leader is looked up on every attempt, because a replaced
    * leader may reject writes.
    */
-  private CompletionStage<Silent> leaderThatDoesNotServe() {
+  private CompletionStage<Map<String, Answer>> probeLeader() {
     return watch
         .look()
         .thenCompose(view ->
-            silent(
+            probe(
                 view.leader().map(NodeStatus::node).map(List::of).orElse(cluster.nodes()),
-                write()));
+                nextProbe()));
   }
 
-  private CompletionStage<Silent> nodesThatDoNotServe() {
-    return silent(cluster.nodes(), write())
-        .thenCompose(silent ->
-            allTakeWrites
-                    || silent.nodes().isEmpty()
-                    || silent.nodes().size() == cluster.nodes().size()
-                ? CompletableFuture.completedFuture(silent)
-                : silent(silent.nodes(), new Operation.Read(KEY)));
-  }
-
-  /**
-   * Sends {@code operation} to each of {@code nodes}, and completes with those on which it failed.
-   */
-  private CompletionStage<Silent> silent(List<String> nodes, Operation operation) {
-    return watch
-        .ask(nodes, answerWithin, "an operation through ", node -> operate(node, operation))
-        .thenApply(answers -> {
-          Map<String, String> errors = new LinkedHashMap<>();
-          answers.forEach(
-              (node, answer) -> error(answer).ifPresent(text -> errors.put(node, text)));
-          return new Silent(
-              operation, List.copyOf(errors.keySet()), Iterables.getFirst(errors.values(), ""));
+  /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
+  private CompletionStage<Map<String, Answer>> probeAllNodes() {
+    Map<String, ServiceLevel> seenByClients = new LinkedHashMap<>(sinceHealing);
+    Operation probe = nextProbe();
+    return probe(cluster.nodes(), probe)
+        .thenCompose(first -> {
+          Map<String, Answer> answers = new LinkedHashMap<>(first);
+          // A probe that never worked on a node proves nothing. The workload's operations do.
+          seenByClients.forEach((node, level) -> {
+            if (!probeWorksOn.contains(node)) {
+              answers.computeIfPresent(node, (unused, answer) -> raise(answer, level));
+            }
+          });
+          List<String> failed = failed(first);
+          if (failed.isEmpty()
+              || probe.isReadOnly()
+              || !isSupported(READ)
+              || lacks(ServiceLevel.WRITES, answers)) {
+            return CompletableFuture.completedFuture(answers);
+          }
+          return probe(failed, READ)
+              .thenApply(reads -> {
+                reads.forEach((node, read) ->
+                    answers.merge(node, read, (old, unused) -> raise(read, old.level())));
+                return answers;
+              });
         });
   }
 
-  private static Optional<String> error(CompletableFuture<Outcome> answer) {
-    if (answer.isCompletedExceptionally()) {
-      Throwable cause = Throwables.getRootCause(answer.handle((unused, error) -> error).join());
-      return Optional.of(
-          cause instanceof TimeoutException ? "no answer in time" : cause.toString());
+  private static Answer raise(Answer answer, ServiceLevel level) {
+    return new Answer(
+        answer.probe(), Comparators.max(answer.level(), level), answer.error(), answer.isDefect());
+  }
+
+  /** Describes the highest level of service that too few nodes give; empty if there is none. */
+  private String shortfall(Map<String, Answer> answers) {
+    notServing = nodesWithout(ServiceLevel.READS, answers);
+    for (ServiceLevel level :
+        List.of(ServiceLevel.WRITES, ServiceLevel.READS, ServiceLevel.RESPONDS)) {
+      if (lacks(level, answers)) {
+        List<String> lacking = nodesWithout(level, answers);
+        List<String> regressed =
+            lacking.stream().filter(node -> baseline.gave(node, level)).toList();
+        String description = describe(regressed.isEmpty() ? lacking : regressed, answers);
+        if (baseline.count(level) == 0) {
+          doubt = Optional.of("no such operation succeeded earlier in the run either");
+        }
+        return description;
+      }
     }
-    return switch (answer.resultNow()) {
-      case Outcome.Ok unused -> Optional.empty();
-      case Outcome.Fail(OperationError error) -> Optional.of(error.message());
-      case Outcome.Info(OperationError error) -> Optional.of(error.message());
+    return "";
+  }
+
+  private boolean lacks(ServiceLevel level, Map<String, Answer> answers) {
+    int required = baseline.count(level);
+    if (level == ServiceLevel.WRITES) {
+      boolean canProbeWrites = !probeOperation().isReadOnly();
+      required = canProbeWrites ? Math.max(required, baseline.writesAttempted() ? 1 : 0) : 0;
+    } else {
+      required = Math.max(required, 1);
+    }
+    return nodesWith(level, answers).size() < required;
+  }
+
+  /** Describes the failed probes of {@code nodes}, and notes whether a client bug caused one. */
+  private String describe(List<String> nodes, Map<String, Answer> answers) {
+    List<Answer> failures = nodes.stream().map(answers::get).filter(Objects::nonNull).toList();
+    doubt =
+        failures.stream()
+            .filter(Answer::isDefect)
+            .findFirst()
+            .map(answer -> "the client has a bug: " + answer.error());
+    return failures.isEmpty()
+        ? ""
+        : "no %s succeeded through %s (%s)"
+            .formatted(
+                failures.getFirst().probe().f(),
+                String.join(", ", nodes),
+                failures.getFirst().error());
+  }
+
+  private static List<String> failed(Map<String, Answer> answers) {
+    return select(
+        answers, answer -> !answer.level().isAtLeast(ServiceLevel.requiredBy(answer.probe())));
+  }
+
+  private static List<String> nodesWith(ServiceLevel level, Map<String, Answer> answers) {
+    return select(answers, answer -> answer.level().isAtLeast(level));
+  }
+
+  private static List<String> nodesWithout(ServiceLevel level, Map<String, Answer> answers) {
+    return select(answers, answer -> !answer.level().isAtLeast(level));
+  }
+
+  private static List<String> select(Map<String, Answer> answers, Predicate<Answer> test) {
+    return List.copyOf(Maps.filterValues(answers, test::test).keySet());
+  }
+
+  /** Sends {@code operation} to each of {@code nodes}, and completes with their answers. */
+  private CompletionStage<Map<String, Answer>> probe(List<String> nodes, Operation operation) {
+    return watch
+        .ask(nodes, answerWithin, "an operation through ", node -> invoke(node, operation))
+        .thenApply(outcomes -> {
+          Map<String, Answer> answers = new LinkedHashMap<>();
+          outcomes.forEach((node, outcome) -> answers.put(node, answer(operation, outcome)));
+          return answers;
+        });
+  }
+
+  private Answer answer(Operation probe, CompletableFuture<Outcome> result) {
+    if (result.isCompletedExceptionally()) {
+      Throwable cause = Throwables.getRootCause(result.handle((unused, error) -> error).join());
+      boolean timedOut = cause instanceof TimeoutException;
+      return new Answer(
+          probe,
+          ServiceLevel.NONE,
+          timedOut ? "no answer in time" : cause.toString(),
+          // Only a health check may fail with an exception; see the contract of Client.
+          usesHealthChecks() ? Defects.isProgrammingError(cause) : !timedOut);
+    }
+    ServiceLevel level = ServiceLevel.shownBy(probe, result.resultNow());
+    return switch (result.resultNow()) {
+      case Outcome.Ok unused -> new Answer(probe, level, "", false);
+      case Outcome.Fail(OperationError error) -> failure(probe, level, error);
+      case Outcome.Info(OperationError error) -> failure(probe, level, error);
     };
   }
 
-  private CompletionStage<Outcome> operate(String node, Operation operation) {
+  private Answer failure(Operation probe, ServiceLevel level, OperationError error) {
+    return isSupported(probe) || usesHealthChecks()
+        ? new Answer(probe, level, error.message(), Defects.isDefectCode(error.code()))
+        : new Answer(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
+  }
+
+  private CompletionStage<Outcome> invoke(String node, Operation operation) {
     return clients
         .open(node)
         .thenCompose(
             client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()));
   }
 
+  private Operation nextProbe() {
+    written++;
+    return probeOperation();
+  }
+
   /**
    * Returns a probe operation that the clients support: a write, a log append, an enqueue, or else
    * the fallback.
    */
-  private Operation write() {
-    Set<Class<? extends Operation>> known = clients.supports();
+  private Operation probeOperation() {
     return Stream.<Operation>of(
-            new Operation.Write(KEY, ++written),
+            new Operation.Write(KEY, written),
             new LogOperation.Send(KEY, written),
             new QueueOperation.Enqueue(KEY, written))
-        .filter(write -> known.stream().anyMatch(one -> one.isInstance(write)))
+        .filter(this::isSupported)
         .findFirst()
-        .orElse(lastResort);
+        .orElse(fallback);
+  }
+
+  private boolean isSupported(Operation operation) {
+    return clients.supports().stream().anyMatch(type -> type.isInstance(operation));
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.commands.CommandRunner;
@@ -20,10 +21,12 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +83,7 @@ final class RunLifecycle {
   private boolean recovered;
   private boolean stopped;
   private long mainStartNanos;
+  private long healStartNanos;
   private boolean inMainPhase;
   private boolean over;
 
@@ -114,11 +118,22 @@ final class RunLifecycle {
             watch,
             ClientLoad.operationDeadline(request.scenario()),
             request.workload().probe());
-    this.load =
-        new ClientLoad(request, cluster.nodes(), scheduler, clients, patientClients, this.recorder);
     this.faults =
-        new FaultReporter(
-            scheduler, this.recorder, environment::note, this::tell, this::foundExited);
+        new FaultReporter(scheduler, this.recorder, environment::note, this::tell, new Faults());
+    this.load =
+        new ClientLoad(
+            request,
+            cluster.nodes(),
+            scheduler,
+            clients,
+            patientClients,
+            this.recorder,
+            clients.dependsOnNode()
+                ? finished -> {
+                  recovery.observe(finished);
+                  faults.observe(finished);
+                }
+                : recovery::observe);
     this.nemesis = new PlanRunner(scheduler, cluster, own, request.plan(), faults);
     if (request.scenario().faults().wipeOnRestart()) {
       nemesis.wipeOnRestart();
@@ -132,6 +147,24 @@ final class RunLifecycle {
                 this.recorder,
                 this::tell)
             : null;
+  }
+
+  private final class Faults implements FaultReporter.Listener {
+
+    @Override
+    public void injecting() {
+      recovery.faultsBegin();
+    }
+
+    @Override
+    public void nodeExited(String node) {
+      foundExited(node);
+    }
+
+    @Override
+    public void abort(String reason) {
+      stopNow(reason);
+    }
   }
 
   /**
@@ -196,8 +229,13 @@ final class RunLifecycle {
   }
 
   private void noteExit(NodeExit exit) {
-    if (!over && exited.add(exit.node())) {
-      tell("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
+    if (over || !exited.add(exit.node())) {
+      return;
+    }
+    tell("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
+    // After a failure of Faultline or the machine, an exit is no evidence against the system.
+    faults.failedRemoval().ifPresent(why -> stopNow(exit.node() + " exited after " + why));
+    if (!stopped) {
       recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
     }
   }
@@ -217,7 +255,7 @@ final class RunLifecycle {
           old ->
               recorder.record(NemesisEvents.deposed(scheduler.nowNanos(), old.node(), old.term())));
     }
-    var unused2 = recovery.meet();
+    var unused2 = recovery.measureBaseline();
     showProgress();
     if (stopped) {
       return CompletableFuture.completedFuture(null);
@@ -253,7 +291,8 @@ final class RunLifecycle {
   private CompletionStage<?> heal() {
     inMainPhase = false;
     listener.phase("healing all faults");
-    recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "heal"));
+    healStartNanos = scheduler.nowNanos();
+    recorder.record(NemesisEvents.phase(healStartNanos, Phase.HEAL));
     environment.heals();
     return TimedCall.within(scheduler, HEAL_WITHIN, "healing", nemesis::healAll)
         .handle((failures, failure) -> {
@@ -273,21 +312,26 @@ final class RunLifecycle {
       return CompletableFuture.completedFuture(null);
     }
     listener.phase("waiting for recovery");
-    long healedNanos = scheduler.nowNanos();
     LatenessMeter lateness = new LatenessMeter(scheduler);
     return recovery
-        .await(request.scenario().recovery())
+        .await(scheduler.nowNanos(), request.scenario().recovery())
         .handle((unused, failure) -> {
           long now = scheduler.nowNanos();
           long lateNanos = lateness.end();
           if (failure == null) {
             recovered = true;
-            recorder.record(NemesisEvents.recovered(now, now - healedNanos));
+            // Healing waits for restarted nodes to respond, which is part of the recovery.
+            recorder.record(
+                NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));
           } else if (!stopped) {
             String missing = StageFailure.words(failure);
+            Optional<String> doubt =
+                StageFailure.cause(failure) instanceof TimeoutException
+                    ? faults.failedAction().or(recovery::doubt)
+                    : Optional.of("the recovery check threw " + StageFailure.cause(failure));
             recorder.record(
                 NemesisEvents.unrecovered(
-                    now, missing, lateNanos, environment.tasksPerProcessor()));
+                    now, missing, doubt, lateNanos, environment.tasksPerProcessor()));
             tell("the cluster did not recover: " + missing);
           }
           return null;
@@ -332,6 +376,7 @@ final class RunLifecycle {
       recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
     } // A stopped run did not wait for recovery, and its history must not suggest that it did.
     over = true;
+    environment.ends();
     return load.close();
   }
 

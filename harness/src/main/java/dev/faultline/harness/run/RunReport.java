@@ -79,7 +79,7 @@ public record RunReport(
         OutcomeCounts.of(history),
         history.keyCount() - 1,
         leaders == 0 ? null : leaders - 1,
-        nemesis.phase(Phase.RECOVERED).map(RunReport::nanos).orElse(null),
+        recoveryNanos(nemesis),
         about.health(),
         about.again().isEmpty() ? List.of(again()) : about.again(),
         ShellCommand.of(List.of("analyze", ShellCommand.portable(directory.path()))),
@@ -110,8 +110,12 @@ public record RunReport(
     return ShellCommand.of(words);
   }
 
-  private static @Nullable Long nanos(Phase recovered) {
-    return recovered.value().members().get("nanos") instanceof Json.Int(long nanos) ? nanos : null;
+  private static @Nullable Long recoveryNanos(FaultWindows nemesis) {
+    return nemesis
+        .phase(Phase.HEAL)
+        .flatMap(
+            heal -> nemesis.phase(Phase.RECOVERED).map(end -> end.timeNanos() - heal.timeNanos()))
+        .orElse(null);
   }
 
   private @Nullable String reason() {

@@ -81,7 +81,11 @@ public final class StandingCluster implements AutoCloseable {
     }
     this.log =
         new FaultReporter(
-            environment.scheduler(), recorder, environment::note, unused -> {}, unused -> {});
+            environment.scheduler(),
+            recorder,
+            environment::note,
+            unused -> {},
+            FaultReporter.Listener.NONE);
     this.own = request.ownFaults(environment.scheduler(), cluster, environment::note);
     this.drawer =
         new FaultGenerator(

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +74,7 @@ class ChaosHistoryTest {
     write(10, 1);
     write(NemesisEvents.phase(seconds(15), "heal"));
     write(20, 1);
-    write(NemesisEvents.unrecovered(seconds(25), "no node leads", 0, 0));
+    write(NemesisEvents.unrecovered(seconds(25), "no node leads", Optional.empty(), 0, 0));
     write(NemesisEvents.phase(seconds(26), "end"));
     file = directory.resolve("history.ndjson");
     Files.writeString(file, lines);

@@ -22,7 +22,12 @@ class FaultReporterTest {
   private final List<String> ledger = new ArrayList<>();
   private final List<String> screen = new ArrayList<>();
   private final FaultReporter reporter =
-      new FaultReporter(new VirtualScheduler(), history::add, ledger::add, screen::add, _ -> {});
+      new FaultReporter(
+          new VirtualScheduler(),
+          history::add,
+          ledger::add,
+          screen::add,
+          FaultReporter.Listener.NONE);
 
   private static FaultRecord isolatedLeader(Effect effect, String detail) {
     Fault fault = new Fault(StandardFault.PARTITION, PartitionShape.ISOLATE_LEADER, List.of());

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes, led by n1 unless a test says otherwise, that do at once what they are told; tests
@@ -35,6 +36,17 @@ class HealthyCluster implements Cluster {
 
   String leader = "n1";
 
+  long term = 1;
+
+  /** Whether healthy links answer probes. */
+  boolean linksAnswer = true;
+
+  /** Whether killing a node fails. */
+  boolean killFails;
+
+  /** The exception that status queries throw; null if they work. */
+  @Nullable RuntimeException statusDefect;
+
   /** Whether a killed node can be started again. */
   boolean startable = true;
 
@@ -54,6 +66,9 @@ class HealthyCluster implements Cluster {
 
   @Override
   public CompletionStage<Void> kill(String node) {
+    if (killFails) {
+      return CompletableFuture.failedFuture(new IOException("no such file"));
+    }
     conditions.put(node, NodeCondition.DOWN);
     return CompletableFuture.completedFuture(null);
   }
@@ -115,6 +130,9 @@ class HealthyCluster implements Cluster {
 
   @Override
   public CompletionStage<NodeStatus> status(String node) {
+    if (statusDefect != null) {
+      return CompletableFuture.failedFuture(statusDefect);
+    }
     if (!tellsStatus || now(node) != NodeCondition.RUNNING) {
       return CompletableFuture.failedFuture(new IOException(node + " does not answer"));
     }
@@ -122,12 +140,12 @@ class HealthyCluster implements Cluster {
       return CompletableFuture.completedFuture(NodeStatus.of(node, node.equals(leader)));
     }
     long applied = node.equals("n3") ? Math.min(10, appliedByThird) : 10;
-    return CompletableFuture.completedFuture(new NodeStatus(node, leader, 1, 10, applied));
+    return CompletableFuture.completedFuture(new NodeStatus(node, leader, term, 10, applied));
   }
 
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    boolean passes = now(link.to()) == NodeCondition.RUNNING && !isCut(link);
+    boolean passes = linksAnswer && now(link.to()) == NodeCondition.RUNNING && !isCut(link);
     return passes
         ? CompletableFuture.completedFuture(1_000L)
         : CompletableFuture.failedFuture(new IOException("no answer over " + link));

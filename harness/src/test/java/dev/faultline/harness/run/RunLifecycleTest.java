@@ -26,11 +26,13 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.LeaderTimeline;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -39,13 +41,17 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The life of a run in virtual time, against a cluster and clients in memory. */
 class RunLifecycleTest {
@@ -113,21 +119,180 @@ class RunLifecycleTest {
     assertThat(verdict()).isEqualTo(Verdict.valid());
   }
 
+  /**
+   * Each letter is the behavior of one node: it accepts writes (W), serves only reads (R), answers
+   * every request with an error (E), is silent (-), or triggers a bug in the client (!).
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "WWW, W-W, no write succeeded through n2 (no answer in time)",
+    "WWW, WRW, no write succeeded through n2 (it only follows)",
+    "WRR, RWR,",
+    "WRR, RW-, no read succeeded through n3 (no answer in time)",
+    "WRR, RRR, no write succeeded through n1 (it only follows)",
+    "WEE, WEE,",
+    "WEE, EEW,",
+    "WEE, EEE, no write succeeded through n1 (it only follows)",
+    "WEE, -WE, no read succeeded through n1 (no answer in time)",
+    "WEE, WE-, no read succeeded through n3 (no answer in time)",
+    "-WW, -WW,",
+    "-WW, -WE, no write succeeded through n3 (it only follows)",
+    "W--, -W-,"
+  })
+  void withoutStatusAsManyNodesMustServeAsBeforeTheFaults(
+      String before, String after, @Nullable String missing) throws Exception {
+    leadWithChange(KILL_ONE, before, Duration.ofSeconds(5), after);
+    if (missing == null) {
+      assertThat(verdict()).isEqualTo(Verdict.valid());
+    } else {
+      assertThat(said(Phase.UNRECOVERED, Phase.MISSING)).isEqualTo(Json.of(missing));
+      assertThat(verdict()).isEqualTo(Verdict.invalid());
+    }
+  }
+
   @Test
-  void whereNodesTellNothingANodeThatAnswersNoWriteIsNoRecovery() throws Exception {
-    cluster.tellsStatus = false;
-    clients.mute = "n2";
-    lead(KILL_ONE);
-    assertThat(said(Phase.UNRECOVERED, Phase.MISSING))
-        .isEqualTo(Json.of("no read succeeded through n2 (no answer in time)"));
-    assertThat(phases()).containsExactly("main", "heal", "unrecovered", "final", "end");
+  void twoSuccessiveLeadersBeforeTheFaultsAreOneWriter() throws Exception {
+    leadWithChange(FaultPlan.EMPTY, "WEE", Duration.ofSeconds(4), "EWE");
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+    assertThat(recovery().summary()).contains("without n1, n3");
+  }
+
+  @Test
+  void aNodeThatWasSlowToStartMustRecoverToo() throws Exception {
+    scheduler.after(Duration.ofMillis(4_500).toNanos(), () -> clients.behavior = "WWW");
+    leadWithChange(KILL_ONE, "WWE", Duration.ofSeconds(7), "WWE");
     assertThat(verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  @Test
+  void aProbeThatNeverWorkedIsReplacedByTheWorkload() throws Exception {
+    clients.rejectsProbes = true;
+    leadWithChange(KILL_ONE, "WWW", Duration.ofSeconds(5), "WWW");
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @Test
+  void aNodeThatStopsServingIsFoundWithoutAWorkingProbe() throws Exception {
+    clients.rejectsProbes = true;
+    leadWithChange(KILL_ONE, "WWW", Duration.ofSeconds(5), "WWE");
+    assertThat(verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  @Test
+  void aBugInTheClientIsNoFailureToRecover() throws Exception {
+    leadWithChange(KILL_ONE, "WWW", Duration.ofSeconds(5), "W!W");
+    assertThat(recovery().summary()).contains("inconclusive", "NullPointerException");
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void aBugInTheStatusQueryIsNoFailureToRecover() throws Exception {
+    scheduler.after(
+        Duration.ofSeconds(5).toNanos(), () -> cluster.statusDefect = new ClassCastException());
+    lead(KILL_ONE);
+    assertThat(recovery().summary()).contains("inconclusive", "ClassCastException");
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void aFailedKillStopsTheRunAndLaterExitsAreNoFindings() throws Exception {
+    cluster.killFails = true;
+    RunLifecycle life = life(KILL_ONE);
+    scheduler.after(
+        Duration.ofMillis(2_051).toNanos(), () -> life.nodeExited(new NodeExit("n2", 1)));
+    var unused = life.lead();
+    scheduler.runUntilIdle();
+    assertThat(verdict())
+        .isEqualTo(
+            Verdict.unknown(
+                "the run was cut short: a fault could not be injected: n2: kill failed: no such file"));
+  }
+
+  @Test
+  void noRecoveryAfterAFaultThatCouldNotBeRemovedIsInconclusive() throws Exception {
+    cluster.startable = false;
+    cluster.appliedByThird = 3;
+    scheduler.after(Duration.ofSeconds(6).toNanos(), () -> cluster.startable = true);
+    lead(KILL_ONE);
+    assertThat(recovery().summary()).contains("a fault could not be removed: n2: start failed");
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void aKillIsIneffectiveIfTheNodeKeepsAnswering() throws Exception {
+    clients.dependsOnNode = true;
+    lead(KILL_ONE);
+    assertThat(verdict())
+        .isInstanceOfSatisfying(
+            Verdict.Unknown.class,
+            unknown ->
+                assertThat(unknown.reason())
+                    .containsPattern("had no effect: n2 answered \\d+ operations while killed"));
+  }
+
+  @Test
+  void aKillIsEffectiveIfTheNodeAnswersOnlyBeforeAndAfterIt() throws Exception {
+    clients.dependsOnNode = true;
+    clients.isDown = node -> cluster.now(node) == NodeCondition.DOWN;
+    lead(KILL_ONE);
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @Test
+  void aCompletionNamesTheNodeThatAnswered() {
+    clients.redirectsTo = Optional.of("n1");
+    lead(FaultPlan.EMPTY);
+    History all = history.build();
+    assertThat(nodesOf(all, EventType.INVOKE)).containsOnly("n1", "n2", "n3");
+    assertThat(nodesOf(all, EventType.OK)).containsOnly("n1");
+  }
+
+  private static List<String> nodesOf(History all, EventType type) {
+    return IntStream.range(0, all.size())
+        .filter(i -> all.type(i) == type)
+        .mapToObj(i -> String.valueOf(all.node(i)))
+        .toList();
+  }
+
+  /** A new etcd leader reports the previous term until it has applied an entry of its own. */
+  @Test
+  void aNewLeaderIsNotRecordedWithItsPredecessorsTerm() {
+    cluster.term = 2;
+    scheduler.after(Duration.ofSeconds(3).toNanos(), () -> cluster.leader = "n3");
+    scheduler.after(Duration.ofSeconds(4).toNanos(), () -> cluster.term = 3);
+    lead(FaultPlan.EMPTY);
+    assertThat(LeaderTimeline.of(FaultWindows.of(history.build())).terms())
+        .extracting(term -> term.node() + "@" + term.number())
+        .containsExactly("n1@2", "n3@3");
+  }
+
+  @Test
+  void recoveryTimeIncludesTheWaitForRestartedNodes() {
+    RunLifecycle life = life(FaultPlan.EMPTY);
+    scheduler.after(Duration.ofSeconds(7).toNanos(), () -> cluster.linksAnswer = false);
+    scheduler.after(Duration.ofSeconds(14).toNanos(), () -> cluster.linksAnswer = true);
+    var unused = life.lead();
+    scheduler.runUntilIdle();
+    assertThat(recovery().summary()).matches("recovered 6\\.\\d s after healing");
+    assertThat(said(Phase.RECOVERED, "nanos"))
+        .isEqualTo(recovery().details().members().get("recoveryNanos"));
+  }
+
+  private CheckResult recovery() {
+    return new RecoveryChecker().check(new Recording(history.build(), null), Budget.standard());
+  }
+
+  private void leadWithChange(FaultPlan plan, String before, Duration at, String after) {
+    cluster.tellsStatus = false;
+    clients.behavior = before;
+    scheduler.after(at.toNanos(), () -> clients.behavior = after);
+    lead(plan);
   }
 
   @Test
   void aFollowerThatTakesNoWritesHasRecoveredOnceItAnswersReads() throws Exception {
     cluster.tellsStatus = false;
-    clients.readOnly = "n2";
+    clients.behavior = "WRW";
     lead(KILL_ONE);
     assertThat(phases()).containsExactly("main", "heal", "recovered", "final", "end");
   }
@@ -143,7 +308,7 @@ class RunLifecycleTest {
   @Test
   void aLeaderThatIsReplacedNeedNotTakeWritesAnyMore() throws Exception {
     cluster.namesLeader = false;
-    clients.readOnly = "n1";
+    clients.behavior = "RWW";
     CompletableFuture<?> result = life(KILL_ONE).lead().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(12));
     assertThat(phases()).endsWith("heal");
@@ -287,11 +452,20 @@ class RunLifecycleTest {
     private final Registers registers = new Registers();
     private final Set<String> opened = new HashSet<>();
 
-    /** The node through which nothing is answered; none if empty. */
-    private String mute = "";
+    /**
+     * One letter for each node; see {@link #withoutStatusAsManyNodesMustServeAsBeforeTheFaults}.
+     */
+    private String behavior = "WWW";
 
-    /** The node that refuses to write; none if empty. */
-    private String readOnly = "";
+    private boolean rejectsProbes;
+    private boolean dependsOnNode;
+    private Predicate<String> isDown = _ -> false;
+    private Optional<String> redirectsTo = Optional.empty();
+
+    @Override
+    public boolean dependsOnNode() {
+      return dependsOnNode;
+    }
 
     @Override
     public Set<Class<? extends Operation>> supports() {
@@ -305,13 +479,24 @@ class RunLifecycleTest {
           new Client() {
             @Override
             public CompletionStage<Outcome> invoke(Operation operation) {
-              if (node.equals(readOnly) && !operation.isReadOnly()) {
+              char letter = behavior.charAt(node.charAt(1) - '1');
+              if (letter == '!') {
+                throw new NullPointerException("read");
+              }
+              if (letter == 'E'
+                  || (letter == 'R' && !operation.isReadOnly())
+                  || (rejectsProbes && "faultline-recovery".equals(operation.key()))) {
                 return CompletableFuture.completedFuture(
                     new Outcome.Fail(new OperationError("read-only", "it only follows", true)));
               }
-              return node.equals(mute)
+              return letter == '-' || isDown.test(node)
                   ? new CompletableFuture<>()
                   : CompletableFuture.completedFuture(registers.perform(operation));
+            }
+
+            @Override
+            public Optional<String> redirectedTo() {
+              return redirectsTo;
             }
 
             @Override
