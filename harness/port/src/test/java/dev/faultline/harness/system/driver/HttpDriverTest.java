@@ -234,7 +234,7 @@ class HttpDriverTest {
   void redirectTargetsAreMatchedByAddressOrName() {
     Map<String, InetSocketAddress> nodes =
         Map.of(
-            "n1", new InetSocketAddress("127.0.0.1", 7001),
+            "n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001),
             "n2", new InetSocketAddress("127.0.0.2", 80));
     assertThat(
             Stream.of("localhost:7001", "127.0.0.2", "n2:8080", "127.0.0.1:7002")

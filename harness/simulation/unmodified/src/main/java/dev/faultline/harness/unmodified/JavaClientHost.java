@@ -245,6 +245,11 @@ final class JavaClientHost extends ClientHost {
     }
 
     @Override
+    public Optional<String> redirectedTo() {
+      return delegate.redirectedTo();
+    }
+
+    @Override
     public CompletionStage<Void> close() {
       return onThread(delegate::close);
     }
