@@ -7,14 +7,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -50,7 +54,17 @@ public final class ScratchFolder implements AutoCloseable {
   /** The channels that hold the directory's lock and its fixed descriptor until this JVM exits. */
   private static final List<FileChannel> HELD = new ArrayList<>();
 
+  /**
+   * The directories that this JVM has locked. File locks do not exclude its other threads, and
+   * closing any channel of a lock file would release the lock.
+   */
+  private static final List<Path> LOCKED = new ArrayList<>();
+
   private static final String PREFIX = "faultline-";
+
+  // The entries of a locked directory.
+  private static final String LOCK = "lock";
+  private static final String RUN = "run";
 
   private static final int FIRST = 10;
 
@@ -66,7 +80,11 @@ public final class ScratchFolder implements AutoCloseable {
   private static final int NAME_LENGTH = 48;
 
   private static @Nullable Path own;
-  private static @Nullable Path latest;
+  private static @Nullable Path ownPlace;
+
+  /** The parent of the most recently opened directory. Unlike that, it is never deleted. */
+  private static @Nullable Path latestPlace;
+
   private static boolean isSwept;
 
   /** A directory that this JVM holds exclusively, and its lock. */
@@ -90,8 +108,9 @@ public final class ScratchFolder implements AutoCloseable {
       HELD.add(first.lock);
       FileTree.deleteOnExit(first.folder);
       own = named(first.folder);
+      ownPlace = place;
     }
-    latest = own;
+    latestPlace = ownPlace;
     return new ScratchFolder(empty(own), null);
   }
 
@@ -107,12 +126,12 @@ public final class ScratchFolder implements AutoCloseable {
     Path place = place();
     int first = FIRST_OF_SEEDS + Math.floorMod(seed.value(), SEEDS);
     Kept around = free(number -> ofSeed(place, number), first);
-    latest = around.folder;
+    latestPlace = place;
     return new ScratchFolder(empty(around.folder).toRealPath(), around);
   }
 
   private static Path empty(Path around) throws IOException {
-    Path folder = around.resolve("run");
+    Path folder = around.resolve(RUN);
     FileTree.delete(folder); // A killed JVM may have left it behind.
     return Files.createDirectory(folder);
   }
@@ -142,8 +161,8 @@ public final class ScratchFolder implements AutoCloseable {
    */
   static synchronized void check() throws EnvironmentException {
     try {
-      if (latest != null && Files.exists(latest) && room(latest) < FULL_BYTES) {
-        boolean isInMemory = latest.toRealPath().startsWith(MEMORY);
+      if (latestPlace != null && room(latestPlace) < FULL_BYTES) {
+        boolean isInMemory = latestPlace.equals(MEMORY);
         throw new EnvironmentException(
             "the files of the simulated nodes have filled "
                 + (isInMemory ? MEMORY : System.getProperty("java.io.tmpdir")),
@@ -183,29 +202,41 @@ public final class ScratchFolder implements AutoCloseable {
    * may delete it at any time.
    */
   private static Optional<Kept> keep(Path folder) throws IOException {
-    Path name = folder.resolve("lock");
-    while (true) {
-      if (isForeign(folder)) {
-        return Optional.empty();
-      }
-      Files.createDirectories(folder);
-      FileChannel lock;
+    Path name = folder.resolve(LOCK);
+    while (!LOCKED.contains(folder) && !isForeign(folder)) {
       try {
-        lock = FileChannel.open(name, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        Files.createDirectories(folder);
+        FileChannel.open(name, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+        Object opened = fileKey(name);
+        FileChannel lock = FileChannel.open(name, StandardOpenOption.WRITE);
+        try {
+          if (lock.tryLock() == null) {
+            return Optional.empty();
+          }
+          // Otherwise the previous holder deleted the file before it released the lock.
+          if (Objects.equals(opened, fileKey(name))) {
+            LOCKED.add(folder);
+            return Optional.of(new Kept(folder, lock));
+          }
+        } finally {
+          if (!LOCKED.contains(folder)) {
+            lock.close();
+          }
+        }
       } catch (AccessDeniedException unused) {
         return Optional.empty(); // It belongs to another user.
-      } catch (NoSuchFileException unused) {
-        continue;
+      } catch (NoSuchFileException | FileAlreadyExistsException e) {
+        if (!Files.isDirectory(folder.resolveSibling(""))) {
+          throw e;
+        }
+        // Another JVM has just deleted the directory, so try again.
       }
-      if (lock.tryLock() == null) {
-        lock.close();
-        return Optional.empty();
-      }
-      if (Files.exists(name)) {
-        return Optional.of(new Kept(folder, lock));
-      }
-      lock.close();
     }
+    return Optional.empty();
+  }
+
+  private static @Nullable Object fileKey(Path file) throws IOException {
+    return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
   }
 
   /** Returns whether something that no simulation created has the name {@code folder}. */
@@ -214,7 +245,7 @@ public final class ScratchFolder implements AutoCloseable {
       return true;
     }
     try (Stream<Path> entries = Files.list(folder)) {
-      return !entries.allMatch(entry -> entry.endsWith("lock") || entry.endsWith("run"));
+      return !entries.allMatch(entry -> entry.endsWith(LOCK) || entry.endsWith(RUN));
     } catch (NoSuchFileException unused) {
       return false;
     } catch (AccessDeniedException | NotDirectoryException unused) {
@@ -227,13 +258,12 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /** Deletes the seed-derived directories that killed JVMs have left behind. */
-  static void sweep(Path place) throws IOException {
+  static synchronized void sweep(Path place) throws IOException {
     try (DirectoryStream<Path> left = Files.newDirectoryStream(place, ScratchFolder::isOfSeed)) {
       for (Path each : left) {
         Optional<Kept> kept = keep(each);
         if (kept.isPresent()) {
-          FileTree.delete(each);
-          kept.get().lock.close();
+          release(kept.get());
         }
       }
     }
@@ -266,10 +296,26 @@ public final class ScratchFolder implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    FileTree.delete(path);
-    if (around != null) {
-      FileTree.delete(around.folder);
-      around.lock.close();
+    if (around == null) {
+      FileTree.delete(path);
+    } else if (around.lock.isOpen()) { // After that, the path may belong to another simulation.
+      release(around);
+    }
+  }
+
+  /** Deletes a locked directory, and releases its lock. */
+  private static synchronized void release(Kept kept) throws IOException {
+    try {
+      FileTree.delete(kept.folder.resolve(RUN));
+      Files.deleteIfExists(kept.folder.resolve(LOCK)); // Another JVM may now take the directory.
+      Files.deleteIfExists(kept.folder);
+    } catch (DirectoryNotEmptyException e) {
+      if (!kept.folder.toString().equals(e.getFile())) {
+        throw e;
+      }
+    } finally {
+      LOCKED.remove(kept.folder);
+      kept.lock.close();
     }
   }
 }

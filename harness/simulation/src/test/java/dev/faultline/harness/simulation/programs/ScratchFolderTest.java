@@ -1,11 +1,14 @@
 package dev.faultline.harness.simulation.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.faultline.harness.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +37,39 @@ class ScratchFolderTest {
 
     assertThat(left).doesNotExist();
     assertThat(List.of(release, notes, archive)).allMatch(Files::exists);
+  }
+
+  @Test
+  void simulationsWithOneSeedNeverShareADirectory() throws Exception {
+    Seed seed = new Seed(4711);
+    ScratchFolder first = ScratchFolder.open(seed);
+    try (ScratchFolder second = ScratchFolder.open(seed)) {
+      assertThat(second.path()).isNotEqualTo(first.path());
+      first.close();
+      try (ScratchFolder third = ScratchFolder.open(seed)) {
+        first.close();
+        assertThat(List.of(second.path(), third.path())).allMatch(Files::isDirectory);
+      }
+    }
+  }
+
+  /** The watchdog checks the free space while runs create and delete their directories. */
+  @Test
+  void checkingTheFreeSpaceDoesNotDependOnADirectoryThatComesAndGoes() throws Exception {
+    Path folder;
+    try (ScratchFolder scratch = ScratchFolder.open(new Seed(4712))) {
+      folder = scratch.path().resolveSibling("");
+    }
+    CompletableFuture<Void> otherSimulation =
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 2_000; i++) {
+            var unused = folder.toFile().mkdir() && folder.toFile().delete();
+          }
+        });
+
+    while (!otherSimulation.isDone()) {
+      assertThatCode(ScratchFolder::check).doesNotThrowAnyException();
+    }
   }
 
   @Test
