@@ -15,7 +15,7 @@ import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.UnmodifiedServers;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.harness.system.machine.Program;
 import dev.faultline.results.ExitCode;
@@ -254,7 +254,7 @@ final class DoctorCommand extends FaultlineCommand {
 
   private static Finding linuxPrograms() {
     try {
-      UnmodifiedServers.find().orElseThrow().checkForLinuxPrograms();
+      NodePrograms.require("").checkMachine();
       return new Finding(
           Level.OK, "Linux programs such as etcd can be simulated (--cluster simulated)", "");
     } catch (EnvironmentException e) {
