@@ -62,17 +62,25 @@ record BreakableCluster(
    */
   static BreakableCluster of(
       Scenario scenario, SystemUnderTest system, LoadedSystem loaded, boolean anyFault) {
-    Optional<Simulator> simulator =
+    List<? extends FaultKind> asked = asked(scenario, loaded.plan()).toList();
+    return new BreakableCluster(
+        scenario,
+        system,
         scenario.cluster().kind() == ClusterKind.SIMULATED
-            ? Optional.of(SimulatorChoice.of(system, scenario.cluster().options()))
-            : Optional.empty();
-    BreakableCluster ours =
-        new BreakableCluster(scenario, system, simulator, List.of(), loaded.plan());
-    List<? extends FaultKind> asked = ours.asked().toList();
-    return anyFault || asked.stream().anyMatch(CustomFault.class::isInstance)
-        ? new BreakableCluster(
-            scenario, system, simulator, loaded.faults(system, asked), loaded.plan())
-        : ours;
+            ? Optional.of(simulator(scenario, system, loaded))
+            : Optional.empty(),
+        anyFault || hasCustomFaults(scenario, loaded) ? loaded.faults(system, asked) : List.of(),
+        loaded.plan());
+  }
+
+  /** Chooses the simulator for {@code system}, whichever kind of cluster the scenario names. */
+  static Simulator simulator(Scenario scenario, SystemUnderTest system, LoadedSystem loaded) {
+    return SimulatorChoice.of(
+        system, scenario.cluster().options(), hasCustomFaults(scenario, loaded));
+  }
+
+  private static boolean hasCustomFaults(Scenario scenario, LoadedSystem loaded) {
+    return asked(scenario, loaded.plan()).anyMatch(CustomFault.class::isInstance);
   }
 
   Platform platform() {
@@ -198,7 +206,8 @@ record BreakableCluster(
     List<String> sentences = new ArrayList<>(List.of(advice));
     if (links == LinkBackend.DIRECT
         && system.peerRouting() == PeerRouting.DIRECT
-        && asked().anyMatch(kind -> kind.isNetworkFault() || kind == StandardFault.PARTITION)) {
+        && asked(scenario, given)
+            .anyMatch(kind -> kind.isNetworkFault() || kind == StandardFault.PARTITION)) {
       sentences.add(
           "The nodes of "
               + system.name()
@@ -238,7 +247,7 @@ record BreakableCluster(
     return sentences;
   }
 
-  private Stream<? extends FaultKind> asked() {
+  private static Stream<? extends FaultKind> asked(Scenario scenario, Optional<FaultPlan> given) {
     return given.isPresent()
         ? given.get().kinds().stream()
         : scenario.faults().kinds().stream().map(FaultSpec::kind);

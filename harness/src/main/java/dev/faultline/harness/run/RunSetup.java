@@ -240,9 +240,9 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
    * @throws UserError if the system cannot be simulated
    */
   public static <T> T askSimulator(Scenario scenario, Function<Simulator, T> question) {
-    return ask(
-        scenario,
-        system -> question.apply(SimulatorChoice.of(system, scenario.cluster().options())));
+    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
+      return question.apply(BreakableCluster.simulator(scenario, loaded.system(), loaded));
+    }
   }
 
   /** Returns whether the system of {@code scenario} can be simulated, and passes {@code test}. */

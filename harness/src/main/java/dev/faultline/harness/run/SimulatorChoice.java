@@ -5,6 +5,8 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.simulation.InProcessSimulator;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.programs.EventLoopClientHost;
 import dev.faultline.harness.simulation.programs.LinuxSimulator;
 import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
@@ -29,9 +31,10 @@ final class SimulatorChoice {
   /**
    * Returns the simulator for {@code system}.
    *
+   * @param hasCustomFaults whether the run asks for faults that are not built in
    * @throws UserError if it cannot be simulated, as far as that is known without running its nodes
    */
-  static Simulator of(SystemUnderTest system, SystemOptions options) {
+  static Simulator of(SystemUnderTest system, SystemOptions options, boolean hasCustomFaults) {
     Optional<SimulatedSystem> inProcess = inProcess(system);
     if (inProcess.isPresent()) {
       return new InProcessSimulator(inProcess.get(), options);
@@ -40,7 +43,7 @@ final class SimulatorChoice {
         PatchedJvm.find()
             .orElseThrow(() -> refusal(system, "faultline-unmodified is not on the class path"));
     try {
-      return ofPrograms(system, options, jvm);
+      return ofPrograms(system, options, hasCustomFaults, jvm);
     } catch (EnvironmentException e) {
       throw refusal(system, e.what());
     }
@@ -51,7 +54,8 @@ final class SimulatorChoice {
     return system instanceof SimulatedSystem simulated ? Optional.of(simulated) : Optional.empty();
   }
 
-  private static Simulator ofPrograms(SystemUnderTest system, SystemOptions options, PatchedJvm jvm)
+  private static Simulator ofPrograms(
+      SystemUnderTest system, SystemOptions options, boolean hasCustomFaults, PatchedJvm jvm)
       throws EnvironmentException {
     Launch launch = system.process(FirstStart.nowhere(system, List.of("n1")), options);
     Optional<ProgramKind> requested = options.simulatedAs().or(system::simulatedAs);
@@ -67,8 +71,11 @@ final class SimulatorChoice {
       }
     }
     NodePrograms.require(whyNotJava).check(launch);
-    return new LinuxSimulator(
-        system, options, jvm.clientThreads(), whyNotJava + "nodes run as Linux programs");
+    // Custom faults block, so they need threads. A hunt may draw those that the system defines.
+    boolean needsThreads =
+        !EventLoopClientHost.supports(system) || hasCustomFaults || !system.faults().isEmpty();
+    ClientHost.Provider clients = needsThreads ? jvm.clientThreads() : EventLoopClientHost.PROVIDER;
+    return new LinuxSimulator(system, options, clients, whyNotJava + "nodes run as Linux programs");
   }
 
   private static UserError refusal(SystemUnderTest system, String why) {

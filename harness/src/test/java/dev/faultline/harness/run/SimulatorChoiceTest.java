@@ -10,11 +10,17 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.workloads.client.ClientFactory;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +31,7 @@ class SimulatorChoiceTest {
 
   @Test
   void aSystemThatIsWrittenForSimulationRunsInProcess() {
-    Simulator simulator = SimulatorChoice.of(new RaftSystem(), SystemOptions.STANDARD);
+    Simulator simulator = SimulatorChoice.of(new RaftSystem(), SystemOptions.STANDARD, false);
 
     assertThat(simulator.platform()).isEqualTo(Platform.IN_PROCESS_SIMULATOR);
     assertThat(simulator.needsPatchedJvm()).isFalse();
@@ -50,6 +56,30 @@ class SimulatorChoiceTest {
   }
 
   @Test
+  void linuxProgramsNeedAPatchedJvmOnlyForClientsWithThreads() throws Exception {
+    assumeLinuxSimulator();
+
+    for (String api : List.of("api: etcd-v3", "api: none")) {
+      assertThat(simulator("sh\n" + api).needsPatchedJvm()).as(api).isFalse();
+    }
+    assertThat(simulator("sh\nclient: " + BlockingDriver.class.getName()).needsPatchedJvm())
+        .isTrue();
+    assertThat(
+            SimulatorChoice.of(system("sh"), SystemOptions.STANDARD, /* hasCustomFaults= */ true)
+                .needsPatchedJvm())
+        .isTrue();
+  }
+
+  /** A user's driver, which may use threads and the JDK's sockets. */
+  public static final class BlockingDriver implements SystemDriver {
+
+    @Override
+    public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  @Test
   void aRequestedSimulatorIsNeverReplacedByAnother() {
     assertThatThrownBy(() -> simulator("sh\nsimulated-as: java"))
         .isInstanceOf(UserError.class)
@@ -68,6 +98,10 @@ class SimulatorChoiceTest {
   }
 
   private Simulator simulator(String program) throws Exception {
+    return SimulatorChoice.of(system(program), SystemOptions.STANDARD, false);
+  }
+
+  private SystemUnderTest system(String program) throws Exception {
     Path file =
         Files.writeString(
             directory.resolve("db.yaml"),
@@ -79,9 +113,6 @@ class SimulatorChoiceTest {
             ports: {server: 6379}
             """
                 .formatted(program));
-    return SimulatorChoice.of(
-        SystemFile.read(
-            file, Optional.empty(), List.of(), SimulatorChoiceTest.class.getClassLoader()),
-        SystemOptions.STANDARD);
+    return SystemFile.read(file, Optional.empty(), List.of(), getClass().getClassLoader());
   }
 }

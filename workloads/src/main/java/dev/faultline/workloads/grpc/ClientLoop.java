@@ -34,6 +34,11 @@ public interface ClientLoop {
      * human-readable reason.
      */
     void broken(String why);
+
+    /** Reports that the server has closed the connection in an orderly way, with no data lost. */
+    default void closedByServer(String why) {
+      broken(why);
+    }
   }
 
   /**

@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeProbes implements AutoCloseable {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  /** The timeout of a probe. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(1);
+
   private static final int STATUS_OK = 200;
   private static final String CLOCK = "/clock";
 
@@ -190,9 +193,19 @@ public final class NodeProbes implements AutoCloseable {
     if (statusProbe == null) {
       return BlockingProbe.ask(() -> system.version(clients));
     }
+    return reportedVersions(statusProbe, clients.keySet())
+        .thenCompose(reported ->
+            reported.isEmpty()
+                ? BlockingProbe.ask(() -> system.version(clients))
+                : CompletableFuture.completedFuture(reported));
+  }
+
+  /** Returns the distinct versions that {@code nodes} report, separated by commas, if any do. */
+  public static CompletionStage<Optional<String>> reportedVersions(
+      SystemUnderTest.StatusProbe statusProbe, Collection<String> nodes) {
     CompletableFuture<TreeSet<String>> versions =
         CompletableFuture.completedFuture(new TreeSet<>());
-    for (String node : clients.keySet()) {
+    for (String node : nodes) {
       versions =
           versions.thenCombine(
               statusProbe.version(node, TIMEOUT).exceptionally(unused -> Optional.empty()),
@@ -201,10 +214,8 @@ public final class NodeProbes implements AutoCloseable {
                 return known;
               });
     }
-    return versions.thenCompose(known ->
-        known.isEmpty()
-            ? BlockingProbe.ask(() -> system.version(clients))
-            : CompletableFuture.completedFuture(Optional.of(String.join(", ", known))));
+    return versions.thenApply(
+        known -> known.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", known)));
   }
 
   @Override

@@ -115,21 +115,30 @@ public final class EtcdMembership implements Membership {
       Map<String, InetSocketAddress> endpoints,
       Map<String, NodeAddresses> nodes,
       @Nullable SSLContext tls) {
-    EtcdChannels channels = new EtcdChannels(endpoints, tls);
+    return over(new EtcdChannels(endpoints, tls), nodes, tls == null ? "http://" : "https://");
+  }
+
+  /**
+   * Creates an instance that uses {@code calls}, and closes that transport when it is closed.
+   *
+   * @param scheme the prefix of the nodes' peer URLs, such as {@code http://}
+   */
+  public static EtcdMembership over(
+      EtcdCalls calls, Map<String, NodeAddresses> nodes, String scheme) {
     Caller caller =
         new Caller() {
           @Override
           public <Q extends Message, A> CompletionStage<A> call(
               String through, MethodDescriptor<Q, A> method, Q request) {
-            return channels.call(through, method, request, TIMEOUT);
+            return calls.call(through, method, request, TIMEOUT);
           }
 
           @Override
           public void close() {
-            channels.close();
+            calls.close();
           }
         };
-    return new EtcdMembership(caller, urls(nodes, tls == null ? "http://" : "https://"));
+    return new EtcdMembership(caller, urls(nodes, scheme));
   }
 
   /**

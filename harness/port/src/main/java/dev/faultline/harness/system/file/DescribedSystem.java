@@ -78,7 +78,7 @@ record DescribedSystem(
     Optional<MemberCommands.Words> members,
     Optional<ProgramKind> simulatedAs,
     List<FileFault> ownFaults)
-    implements DrivenSystem {
+    implements DeclaredSystem {
 
   /** Templates for a node's arguments and additional environment variables. */
   record Words(List<Template> arguments, Map<String, Template> environment) {

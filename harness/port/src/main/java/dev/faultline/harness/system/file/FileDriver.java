@@ -4,6 +4,7 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.driver.FileRules;
 import dev.faultline.harness.system.driver.HttpDriver;
+import dev.faultline.harness.system.driver.NoDriver;
 import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import java.io.IOException;
@@ -115,13 +116,7 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
                   keys.wrong("'api: jdbc' requires the key 'jdbc', which defines the statements")),
               rules,
               loader);
-      case NONE ->
-          (unused, unused2) -> {
-            throw new UnsupportedOperationException(
-                "'api: none' in "
-                    + file
-                    + " means that Faultline has no client for this system; only test commands and JUnit tests can use it.");
-          };
+      case NONE -> new NoDriver(file);
       default -> api.isPresent() ? new EtcdDriver(null) : new SupposedEtcd(file);
     };
   }

@@ -83,8 +83,11 @@ public record ClientSockets(LoopbackNetwork network, Owner owner) implements Cli
 
     private void breakOff(int error) {
       close();
-      listener.broken(
-          (error == 0 ? "the server closed the connection" : Errno.text(error)) + ": " + server);
+      if (error == 0) {
+        listener.closedByServer("the server closed the connection: " + server);
+      } else {
+        listener.broken(Errno.text(error) + ": " + server);
+      }
     }
 
     @Override

@@ -1,0 +1,12 @@
+package dev.faultline.harness.system.driver;
+
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
+
+/** An HTTP response, from either the JDK's client or {@link EventLoopHttp}. */
+public record HttpAnswer(int statusCode, HttpHeaders headers, String body) {
+
+  static HttpAnswer of(HttpResponse<String> response) {
+    return new HttpAnswer(response.statusCode(), response.headers(), response.body());
+  }
+}

@@ -1,0 +1,20 @@
+package dev.faultline.harness.system.driver;
+
+import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.workloads.client.ClientFactory;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
+/** Stands in for the driver of a system whose {@code file} has {@code api: none}. */
+public record NoDriver(Path file) implements SystemDriver {
+
+  @Override
+  public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    throw new UnsupportedOperationException(
+        "'api: none' in "
+            + file
+            + " means that Faultline has no client for this system; only test commands and JUnit tests can use it.");
+  }
+}

@@ -1,0 +1,241 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.NodeProbes;
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.system.HealthCheck;
+import dev.faultline.harness.system.Membership;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
+import dev.faultline.harness.system.driver.EventLoopHttp;
+import dev.faultline.harness.system.driver.HttpAnswer;
+import dev.faultline.harness.system.driver.NoDriver;
+import dev.faultline.harness.system.etcd.EtcdDriver;
+import dev.faultline.harness.system.etcd.EtcdMembership;
+import dev.faultline.harness.system.file.DeclaredSystem;
+import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.grpc.ClientLoop;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs clients and probes directly on the event loop. They use neither threads nor the JDK's
+ * sockets, so the JVM need not be patched. Only Faultline's built-in drivers for etcd and HTTP can
+ * run in this way.
+ */
+public final class EventLoopClientHost extends ClientHost {
+
+  /** Creates these hosts, for systems that they {@linkplain #supports support}. */
+  public static final Provider PROVIDER =
+      new Provider() {
+        @Override
+        public boolean needsPatchedJvm() {
+          return false;
+        }
+
+        @Override
+        public ClientHost create(SystemUnderTest system, Surroundings surroundings) {
+          return new EventLoopClientHost(system, surroundings);
+        }
+
+        @Override
+        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver)
+            throws EnvironmentException {
+          new ProgramLoop(scheduler, isOver).runToEnd();
+        }
+      };
+
+  /**
+   * The virtual time that it takes to start a probe. It equals the time slice of a simulated Java
+   * thread, so that a seed gives the same run of etcd with either kind of client host.
+   */
+  private static final long PROBE_START_NANOS = 2_000;
+
+  private final SystemUnderTest system;
+  private final SystemDriver driver;
+  private final VirtualScheduler scheduler;
+  private final ClientLoop loop = new ClientSockets(network(), () -> NAME);
+  private final EventLoopHttp http = new EventLoopHttp(loop);
+  private final Queue<Runnable> waitingProbes = new ArrayDeque<>();
+  private Map<String, InetSocketAddress> clients = Map.of();
+  private Map<String, InetSocketAddress> metrics = Map.of();
+  private @Nullable StatusProbe statusProbe;
+
+  private EventLoopClientHost(SystemUnderTest system, Surroundings surroundings) {
+    super(surroundings, surroundings.scheduler()::nowNanos);
+    this.system = system;
+    this.driver = system instanceof DeclaredSystem declared ? declared.driver() : system;
+    this.scheduler = surroundings.scheduler();
+  }
+
+  /** Returns whether the clients and probes of {@code system} can run on the event loop. */
+  public static boolean supports(SystemUnderTest system) {
+    return system instanceof EtcdSystem
+        || (system instanceof DeclaredSystem declared
+            && (declared.driver() instanceof EtcdDriver || declared.driver() instanceof NoDriver));
+  }
+
+  @Override
+  public void start(Setup setup) {
+    clients = setup.clients();
+    metrics = setup.metrics();
+    // A task limits the first turn of the nodes, so this one stands in for the other host's
+    // startup.
+    scheduler.after(PROBE_START_NANOS, () -> {});
+    if (driver instanceof EtcdDriver etcd) {
+      statusProbe = etcd.statusProbe(new DirectClients.Calls(loop, clients));
+    }
+  }
+
+  @Override
+  public ClientFactory clients(Duration timeout) {
+    return switch (driver) {
+      case EtcdDriver unused -> new DirectClients(loop, clients, timeout);
+      case NoDriver none -> none.clients(clients, timeout);
+      default -> throw new IllegalStateException(driver + " needs threads");
+    };
+  }
+
+  @Override
+  public Membership membership(Map<String, NodeAddresses> nodes) {
+    return EtcdMembership.over(new DirectClients.Calls(loop, clients), nodes, "http://");
+  }
+
+  @Override
+  public CompletionStage<NodeStatus> status(String node) {
+    return statusProbe == null
+        ? CompletableFuture.failedFuture(
+            new UnsupportedOperationException(system.name() + " has no status probe"))
+        : statusProbe.status(node, NodeProbes.TIMEOUT);
+  }
+
+  /** Makes the same check as {@link HealthCheck#check}. */
+  @Override
+  public CompletionStage<Void> checkHealth(String node) {
+    InetSocketAddress client = Objects.requireNonNull(clients.get(node), node);
+    return probe(() -> {
+      if (!(system instanceof DeclaredSystem declared)) {
+        return CompletableFuture.completedFuture(null);
+      }
+      String path = declared.health().path();
+      return path == null
+          ? connect(client)
+          : get(metrics.getOrDefault(node, client), path, NodeProbes.TIMEOUT).thenRun(() -> {});
+    });
+  }
+
+  /** Completes when {@code server} has accepted a connection. */
+  private CompletionStage<Void> connect(InetSocketAddress server) {
+    CompletableFuture<Void> accepted = new CompletableFuture<>();
+    ClientLoop.Listener listener =
+        new ClientLoop.Listener() {
+          @Override
+          public void connected() {
+            accepted.complete(null);
+          }
+
+          @Override
+          public void received(byte[] data, int length) {}
+
+          @Override
+          public void broken(String why) {
+            accepted.completeExceptionally(new ConnectException(why));
+          }
+        };
+    ClientLoop.Wire wire = loop.dial(server, listener);
+    Runnable cancelTimer =
+        loop.after(NodeProbes.TIMEOUT, () -> listener.broken("no connection in time"));
+    return accepted.whenComplete((unused, failure) -> {
+      cancelTimer.run();
+      wire.close();
+    });
+  }
+
+  /** Requests {@code path} over a new connection. Fails unless the status is 2xx. */
+  private CompletionStage<String> get(InetSocketAddress server, String path, Duration timeout) {
+    String place = NodeAddresses.text(server) + path;
+    return http.send(
+            "GET", URI.create("http://" + place), Map.of("Connection", "close"), "", timeout)
+        .thenCompose((HttpAnswer answer) ->
+            answer.statusCode() / 100 == 2
+                ? CompletableFuture.completedFuture(answer.body())
+                : CompletableFuture.failedFuture(
+                    new IOException(place + " answers with status " + answer.statusCode())));
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> version() {
+    Optional<String> declared =
+        system instanceof DeclaredSystem file ? file.version() : Optional.empty();
+    return probe(() ->
+        statusProbe == null
+            ? CompletableFuture.completedFuture(declared)
+            : NodeProbes.reportedVersions(statusProbe, clients.keySet())
+                .thenApply(reported -> reported.or(() -> declared)));
+  }
+
+  @Override
+  public CompletionStage<String> metrics(String node, Duration timeout) {
+    InetSocketAddress server = metrics.get(node);
+    return server == null
+        ? CompletableFuture.failedFuture(new IOException(node + " serves no metrics"))
+        : probe(() -> get(server, "/metrics", timeout));
+  }
+
+  /** Starts probes one at a time, and completes their results in a task of their own. */
+  private <T> CompletionStage<T> probe(Supplier<CompletionStage<T>> probe) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    waitingProbes.add(() ->
+        CompletableFuture.completedStage(probe)
+            .thenCompose(Supplier::get)
+            .whenComplete((value, failure) ->
+                scheduler.post(() -> {
+                  if (failure == null) {
+                    result.complete(value);
+                  } else {
+                    result.completeExceptionally(failure);
+                  }
+                })));
+    if (waitingProbes.size() == 1) {
+      scheduler.after(PROBE_START_NANOS, this::startNextProbe);
+    }
+    return result;
+  }
+
+  private void startNextProbe() {
+    Runnable next = waitingProbes.remove();
+    if (!waitingProbes.isEmpty()) {
+      scheduler.after(PROBE_START_NANOS, this::startNextProbe);
+    }
+    next.run();
+  }
+
+  @Override
+  public <T> CompletionStage<T> carryOut(Callable<T> task) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("custom faults require simulated threads"));
+  }
+
+  /** Does nothing: the connections exist only in the simulated network, which ends with the run. */
+  @Override
+  public void close() {}
+}
