@@ -80,7 +80,7 @@ snapshot-sent-once:
   what: A leader waits for ever for a follower that began anew while it was sent a snapshot.
   known: https://github.com/etcd-io/etcd/issues/10225
   in: node/SnapshotSender.java
-  text: '} else if (nowNanos - transfer.sentNanos < transfer.patienceNanos()) {'
+  text: '} else if (nowNanos - transfer.sentNanos < transfer.retransmitTimeoutNanos()) {'
   becomes: '} else {'
 
 snapshot-cuts-newer-entries:
@@ -100,12 +100,12 @@ snapshot-ahead-of-log:
   what: A node does not start if its power failed after it had taken a snapshot and before its log went on from there.
   known: https://github.com/canonical/raft/issues/199
   in: log/LogStorage.java
-  text: boolean goesOn = snapshot == null || replay.goesOnFrom(snapshot);
+  text: boolean goesOn = snapshot == null || replay.continueFrom(snapshot);
   becomes: |-
     if (snapshot != null && snapshot.index() > replay.lastIndex()) {
       throw new IOException("the log ends before the snapshot");
     }
-    boolean goesOn = snapshot == null || replay.goesOnFrom(snapshot);
+    boolean goesOn = snapshot == null || replay.continueFrom(snapshot);
 
 # ---- restart
 

@@ -31,7 +31,7 @@ final class EarlierKinds {
    * Matches a message about a node's crash, invariant violation or internal error, and captures the
    * node's reason.
    */
-  private static final Pattern WORD_OF_A_NODE =
+  private static final Pattern NODE_FAILURE =
       Pattern.compile(
           "(exited unasked|a promise was broken|answered a request with an internal error)"
               + " at [^:]*(?:: (.*))?",
@@ -46,7 +46,7 @@ final class EarlierKinds {
    * Matches a wrong answer followed by the rule's name. Legacy names omitted the rule, so rules
    * with the same condition shared one name.
    */
-  private static final Pattern OF_A_RULE = Pattern.compile("(wrong-answer: .*) \\([^()]*\\)");
+  private static final Pattern RULE_VIOLATION = Pattern.compile("(wrong-answer: .*) \\([^()]*\\)");
 
   /**
    * The wildcard for arbitrary text in a legacy message. In a kind, it refers to the text that the
@@ -129,9 +129,9 @@ final class EarlierKinds {
     String kind = SENTENCES.getOrDefault(whole, whole);
     if (kind.equals(whole)) {
       for (Shape shape : SHAPES) {
-        Matcher told = shape.pattern().matcher(whole);
-        if (told.matches()) {
-          kind = shape.kind().replace(ANYTHING, told.group(told.groupCount()));
+        Matcher match = shape.pattern().matcher(whole);
+        if (match.matches()) {
+          kind = shape.kind().replace(ANYTHING, match.group(match.groupCount()));
           break;
         }
       }
@@ -146,7 +146,7 @@ final class EarlierKinds {
       return Stream.concat(Stream.of(withoutNumbers), namesOf(checker, withoutNumbers).stream())
           .toList();
     }
-    Matcher ofRule = OF_A_RULE.matcher(violation);
+    Matcher ofRule = RULE_VIOLATION.matcher(violation);
     if (checker.equals("rules") && ofRule.matches()) {
       String before = ofRule.group(1);
       return Stream.concat(Stream.of(before), namesOf(checker, before).stream()).toList();
@@ -188,12 +188,12 @@ final class EarlierKinds {
 
   /** Derives a name from {@code sentence} by removing the details that vary between runs. */
   static String of(String sentence) {
-    Matcher node = WORD_OF_A_NODE.matcher(sentence);
-    String told =
+    Matcher node = NODE_FAILURE.matcher(sentence);
+    String match =
         node.find()
             ? node.group(1).replace("a promise was broken", "exited unasked")
                 + (node.group(2) == null ? "" : ": " + node.group(2))
             : sentence.replaceAll(" \\(\\d+ keys violated\\)", "");
-    return FindingKind.withoutParticulars(told).replace("compare-and-set # to #", "write #");
+    return FindingKind.withoutParticulars(match).replace("compare-and-set # to #", "write #");
   }
 }

@@ -38,7 +38,7 @@ public final class FaultDescription {
   /** Describes a fault and its targets: {@code n1 paused}. */
   public static String what(FaultWindow fault) {
     if (fault.targets().isEmpty()) {
-      return inItsOwnWords(fault);
+      return describeUnknown(fault);
     }
     String nodes = ScreenText.listed(fault.targets());
     return switch (fault.fault()) {
@@ -58,7 +58,7 @@ public final class FaultDescription {
       default ->
           fault.detail().equals(shape(fault) + " " + String.join(", ", fault.targets()))
               ? fault.fault() + " at " + nodes
-              : inItsOwnWords(fault);
+              : describeUnknown(fault);
     };
   }
 
@@ -93,7 +93,7 @@ public final class FaultDescription {
       case "drop-in" -> "packets to " + nodes + " dropped";
       case "bridge" -> "two halves connected only through " + fault.targets().getFirst();
       case "majorities-ring" -> "a ring partition in which each node sees a different majority";
-      default -> inItsOwnWords(fault);
+      default -> describeUnknown(fault);
     };
   }
 
@@ -104,7 +104,7 @@ public final class FaultDescription {
       case "error" -> "failing disk at " + nodes;
       case "stall-leader" -> "stalled disk at " + nodes;
       case "lost-writes" -> "power loss at " + nodes;
-      default -> inItsOwnWords(fault);
+      default -> describeUnknown(fault);
     };
   }
 
@@ -112,7 +112,7 @@ public final class FaultDescription {
    * Describes an unrecognized fault, such as one from another test harness, by its recorded detail
    * or name.
    */
-  private static String inItsOwnWords(FaultWindow fault) {
+  private static String describeUnknown(FaultWindow fault) {
     String words = fault.fault() + " " + String.join(", ", fault.targets());
     return fault.detail().isEmpty() ? words.strip() : fault.detail();
   }

@@ -29,7 +29,7 @@ public record FindingKind(String checker, String violation) {
   private static final Pattern PARTICULARS = Pattern.compile(", but .*", Pattern.DOTALL);
 
   /** Checkers whose findings quote the system under test. */
-  private static final List<String> SAID_BY_NODES =
+  private static final List<String> QUOTING_CHECKERS =
       List.of("logs", AssertionsChecker.NAME, CommandsChecker.NAME);
 
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
@@ -121,7 +121,7 @@ public record FindingKind(String checker, String violation) {
    */
   public boolean resembles(FindingKind other) {
     return checker.equals(other.checker)
-        && (!SAID_BY_NODES.contains(checker) || violation.equals(other.violation));
+        && (!QUOTING_CHECKERS.contains(checker) || violation.equals(other.violation));
   }
 
   /**

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public record LeaderTimeline(List<Term> terms) {
 
   /** The maximum number of terms in a description. */
-  private static final int MAX_TOLD = 4;
+  private static final int MAX_SHOWN = 4;
 
   /**
    * One node's term as leader.
@@ -89,16 +89,16 @@ public record LeaderTimeline(List<Term> terms) {
       first++;
     }
     int end = Math.min(begun.size() + 1, terms.size());
-    int left = Math.max(0, end - first - MAX_TOLD);
+    int left = Math.max(0, end - first - MAX_SHOWN);
     boolean nobodySince = end == begun.size() && begun.getLast().killedNanos() <= toNanos;
     return terms.subList(first, end - left).stream()
-            .map(term -> tell(term, fromNanos, toNanos))
+            .map(term -> describe(term, fromNanos, toNanos))
             .collect(Collectors.joining("; "))
         + (left == 0 ? "" : "; … and " + left + " more")
         + (nobodySince ? "; no new leader was seen since" : "");
   }
 
-  private static String tell(Term term, long fromNanos, long toNanos) {
+  private static String describe(Term term, long fromNanos, long toNanos) {
     String seen = ", seen from " + NumberText.roundedSeconds(term.fromNanos());
     String killed = ", killed at " + NumberText.roundedSeconds(term.killedNanos());
     return "%s, term %s".formatted(term.node(), term.number())

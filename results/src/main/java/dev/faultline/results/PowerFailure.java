@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 public record PowerFailure(long timeNanos, List<String> nodes) {
 
-  private static final int MAX_TOLD = 3;
+  private static final int MAX_SHOWN = 3;
 
   /** Returns a run's power failures in chronological order. */
   public static List<PowerFailure> allIn(FaultWindows nemesis) {
@@ -39,10 +39,10 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
    * the latest.
    */
   static String describe(List<PowerFailure> all) {
-    String told =
+    String shown =
         all.reversed().stream()
             .sorted(Comparator.comparingInt(failure -> -failure.nodes.size()))
-            .limit(MAX_TOLD)
+            .limit(MAX_SHOWN)
             .sorted(Comparator.comparingLong(PowerFailure::timeNanos))
             .map(failure ->
                 ScreenText.unbroken(
@@ -50,7 +50,7 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
                         + " at "
                         + NumberText.roundedSeconds(failure.timeNanos)))
             .collect(Collectors.joining("; "));
-    int others = all.size() - MAX_TOLD;
-    return others > 0 ? told + "; and " + NumberText.count(others) + " more" : told;
+    int others = all.size() - MAX_SHOWN;
+    return others > 0 ? shown + "; and " + NumberText.count(others) + " more" : shown;
   }
 }

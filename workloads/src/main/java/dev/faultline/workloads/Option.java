@@ -59,33 +59,31 @@ public record Option<T>(
   }
 
   /**
-   * Returns an integer option whose value lies between {@code least} and {@code most}, inclusive.
-   * Its default is {@code standard}.
+   * Returns an integer option whose value lies between {@code min} and {@code max}, inclusive. Its
+   * default is {@code standard}.
    */
   public static Option<Integer> number(
-      String name, String standard, String description, String unused, int least, int most) {
+      String name, String standard, String description, String unused, int min, int max) {
     return new Option<>(
         name,
         "N",
         standard,
         description,
         unused,
-        text -> numberBetween(least, most, text),
+        text -> numberBetween(min, max, text),
         String::valueOf);
   }
 
   /**
    * Parses a non-negative integer and checks its range.
    *
-   * @throws IllegalArgumentException if {@code text} is not an integer between {@code least} and
-   *     {@code most}, inclusive
+   * @throws IllegalArgumentException if {@code text} is not an integer between {@code min} and
+   *     {@code max}, inclusive
    */
-  public static int numberBetween(int least, int most, String text) {
-    if (!text.matches("\\d{1,9}")
-        || Integer.parseInt(text) < least
-        || Integer.parseInt(text) > most) {
+  public static int numberBetween(int min, int max, String text) {
+    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < min || Integer.parseInt(text) > max) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not an integer between " + least + " and " + most);
+          "'" + text + "' is not an integer between " + min + " and " + max);
     }
     return Integer.parseInt(text);
   }

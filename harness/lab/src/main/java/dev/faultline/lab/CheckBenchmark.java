@@ -71,7 +71,7 @@ final class CheckBenchmark extends LabCommand {
   @Option(
       names = "--most",
       description = "skip histories with more operations; at most 10000000. Default: 1000000")
-  int most = 1_000_000;
+  int maxOperations = 1_000_000;
 
   @Option(names = "--seed", description = "random seed. Default: 1")
   long seed = 1;
@@ -104,7 +104,7 @@ final class CheckBenchmark extends LabCommand {
       registers(100_000, 50, 1, 5, infos, MIDDLE);
     }
     for (double wrongAt : new double[] {NOWHERE, MIDDLE}) {
-      for (int operations = 100_000; operations <= most; operations *= 10) {
+      for (int operations = 100_000; operations <= maxOperations; operations *= 10) {
         measure("queue", "queue", new Settings(Queue::new, operations, 16, 0.01, wrongAt, seed));
       }
     }
@@ -127,7 +127,7 @@ final class CheckBenchmark extends LabCommand {
   }
 
   private void measure(String model, String object, Settings settings) throws IOException {
-    if (settings.operations() > most) {
+    if (settings.operations() > maxOperations) {
       return;
     }
     Path file = Files.createTempFile("faultline-bench", ".ndjson");

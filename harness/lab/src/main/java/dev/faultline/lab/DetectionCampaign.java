@@ -82,7 +82,7 @@ final class DetectionCampaign extends Evidence {
       names = "--most",
       paramLabel = "N",
       description = "maximum number of runs per simulated hunt. Default: 1000")
-  long most = 1000;
+  long maxRuns = 1000;
 
   @Option(
       names = "--rates",
@@ -101,7 +101,7 @@ final class DetectionCampaign extends Evidence {
         "--cluster must be process or simulated for this command");
     require(atOnce > 0, "--at-once must be at least 1, not " + atOnce);
     if (cluster == ClusterKind.SIMULATED) {
-      return new SimulatedDetection(seeds, most, Seed.parse(seed), atOnce)
+      return new SimulatedDetection(seeds, maxRuns, Seed.parse(seed), atOnce)
           .run(out(), only.isEmpty() ? bugs() : only, Optional.ofNullable(rates))
           .status();
     }

@@ -134,7 +134,7 @@ final class EnduranceBenchmark extends LabCommand {
       if (revision > 0) {
         answers += count(invoke(client, new Follow("k", revision, true, 1, TIMEOUT, true)));
       }
-      long lease = RevisionOperation.told(known, RevisionOperation.LEASE);
+      long lease = RevisionOperation.metaLong(known, RevisionOperation.LEASE);
       if (number % 2 == 0 && lease != 0) {
         answers += count(invoke(client, new RevisionOperation.Leave(instance, lease)));
       }
@@ -157,17 +157,17 @@ final class EnduranceBenchmark extends LabCommand {
    * whose command line contains its data directory.
    */
   private static Use use(StandingCluster cluster) throws IOException {
-    Use most = new Use(0, 0, 0, 0, 0);
+    Use peak = new Use(0, 0, 0, 0, 0);
     for (ProcessHandle child : ProcessHandle.current().children().toList()) {
       String command = Files.readString(Use.files(child).resolve("cmdline"));
       for (String node : cluster.nodes()) {
         Path data = cluster.directory().path().resolve("data").resolve(node);
         if (command.contains(data + "\0")) {
-          most = most.most(Use.of(child, data));
+          peak = peak.max(Use.of(child, data));
         }
       }
     }
-    return most;
+    return peak;
   }
 
   /** The resource usage of one node, or the maximum over several. */
@@ -210,7 +210,7 @@ final class EnduranceBenchmark extends LabCommand {
           .sum();
     }
 
-    Use most(Use other) {
+    Use max(Use other) {
       return new Use(
           Math.max(heapBytes, other.heapBytes),
           Math.max(memoryBytes, other.memoryBytes),

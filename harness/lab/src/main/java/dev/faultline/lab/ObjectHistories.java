@@ -195,8 +195,8 @@ final class ObjectHistories {
     }
     boolean isSound =
         isSpoilt || settings.wrongAt() < 0 || invoked < settings.wrongAt() * settings.operations();
-    Json told = isSound ? answer : object.wrong(operation.request, answer);
-    isSpoilt |= !told.equals(answer);
-    return operation.invoked.ok(told);
+    Json recorded = isSound ? answer : object.wrong(operation.request, answer);
+    isSpoilt |= !recorded.equals(answer);
+    return operation.invoked.ok(recorded);
   }
 }

@@ -38,7 +38,7 @@ final class PlantedCampaign extends LabCommand {
       List.of("bug", "found", "runs", "processor time", "finding");
 
   /** How often a hunt's CPU time is polled. */
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_INTERVAL_MILLIS = 100;
 
   @Parameters(arity = "0..*", paramLabel = "BUG", description = "test only these bugs")
   List<String> only = List.of();
@@ -78,16 +78,16 @@ final class PlantedCampaign extends LabCommand {
     out().flush();
     int found = 0;
     for (var bug : bugs.entrySet()) {
-      Path own = Files.createDirectories(out.resolve(bug.getKey()));
-      Path classes = own.resolve("classes");
+      Path directory = Files.createDirectories(out.resolve(bug.getKey()));
+      Path classes = directory.resolve("classes");
       bug.getValue().compile(bug.getKey(), classes);
-      Duration taken = hunt(own, classes);
-      HuntRecord record = HuntFile.read(own).record();
+      Duration taken = hunt(directory, classes);
+      HuntRecord record = HuntFile.read(directory).record();
       List<String> kinds =
           record.findings().stream().filter(HuntFinding::broken).map(HuntFinding::kind).toList();
       found += kinds.isEmpty() ? 0 : 1;
       if (stories != null && !kinds.isEmpty()) {
-        start(own, classes, "shrink", "latest", "--time-limit=" + stories).waitFor();
+        start(directory, classes, "shrink", "latest", "--time-limit=" + stories).waitFor();
       }
       out()
           .print(
@@ -108,18 +108,18 @@ final class PlantedCampaign extends LabCommand {
    * Runs a hunt with {@code classes} first on the class path, and returns the CPU time that it
    * used.
    */
-  private Duration hunt(Path own, Path classes) throws IOException, InterruptedException {
+  private Duration hunt(Path directory, Path classes) throws IOException, InterruptedException {
     Process hunt =
         start(
-            own,
+            directory,
             classes,
             "hunt",
             "--until-found",
             "--threads=1",
             "--seed=" + seed,
-            "--regressions=" + own.resolve("none.txt"));
+            "--regressions=" + directory.resolve("none.txt"));
     Duration taken = Duration.ZERO;
-    while (!hunt.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+    while (!hunt.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
       taken = hunt.info().totalCpuDuration().orElse(taken);
       if (taken.toSeconds() >= seconds) {
         hunt.destroy(); // On SIGTERM it saves its results so far.
@@ -131,18 +131,18 @@ final class PlantedCampaign extends LabCommand {
 
   /**
    * Starts a Faultline command through the launcher script. Its runs and a file with its output go
-   * to the directory {@code own}.
+   * to the directory {@code directory}.
    */
-  private static Process start(Path own, Path classes, String... words) throws IOException {
+  private static Process start(Path directory, Path classes, String... words) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(PlantedBug.checkout().resolve("faultline").toString());
     command.addAll(List.of(words));
-    command.add("--out=" + own);
+    command.add("--out=" + directory);
     ProcessBuilder launcher = new ProcessBuilder(command);
     launcher.environment().put("FAULTLINE_FIRST_CLASSES", classes.toAbsolutePath().toString());
     return launcher
         .redirectErrorStream(true)
-        .redirectOutput(own.resolve(words[0] + ".txt").toFile())
+        .redirectOutput(directory.resolve(words[0] + ".txt").toFile())
         .start();
   }
 }

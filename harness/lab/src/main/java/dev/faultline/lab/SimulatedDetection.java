@@ -25,9 +25,9 @@ import java.util.SequencedMap;
  * Runs several simulated hunts for each injectable bug, and reports how many runs they need to find
  * it.
  *
- * @param most the number of runs after which a hunt gives up
+ * @param maxRuns the number of runs after which a hunt gives up
  */
-public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
+public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads) {
 
   private static final List<String> COLUMNS =
       List.of(
@@ -70,13 +70,13 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
     return all ? ExitCode.VALID : ExitCode.INVALID;
   }
 
-  private Optional<Found> hunt(String bug, Seed own) throws IOException, EnvironmentException {
+  private Optional<Found> hunt(String bug, Seed huntSeed) throws IOException, EnvironmentException {
     long startNanos = System.nanoTime();
     List<Found> found = new ArrayList<>();
     new Hunt(
             GivenOptions.ofOptions(Map.of(ClusterSettings.DEVIATION, bug)),
-            own,
-            new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, most, true),
+            huntSeed,
+            new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, maxRuns, true),
             run -> {
               if (run.run().verdict() instanceof Verdict.Invalid) {
                 found.add(new Found(run, (System.nanoTime() - startNanos) / 1e9));
@@ -88,7 +88,7 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
 
   private long made(List<Found> found) {
     return found.stream().mapToLong(hunt -> hunt.run().number()).sum()
-        + (hunts - found.size()) * most;
+        + (hunts - found.size()) * maxRuns;
   }
 
   private String row(String bug, List<Found> found) {
@@ -98,8 +98,8 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
         List.of(
             bug,
             found.size() + " of " + hunts,
-            quantile(runs, 0.5).map(SimulatedDetection::whole).orElse("more than " + most),
-            quantile(runs, 0.9).map(SimulatedDetection::whole).orElse("more than " + most),
+            quantile(runs, 0.5).map(SimulatedDetection::whole).orElse("more than " + maxRuns),
+            quantile(runs, 0.9).map(SimulatedDetection::whole).orElse("more than " + maxRuns),
             quantile(seconds, 0.5).map(SimulatedDetection::whole).orElse(""),
             quantile(seconds, 0.9).map(SimulatedDetection::whole).orElse(""),
             WilsonInterval.of(found.size(), made(found)).toString(),
@@ -122,7 +122,7 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
   }
 
   /** A success rate with its 95% Wilson score confidence interval (Wilson 1927). */
-  record WilsonInterval(double share, double least, double most) {
+  record WilsonInterval(double share, double lower, double upper) {
 
     /** The z-score for a two-sided 95% confidence interval. */
     private static final double Z = 1.959964;
@@ -143,7 +143,7 @@ public record SimulatedDetection(int hunts, long most, Seed seed, int threads) {
     /** Formats the interval as percentages, such as {@code 12 % (5 to 26 %)}. */
     @Override
     public String toString() {
-      return percent(share) + " % (" + percent(least) + " to " + percent(most) + " %)";
+      return percent(share) + " % (" + percent(lower) + " to " + percent(upper) + " %)";
     }
 
     private static String percent(double share) {

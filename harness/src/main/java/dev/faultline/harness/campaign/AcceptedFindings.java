@@ -37,9 +37,9 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
     Path file = Files.exists(named) ? named.resolveSibling(NAME) : Path.of(NAME);
     Map<String, String> reasons = new LinkedHashMap<>();
     if (Files.exists(file)) {
-      YamlNode.Mapping said = YamlNode.read(file).mapping(NAME, List.of());
-      for (Map.Entry<String, YamlNode.Entry> entry : said.entries().entrySet()) {
-        reasons.put(name(entry), reason(said, entry));
+      YamlNode.Mapping content = YamlNode.read(file).mapping(NAME, List.of());
+      for (Map.Entry<String, YamlNode.Entry> entry : content.entries().entrySet()) {
+        reasons.put(name(entry), reason(content, entry));
       }
     }
     return new AcceptedFindings(file, reasons);
@@ -55,8 +55,9 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
     return entry.getKey();
   }
 
-  private static String reason(YamlNode.Mapping said, Map.Entry<String, YamlNode.Entry> entry) {
-    return said.text(entry.getKey())
+  private static String reason(YamlNode.Mapping content, Map.Entry<String, YamlNode.Entry> entry) {
+    return content
+        .text(entry.getKey())
         .map(YamlNode.Text::value)
         .orElseThrow(() ->
             new UserError(

@@ -143,12 +143,12 @@ public record CampaignFile(
     private static final List<String> CAMPAIGN_KEYS = List.of(NAME, TIME, SEED, SEEDS, MATRIX);
 
     CampaignFile campaign(YamlNode node) {
-      YamlNode.Mapping said = node.mapping("a campaign", List.of());
-      if (said.entries().isEmpty()) {
+      YamlNode.Mapping source = node.mapping("a campaign", List.of());
+      if (source.entries().isEmpty()) {
         throw new UserError(file.toString(), "the file is empty");
       }
       List<YamlNode> matrix =
-          switch (said.value(MATRIX).orElse(null)) {
+          switch (source.value(MATRIX).orElse(null)) {
             case null -> List.of(new YamlNode.Mapping(file + ":1:1", Map.of()));
             case YamlNode.Items(String unused, List<YamlNode> parts) -> parts;
             case YamlNode one -> List.of(one);
@@ -156,18 +156,18 @@ public record CampaignFile(
       boolean hasPlugins =
           Stream.concat(Stream.of(node), matrix.stream())
               .anyMatch(part ->
-                  part instanceof YamlNode.Mapping(String unused, var own)
-                      && own.containsKey(ClusterSettings.PLUGIN.word()));
+                  part instanceof YamlNode.Mapping(String unused, var partEntries)
+                      && partEntries.containsKey(ClusterSettings.PLUGIN.word()));
       GivenOptions common = GivenOptions.NONE;
-      for (Map.Entry<String, YamlNode.Entry> entry : said.entries().entrySet()) {
+      for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
         if (!CAMPAIGN_KEYS.contains(entry.getKey())) {
           common = common.overlaidWith(given(key(entry, hasPlugins), entry.getValue().value()));
         }
       }
-      String name = said.text(NAME).map(YamlNode.Text::value).orElse(stem());
+      String name = source.text(NAME).map(YamlNode.Text::value).orElse(stem());
       List<Optional<Seed>> seeds =
-          said.value(SEEDS).isPresent()
-              ? seeds(said.value(SEEDS).get())
+          source.value(SEEDS).isPresent()
+              ? seeds(source.value(SEEDS).get())
               : List.of(Optional.empty());
       List<Part> parts = new ArrayList<>();
       for (YamlNode part : matrix) {
@@ -175,22 +175,23 @@ public record CampaignFile(
       }
       return new CampaignFile(
           parse(new YamlNode.Text(file.toString(), name), Scenario::checkedName),
-          parse(said.text(TIME), HumanDuration::parse),
-          parse(said.text(SEED), Seed::parse),
+          parse(source.text(TIME), HumanDuration::parse),
+          parse(source.text(SEED), Seed::parse),
           List.copyOf(parts));
     }
 
-    private static <T> Optional<T> parse(Optional<YamlNode.Text> said, Function<String, T> reader) {
-      return said.isEmpty() ? Optional.empty() : Optional.of(parse(said.get(), reader));
+    private static <T> Optional<T> parse(
+        Optional<YamlNode.Text> source, Function<String, T> reader) {
+      return source.isEmpty() ? Optional.empty() : Optional.of(parse(source.get(), reader));
     }
 
-    private static <T> T parse(YamlNode.Text said, Function<String, T> reader) {
+    private static <T> T parse(YamlNode.Text source, Function<String, T> reader) {
       try {
-        return reader.apply(said.value());
+        return reader.apply(source.value());
       } catch (PlanException e) {
-        throw new UserError(said.where(), e.advice());
+        throw new UserError(source.where(), e.advice());
       } catch (IllegalArgumentException e) {
-        throw new UserError(said.where(), String.valueOf(e.getMessage()));
+        throw new UserError(source.where(), String.valueOf(e.getMessage()));
       }
     }
 
@@ -218,10 +219,10 @@ public record CampaignFile(
 
     private Part part(
         YamlNode node, GivenOptions common, List<Optional<Seed>> standard, boolean hasPlugins) {
-      YamlNode.Mapping said = node.mapping("a matrix entry", List.of());
+      YamlNode.Mapping source = node.mapping("a matrix entry", List.of());
       GivenOptions fixed = common;
       List<List<Choice>> axes = new ArrayList<>();
-      for (Map.Entry<String, YamlNode.Entry> entry : said.entries().entrySet()) {
+      for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
         if (List.of(NAME, SEEDS).contains(entry.getKey())) {
           continue;
         }
@@ -238,8 +239,8 @@ public record CampaignFile(
         }
       }
       List<Optional<Seed>> seeds =
-          said.value(SEEDS).isPresent() ? seeds(said.value(SEEDS).get()) : standard;
-      String name = said.text(NAME).map(text -> word(text.value())).orElse("");
+          source.value(SEEDS).isPresent() ? seeds(source.value(SEEDS).get()) : standard;
+      String name = source.text(NAME).map(text -> word(text.value())).orElse("");
       return new Part(node.where(), name, fixed, List.copyOf(axes), seeds);
     }
 

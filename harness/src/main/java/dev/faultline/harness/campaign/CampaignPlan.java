@@ -178,8 +178,8 @@ public final class CampaignPlan {
     }
     for (int repetition = 1; repetition <= part.seeds().size(); repetition++) {
       Seed drawn = seed.fork(part.name() + ": " + circumstances + repetition);
-      Seed own = part.seeds().get(repetition - 1).orElse(drawn);
-      cells.add(cell(place, repetition, own, scenario, options));
+      Seed runSeed = part.seeds().get(repetition - 1).orElse(drawn);
+      cells.add(cell(place, repetition, runSeed, scenario, options));
     }
   }
 

@@ -96,7 +96,7 @@ public final class CampaignRunner {
   public Campaign execute() throws IOException, EnvironmentException {
     campaign = campaign.endedAt(null);
     campaign.write(directory.json());
-    series.make(atOnce, atOnce, new Cells(campaign.ownCells()));
+    series.make(atOnce, atOnce, new Cells(campaign.shardCells()));
     if (!series.isInterrupted()) {
       campaign = campaign.endedAt(Instant.now());
       campaign.write(directory.json());
@@ -211,7 +211,7 @@ public final class CampaignRunner {
     long nanos = System.nanoTime() - startedNanos;
     return series.isInterrupted()
         ? Optional.empty()
-        : Optional.of(RunOutcome.notJudged(code, why, screen, started, nanos));
+        : Optional.of(RunOutcome.notChecked(code, why, screen, started, nanos));
   }
 
   /** Returns the scenario of {@code cell}, named after the cell. */

@@ -50,7 +50,7 @@ final class CampaignProgress implements CampaignRunner.Listener {
   }
 
   void begins(Campaign campaign) {
-    int runs = campaign.ownCells().size();
+    int runs = campaign.shardCells().size();
     screen.progress(
         "%s: %s%s%s%s; seed %s; results in %s"
             .formatted(

@@ -63,25 +63,26 @@ public record ComparedSystem(
         Optional.ofNullable(parts.group("arguments")));
   }
 
-  String nameBeside(String ownName) {
+  String displayName(String systemName) {
     String version = SystemFile.isNamedBy(system) ? "" : system.replaceFirst("[^:]*", "");
     return chosenName.orElseGet(
-        () -> ownName + version + deviation.map(bug -> ":" + bug).orElse(""));
+        () -> systemName + version + deviation.map(bug -> ":" + bug).orElse(""));
   }
 
   GivenOptions in(GivenOptions options) {
-    Map<ScenarioKey<?>, String> own = new HashMap<>();
-    own.put(ClusterSettings.SYSTEM, system);
+    Map<ScenarioKey<?>, String> overrides = new HashMap<>();
+    overrides.put(ClusterSettings.SYSTEM, system);
     if (system.equals(BUNDLED)) {
-      own.put(ClusterSettings.PROGRAM, ""); // A common --program is meant for the other systems.
+      overrides.put(
+          ClusterSettings.PROGRAM, ""); // A common --program is meant for the other systems.
     }
-    deviation.ifPresent(bug -> own.put(ClusterSettings.DEVIATION, bug));
+    deviation.ifPresent(bug -> overrides.put(ClusterSettings.DEVIATION, bug));
     program.ifPresent(file -> {
       // Each kind of cluster uses only one of the two.
-      own.put(ClusterSettings.PROGRAM, file);
-      own.put(ClusterSettings.IMAGE, file);
+      overrides.put(ClusterSettings.PROGRAM, file);
+      overrides.put(ClusterSettings.IMAGE, file);
     });
-    arguments.ifPresent(more -> own.put(ClusterSettings.ARGUMENTS, more));
-    return options.overlaidWith(GivenOptions.ofOptions(own));
+    arguments.ifPresent(more -> overrides.put(ClusterSettings.ARGUMENTS, more));
+    return options.overlaidWith(GivenOptions.ofOptions(overrides));
   }
 }

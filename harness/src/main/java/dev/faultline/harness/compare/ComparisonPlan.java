@@ -149,7 +149,7 @@ public record ComparisonPlan(
       Scenario scenario = Scenario.resolve(compared.in(options));
       try (RunSetup preparation = RunSetup.of(scenario)) {
         SystemUnderTest system = preparation.request().system();
-        String name = compared.nameBeside(system.name());
+        String name = compared.displayName(system.name());
         if (named.put(name, compared) != null) {
           throw new UserError(
               "--systems",
@@ -224,32 +224,32 @@ public record ComparisonPlan(
    * slowest in a JVM's first run, which would otherwise always penalize the first system.
    */
   RunSetup warmUp(Path runs) {
-    Map<ScenarioKey<?>, String> own = new HashMap<>();
-    own.put(Scenario.SEED, seed.fork("warm-up").toString());
-    own.put(Scenario.NAME, "warm-up");
-    own.put(LoadSettings.DURATION, WARM_UP);
-    own.put(FaultSettings.FAULTS, "none");
-    own.put(FaultSettings.PLAN, "");
-    return prepare(systems.firstEntry().getKey(), own, runs);
+    Map<ScenarioKey<?>, String> overrides = new HashMap<>();
+    overrides.put(Scenario.SEED, seed.fork("warm-up").toString());
+    overrides.put(Scenario.NAME, "warm-up");
+    overrides.put(LoadSettings.DURATION, WARM_UP);
+    overrides.put(FaultSettings.FAULTS, "none");
+    overrides.put(FaultSettings.PLAN, "");
+    return prepare(systems.firstEntry().getKey(), overrides, runs);
   }
 
   RunSetup run(int round, String system, Path runs) {
     Seed ofRound = seed.fork("round " + round);
-    Map<ScenarioKey<?>, String> own = new HashMap<>();
+    Map<ScenarioKey<?>, String> overrides = new HashMap<>();
     if (drawer.isPresent()) {
-      own.putAll(drawer.get().draw(ofRound));
+      overrides.putAll(drawer.get().draw(ofRound));
     }
-    own.put(Scenario.SEED, ofRound.toString());
-    own.put(Scenario.NAME, system.replaceAll("[^A-Za-z0-9._+-]", "-"));
-    return prepare(system, own, runs);
+    overrides.put(Scenario.SEED, ofRound.toString());
+    overrides.put(Scenario.NAME, system.replaceAll("[^A-Za-z0-9._+-]", "-"));
+    return prepare(system, overrides, runs);
   }
 
-  private RunSetup prepare(String system, Map<ScenarioKey<?>, String> own, Path runs) {
+  private RunSetup prepare(String system, Map<ScenarioKey<?>, String> overrides, Path runs) {
     Scenario scenario =
         Scenario.resolve(
             Objects.requireNonNull(systems.get(system), system)
                 .in(options)
-                .overlaidWith(GivenOptions.ofOptions(own)));
+                .overlaidWith(GivenOptions.ofOptions(overrides)));
     return RunSetup.of(scenario, runs, List.of());
   }
 }

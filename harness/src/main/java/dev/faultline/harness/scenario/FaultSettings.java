@@ -91,10 +91,10 @@ public record FaultSettings(
    */
   private static List<FaultSpec> specs(GivenOptions.Given given, GivenOptions all) {
     List<FaultSpec> specs = given.elements().map(FaultSpec::parse).toList();
-    Optional<FaultSpec> own =
+    Optional<FaultSpec> custom =
         specs.stream().filter(spec -> spec.kind() instanceof CustomFault).findFirst();
-    if (own.isPresent() && !mayBringFaults(all)) {
-      new SupportedFaults(1, Set.of()).require(own.get());
+    if (custom.isPresent() && !mayBringFaults(all)) {
+      new SupportedFaults(1, Set.of()).require(custom.get());
     }
     return specs;
   }

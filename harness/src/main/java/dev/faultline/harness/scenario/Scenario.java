@@ -395,8 +395,9 @@ public record Scenario(
   private String yaml(Stream<String> lines) {
     Stream<String> more =
         ofPlugins.options().entrySet().stream()
-            .sorted(Comparator.comparing(said -> said.getKey().word()))
-            .map(said -> said.getKey() + ": " + ScenarioKey.quoted(said.getValue().text()) + "\n");
+            .sorted(Comparator.comparing(entry -> entry.getKey().word()))
+            .map(entry ->
+                entry.getKey() + ": " + ScenarioKey.quoted(entry.getValue().text()) + "\n");
     return Stream.concat(lines, more).collect(Collectors.joining());
   }
 

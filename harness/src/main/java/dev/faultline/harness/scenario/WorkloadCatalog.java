@@ -181,13 +181,13 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   public Chosen choose(Scenario scenario) {
     refuseUnknown(scenario.ofPlugins());
     WorkloadFactory factory = named(scenario.workload());
-    GivenOptions said = scenario.ofPlugins();
+    GivenOptions pluginOptions = scenario.ofPlugins();
     for (Option<?> option : factory.options()) {
       if (!Workloads.have(option)) {
-        said = withValue(option, said);
+        pluginOptions = withValue(option, pluginOptions);
       }
     }
-    Scenario whole = scenario.with(said);
+    Scenario whole = scenario.with(pluginOptions);
     return new Chosen(create(factory, whole), whole);
   }
 
@@ -209,10 +209,12 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
                     .formatted(name, NearestName.choice(name, known))));
   }
 
-  /** Returns {@code said} with an explicit value for the option, which may be its default. */
-  private static <T> GivenOptions withValue(Option<T> option, GivenOptions said) {
+  /**
+   * Returns {@code pluginOptions} with an explicit value for the option, which may be its default.
+   */
+  private static <T> GivenOptions withValue(Option<T> option, GivenOptions pluginOptions) {
     ScenarioKey<T> key = ScenarioKey.of(option);
-    return said.with(key, option.writer().apply(key.read(said)));
+    return pluginOptions.with(key, option.writer().apply(key.read(pluginOptions)));
   }
 
   private static Workload create(WorkloadFactory factory, Scenario scenario) {

@@ -36,7 +36,7 @@ abstract class NodeSteps {
   private final Set<NodeEvent> proof = new HashSet<>();
 
   /** The keys of steps already added, for steps that appear only once. */
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> seenKeys = new HashSet<>();
 
   /** The state that each node recovered from disk for its next incarnation. */
   private final Map<String, IncarnationEvent.Found> boots = new HashMap<>();
@@ -120,12 +120,12 @@ abstract class NodeSteps {
     boolean starts = disk.isDown(failed.node());
     if (!(failed.cause() instanceof BrokenPromiseException)) {
       Throwable cause = Throwables.getRootCause(failed.cause());
-      boolean isTold = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
+      boolean isInFinding = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
       addProof(
           failed,
           (starts ? "restarts and " : "")
               + "throws "
-              + (isTold ? cause.getClass().getSimpleName() : cause)
+              + (isInFinding ? cause.getClass().getSimpleName() : cause)
               + " in "
               + StackText.of(cause.getStackTrace()));
     } else if (starts) {
@@ -219,12 +219,12 @@ abstract class NodeSteps {
 
   /** Marks the key {@code what} as seen, and returns whether it was new. */
   final boolean isNew(String what) {
-    return told.add(what);
+    return seenKeys.add(what);
   }
 
   /** Marks the key {@code what} as not seen. */
   final void forget(String what) {
-    told.remove(what);
+    seenKeys.remove(what);
   }
 
   final void addProof(NodeEvent event, String text) {

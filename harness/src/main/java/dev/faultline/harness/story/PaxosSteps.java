@@ -75,16 +75,16 @@ final class PaxosSteps extends NodeSteps {
     }
     String word =
         "promises %s to accept nothing below %d".formatted(promised.proposer(), promised.number());
-    List<String> untold = untold(promised);
+    List<String> omitted = omitted(promised);
     List<String> found =
         promised.accepted().stream()
             .filter(accepted -> subject.includes(accepted.entry()))
             .map(accepted -> slot(accepted.entry()) + " under " + accepted.number())
             .toList();
-    if (!untold.isEmpty()) {
+    if (!omitted.isEmpty()) {
       addProof(
           promised,
-          word + ", and does not report that it has accepted " + ScreenText.listed(untold));
+          word + ", and does not report that it has accepted " + ScreenText.listed(omitted));
     } else if (!found.isEmpty()) {
       addStep(
           promised,
@@ -99,14 +99,15 @@ final class PaxosSteps extends NodeSteps {
    * Returns the values that a node had accepted in the requested slots but omitted from its
    * promise.
    */
-  private List<String> untold(PaxosEvent.Promised promised) {
+  private List<String> omitted(PaxosEvent.Promised promised) {
     long firstSlot = firstSlots.getOrDefault(promised.number(), Long.MAX_VALUE);
     return acceptors.entries().stream()
         .filter(accepted -> accepted.getValue().equals(promised.node()))
         .map(Map.Entry::getKey)
         .filter(entry -> entry.index() >= firstSlot)
         .filter(entry ->
-            promised.accepted().stream().noneMatch(told -> told.entry().index() == entry.index()))
+            promised.accepted().stream()
+                .noneMatch(reported -> reported.entry().index() == entry.index()))
         .map(PaxosSteps::slot)
         .toList();
   }

@@ -56,12 +56,12 @@ class ComparedSystemTest {
 
   @Test
   void aNameThatAPersonChoseComesBeforeTheSystemsOwn() {
-    assertThat(ComparedSystem.parse("old=etcd").nameBeside("etcd")).isEqualTo("old");
-    assertThat(ComparedSystem.parse("zookeeper:3.9.3").nameBeside("zookeeper"))
+    assertThat(ComparedSystem.parse("old=etcd").displayName("etcd")).isEqualTo("old");
+    assertThat(ComparedSystem.parse("zookeeper:3.9.3").displayName("zookeeper"))
         .isEqualTo("zookeeper:3.9.3");
-    assertThat(ComparedSystem.parse("some/where.yaml").nameBeside("my-system"))
+    assertThat(ComparedSystem.parse("some/where.yaml").displayName("my-system"))
         .isEqualTo("my-system");
-    assertThat(ComparedSystem.parse("raft:apply-twice").nameBeside("raft"))
+    assertThat(ComparedSystem.parse("raft:apply-twice").displayName("raft"))
         .isEqualTo("raft:apply-twice");
   }
 

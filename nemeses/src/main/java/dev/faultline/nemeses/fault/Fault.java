@@ -101,7 +101,7 @@ public record Fault(
       case StandardFault.PAUSE -> new Symptom.Condition(NodeCondition.PAUSED);
       case StandardFault.DISCONNECT -> new Symptom.Absence();
       case StandardFault.MEMBER -> new Symptom.Condition(NodeCondition.ABSENT);
-      case CustomFault own -> new Symptom.Own(own);
+      case CustomFault custom -> new Symptom.Own(custom);
       case StandardFault.CLOCK -> new Symptom.ClockSkew(clock);
       case StandardFault.DISK -> new Symptom.DiskFault(disk());
       case StandardFault.SLOW -> {

@@ -100,10 +100,10 @@ final class FaultChecks {
     return shape.of(clock);
   }
 
-  private static void within(String what, long number, long least, long most) {
-    if (number < least || number > most) {
+  private static void within(String what, long number, long min, long max) {
+    if (number < min || number > max) {
       throw new PlanException(
-          "%s must be between %s and %s, but is %s".formatted(what, least, most, number),
+          "%s must be between %s and %s, but is %s".formatted(what, min, max, number),
           "Choose a number in that range.");
     }
   }
@@ -131,10 +131,10 @@ final class FaultChecks {
     }
     checkNames(fault, cluster);
     int named = fault.nodes().size();
-    int least = fault.variant().choice().least(n);
-    int most = fault.variant().choice().most(n);
-    if (named < least || named > most) {
-      String wanted = least == most ? String.valueOf(least) : least + " to " + most;
+    int min = fault.variant().choice().minTargets(n);
+    int max = fault.variant().choice().maxTargets(n);
+    if (named < min || named > max) {
+      String wanted = min == max ? String.valueOf(min) : min + " to " + max;
       throw new PlanException(
           "%s requires %s nodes in a cluster of %s, but %s are listed"
               .formatted(fault.name(), wanted, n, named),
@@ -142,10 +142,10 @@ final class FaultChecks {
     }
   }
 
-  private static void requireNodes(Fault fault, int least, int nodes, String orElse) {
-    if (nodes < least) {
+  private static void requireNodes(Fault fault, int min, int nodes, String orElse) {
+    if (nodes < min) {
       throw new PlanException(
-          fault.name() + " needs " + least + " nodes, but the cluster has " + nodes,
+          fault.name() + " needs " + min + " nodes, but the cluster has " + nodes,
           "Use more nodes, " + orElse);
     }
   }

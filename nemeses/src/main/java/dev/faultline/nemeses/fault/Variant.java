@@ -142,7 +142,7 @@ public sealed interface Variant
     /**
      * Returns the minimum number of nodes that a plan lists for a cluster of size {@code nodes}.
      */
-    int least(int nodes) {
+    int minTargets(int nodes) {
       return switch (this) {
         case LEADER, ALL -> 0;
         case ONE, SOME, MINORITY -> 1;
@@ -156,11 +156,11 @@ public sealed interface Variant
     /**
      * Returns the maximum number of nodes that a plan lists for a cluster of size {@code nodes}.
      */
-    int most(int nodes) {
+    int maxTargets(int nodes) {
       return switch (this) {
         case MINORITY -> (nodes - 1) / 2;
         case SOME, MAJORITY -> nodes;
-        case LEADER, ALL, ONE, HALF, ALL_BUT_ONE, ORDER -> least(nodes);
+        case LEADER, ALL, ONE, HALF, ALL_BUT_ONE, ORDER -> minTargets(nodes);
       };
     }
 
@@ -170,8 +170,8 @@ public sealed interface Variant
      */
     int draw(int nodes, RandomGenerator random) {
       return this == SOME || this == MINORITY
-          ? 1 + random.nextInt(Math.max(1, most(nodes)))
-          : least(nodes);
+          ? 1 + random.nextInt(Math.max(1, maxTargets(nodes)))
+          : minTargets(nodes);
     }
 
     /**

@@ -58,12 +58,12 @@ public record Campaign(
   }
 
   /** Returns the cells of this shard, in the order in which they are run. */
-  public List<Cell> ownCells() {
+  public List<Cell> shardCells() {
     if (shard.whole()) {
       return cells;
     }
-    Set<String> own = shard.names(cells);
-    return cells.stream().filter(cell -> own.contains(cell.name())).toList();
+    Set<String> shardNames = shard.names(cells);
+    return cells.stream().filter(cell -> shardNames.contains(cell.name())).toList();
   }
 
   public List<RunOutcome> outcomes() {
@@ -99,9 +99,9 @@ public record Campaign(
       @Nullable Instant end,
       @Nullable Long budget,
       List<Cell> ownCells,
-      Map<String, String> ownAccepted) {
+      Map<String, String> newAccepted) {
     return new Campaign(
-        version, name, seed, faultline, label, started, end, budget, shard, ownCells, ownAccepted);
+        version, name, seed, faultline, label, started, end, budget, shard, ownCells, newAccepted);
   }
 
   boolean accepts(Identity finding) {

@@ -64,12 +64,13 @@ public final class CampaignComparison {
   }
 
   private List<PlaceTrend> trends() {
-    return now.campaign().ownCells().stream()
+    return now.campaign().shardCells().stream()
         .collect(groupingBy(Cell::place, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
         .map(place ->
-            new PlaceTrend(place.getValue(), nights(place.getValue().getFirst()::triesTheSameAs)))
+            new PlaceTrend(
+                place.getValue(), nights(place.getValue().getFirst()::hasSameConfiguration)))
         .toList();
   }
 
@@ -138,7 +139,7 @@ public final class CampaignComparison {
    * Reports whether the main finding of a current run resembles {@code identity}, and so may be
    * another symptom of the same bug.
    */
-  private boolean isLikeOneOfNow(Identity identity) {
+  private boolean resemblesCurrentFinding(Identity identity) {
     return now.campaign().cells().stream()
         .flatMap(cell -> Identity.allIn(cell).stream().limit(1))
         .anyMatch(other ->
@@ -177,7 +178,8 @@ public final class CampaignComparison {
       return Optional.empty();
     }
     List<String> named = present.stream().map(Cell::place).distinct().toList();
-    Predicate<Cell> again = cell -> seen.stream().anyMatch(run -> run.cell().triesTheSameAs(cell));
+    Predicate<Cell> again =
+        cell -> seen.stream().anyMatch(run -> run.cell().hasSameConfiguration(cell));
     int tried =
         (int)
             last.campaign().cells().stream()
@@ -188,7 +190,7 @@ public final class CampaignComparison {
     return status(
             identity,
             seen,
-            nights(again.and(cell -> !cell.isOfOlderVersionThan(seen.getFirst().cell()))))
+            nights(again.and(cell -> !cell.hasOlderVersionThan(seen.getFirst().cell()))))
         .map(status ->
             new CampaignFinding(
                 status,
@@ -237,7 +239,8 @@ public final class CampaignComparison {
     if (today == 0 || (!accepted && Math.pow(1 - share, since) < CHANCE)) {
       return Optional.empty();
     }
-    boolean fixed = Math.pow(1 - share, since + today) < CHANCE && !isLikeOneOfNow(identity);
+    boolean fixed =
+        Math.pow(1 - share, since + today) < CHANCE && !resemblesCurrentFinding(identity);
     return Optional.of(fixed ? Status.FIXED : Status.UNSEEN);
   }
 }

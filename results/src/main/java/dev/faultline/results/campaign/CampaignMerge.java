@@ -96,9 +96,9 @@ public record CampaignMerge(List<Kept> parts) {
 
   /** Returns the value that all shards agree on, or null if they differ. */
   private @Nullable String all(Function<Campaign, @Nullable String> what) {
-    String said = what.apply(parts.getFirst().campaign());
-    return parts.stream().allMatch(part -> Objects.equals(said, what.apply(part.campaign())))
-        ? said
+    String expected = what.apply(parts.getFirst().campaign());
+    return parts.stream().allMatch(part -> Objects.equals(expected, what.apply(part.campaign())))
+        ? expected
         : null;
   }
 

@@ -174,7 +174,7 @@ final class CampaignPage {
   private void systems() {
     Map<String, List<Cell>> systems = new LinkedHashMap<>();
     campaign
-        .ownCells()
+        .shardCells()
         .forEach(cell ->
             systems.computeIfAbsent(cell.describeSystem(), unused -> new ArrayList<>()).add(cell));
     if (systems.size() < 2) {
@@ -269,7 +269,7 @@ final class CampaignPage {
   }
 
   private void runs() {
-    List<Cell> cells = campaign.ownCells();
+    List<Cell> cells = campaign.shardCells();
     page.open("section").open("details").leaf("summary", "All runs and their seeds");
     page.table(
         List.of("run", "seed", "verdict", "summary"),

@@ -40,7 +40,7 @@ public final class CampaignReports {
         directory.junitXml(),
         JunitXml.render(
             campaign.name(),
-            campaign.ownCells().stream().map(cell -> testCase(comparison.now(), cell)).toList()),
+            campaign.shardCells().stream().map(cell -> testCase(comparison.now(), cell)).toList()),
         StandardCharsets.UTF_8);
     Files.writeString(directory.summaryMarkdown(), markdown(comparison), StandardCharsets.UTF_8);
     Files.writeString(

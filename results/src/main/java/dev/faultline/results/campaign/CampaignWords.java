@@ -103,7 +103,7 @@ public final class CampaignWords {
 
   /** Describes how many runs did not start, and why. Returns an empty string if all did. */
   static String missing(Campaign campaign) {
-    List<Cell> cells = campaign.ownCells();
+    List<Cell> cells = campaign.shardCells();
     long left = cells.stream().filter(cell -> cell.outcome() == null).count();
     if (left == 0) {
       return "";

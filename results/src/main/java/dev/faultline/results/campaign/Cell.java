@@ -57,12 +57,12 @@ public record Cell(
     return copy(otherOptions, otherExpectedNanos, null);
   }
 
-  private Cell copy(Map<String, String> ownOptions, long nanos, @Nullable RunOutcome ended) {
+  private Cell copy(Map<String, String> newOptions, long nanos, @Nullable RunOutcome ended) {
     return new Cell(
         place,
         repetition,
         seed,
-        ownOptions,
+        newOptions,
         system,
         deviation,
         cluster,
@@ -78,7 +78,7 @@ public record Cell(
    * passing is evidence about this cell's findings. The configuration's name is not enough, because
    * it stays the same when {@code --system}, {@code --faults} or {@code --cluster} change.
    */
-  boolean triesTheSameAs(Cell other) {
+  boolean hasSameConfiguration(Cell other) {
     return place.equals(other.place)
         && describeSystem().equals(other.describeSystem())
         && Objects.equals(options.get("arguments"), other.options.get("arguments"))
@@ -92,13 +92,13 @@ public record Cell(
    * Reports whether this run tested an older version of the system than {@code other}. Returns
    * false if either version is unknown or not numeric.
    */
-  boolean isOfOlderVersionThan(Cell other) {
-    String own = outcome == null ? null : outcome.systemVersion();
+  boolean hasOlderVersionThan(Cell other) {
+    String version = outcome == null ? null : outcome.systemVersion();
     String others = other.outcome == null ? null : other.outcome.systemVersion();
     try {
-      return own != null
+      return version != null
           && others != null
-          && Version.parse(own).compareTo(Version.parse(others)) < 0;
+          && Version.parse(version).compareTo(Version.parse(others)) < 0;
     } catch (IllegalArgumentException unused) {
       return false;
     }

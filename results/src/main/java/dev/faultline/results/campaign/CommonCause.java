@@ -27,13 +27,13 @@ final class CommonCause {
     if (cause.isEmpty()) {
       return "";
     }
-    return isOfOneRun(campaign)
+    return hasOneFailedRun(campaign)
         ? cause.substring(0, 1).toUpperCase(Locale.ROOT) + cause.substring(1) + "."
         : "Common factor: " + cause + ".";
   }
 
   /** Reports whether exactly one run failed. */
-  static boolean isOfOneRun(Campaign campaign) {
+  static boolean hasOneFailedRun(Campaign campaign) {
     return ended(campaign, true).size() == 1;
   }
 
@@ -56,9 +56,9 @@ final class CommonCause {
       return "";
     }
     String all = "all " + NumberText.count(broken.size()) + " failed runs";
-    Set<String> said = shared(broken, CommonCause::wordsOfNodes);
-    if (!said.isEmpty()) {
-      return all + " have the same finding (" + said.iterator().next() + ")";
+    Set<String> sharedFailures = shared(broken, CommonCause::nodeFailures);
+    if (!sharedFailures.isEmpty()) {
+      return all + " have the same finding (" + sharedFailures.iterator().next() + ")";
     }
     List<Cell> passed = ended(campaign, false);
     Set<String> traits = shared(broken, CommonCause::traits);
@@ -94,7 +94,7 @@ final class CommonCause {
    * Returns the titles of the run's crashes, invariant violations and internal errors, as the nodes
    * reported them.
    */
-  private static List<String> wordsOfNodes(Cell cell) {
+  private static List<String> nodeFailures(Cell cell) {
     return Objects.requireNonNull(cell.outcome()).kinds().stream()
         .filter(kind -> kind.checker().equals("logs"))
         .map(FindingKind::title)

@@ -97,7 +97,7 @@ public record RunOutcome(
    *
    * @param code {@link ExitCode#NOT_READY} if it could not be started
    */
-  public static RunOutcome notJudged(
+  public static RunOutcome notChecked(
       ExitCode code, String why, String screen, Instant started, long durationNanos) {
     String verdict = code == ExitCode.NOT_READY ? NOT_STARTED : "UNKNOWN";
     int status = code.status();

@@ -23,11 +23,11 @@ public record Shard(int number, int of) {
 
   public static final Shard WHOLE = new Shard(1, 1);
 
-  private static final int MOST = 10_000;
+  private static final int MAX_SHARDS = 10_000;
   private static final Pattern FORM = Pattern.compile("(\\d{1,5})/(\\d{1,5})");
 
   public Shard {
-    if (of < 1 || of > MOST || number < 1 || number > of) {
+    if (of < 1 || of > MAX_SHARDS || number < 1 || number > of) {
       throw new IllegalArgumentException("there is no shard " + number + " of " + of);
     }
   }
@@ -60,7 +60,7 @@ public record Shard(int number, int of) {
       throw new IllegalArgumentException(
           "'" + text + "' counts from 0; write 1/" + of + ", or --shard-index " + text);
     }
-    if (number > of || of > MOST) {
+    if (number > of || of > MAX_SHARDS) {
       throw new IllegalArgumentException(
           "there is no shard %s; %sthe last one is %s/%s"
               .formatted(text, counted, of - 1 + first, of));

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class TrendPicture {
 
-  private static final int MOST = 30;
+  private static final int MAX_BARS = 30;
   private static final double LEFT = 90;
   private static final double WIDTH = 1_000;
   private static final double BARS = 90;
@@ -24,7 +24,7 @@ final class TrendPicture {
   private final double step;
 
   TrendPicture(List<Night> nights, MarkupWriter page) {
-    this.nights = nights.subList(Math.max(0, nights.size() - MOST), nights.size());
+    this.nights = nights.subList(Math.max(0, nights.size() - MAX_BARS), nights.size());
     this.page = page;
     this.step = Math.min(MAX_STEP, (WIDTH - LEFT) / this.nights.size());
   }

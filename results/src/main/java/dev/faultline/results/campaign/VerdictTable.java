@@ -49,13 +49,13 @@ public record VerdictTable(Campaign campaign) {
   }
 
   private static String versions(List<Cell> cells) {
-    String told =
+    String versionText =
         Campaign.outcomes(cells).stream()
             .map(RunOutcome::systemVersion)
             .filter(Objects::nonNull)
             .distinct()
             .collect(joining(", "));
-    return told.isEmpty() ? NOTHING : told;
+    return versionText.isEmpty() ? NOTHING : versionText;
   }
 
   /** Returns the worst verdict of the cells' runs: INVALID, then any other that did not pass. */

@@ -30,10 +30,10 @@ record ErrorGroup(
   private static final Pattern VARIES = Pattern.compile("\\d+([.:]\\d+)*");
 
   /** Matches the call details that gRPC appends: {@code [closed=[], open=[[remote_addr=…]]]}. */
-  private static final Pattern OF_THE_CALL = Pattern.compile("\\s*\\[\\w+=.*");
+  private static final Pattern GRPC_CALL_DETAILS = Pattern.compile("\\s*\\[\\w+=.*");
 
   private static final int MAX_MESSAGES = 4;
-  private static final int LONGEST_MESSAGE = 200;
+  private static final int MAX_MESSAGE_LENGTH = 200;
 
   /** Returns the errors in {@code history}, the most frequent first. */
   static List<ErrorGroup> allIn(History history) {
@@ -74,7 +74,8 @@ record ErrorGroup(
   }
 
   private static String plain(String message) {
-    String plain = VARIES.matcher(OF_THE_CALL.matcher(message).replaceFirst("")).replaceAll("…");
-    return plain.substring(0, Math.min(LONGEST_MESSAGE, plain.length()));
+    String plain =
+        VARIES.matcher(GRPC_CALL_DETAILS.matcher(message).replaceFirst("")).replaceAll("…");
+    return plain.substring(0, Math.min(MAX_MESSAGE_LENGTH, plain.length()));
   }
 }

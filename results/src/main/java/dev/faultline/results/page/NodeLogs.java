@@ -56,7 +56,7 @@ record NodeLogs(Path directory, WallReading clock) {
   private static final List<String> ASIDE = List.of("level", "ts", "caller", "msg", "logger");
 
   /** The length at which messages are truncated. Anything longer may be a memory dump. */
-  private static final int LONGEST = 4_000;
+  private static final int MAX_MESSAGE_LENGTH = 4_000;
 
   /**
    * One log line.
@@ -109,7 +109,7 @@ record NodeLogs(Path directory, WallReading clock) {
             if (time.find()) {
               nanos = runNanos(LocalTime.parse(time.group().replace(',', '.')), focusNanos);
             }
-            String kept = line.substring(0, Math.min(line.length(), 2 * LONGEST));
+            String kept = line.substring(0, Math.min(line.length(), 2 * MAX_MESSAGE_LENGTH));
             furthestFirst.add(new RawLine(node, nanos, count++, kept));
             if (furthestFirst.size() > maxLines) {
               furthestFirst.remove();
@@ -160,7 +160,9 @@ record NodeLogs(Path directory, WallReading clock) {
    */
   private static String words(String line) {
     String words = line.startsWith("{") ? ofJson(line) : USUAL.matcher(line).replaceFirst("");
-    return words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "…";
+    return words.length() <= MAX_MESSAGE_LENGTH
+        ? words
+        : words.substring(0, MAX_MESSAGE_LENGTH) + "…";
   }
 
   private static String ofJson(String line) {

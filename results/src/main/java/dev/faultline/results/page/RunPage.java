@@ -130,14 +130,14 @@ public final class RunPage {
     FaultWindows nemesis = FaultWindows.of(history);
     OperationColumns columns = new OperationColumns(history);
     Violations violations = new Violations(history, columns);
-    List<RunStory.Violation> told = new ArrayList<>();
+    List<RunStory.Violation> shown = new ArrayList<>();
     int found = 0;
     for (CheckResult result : run.results()) {
       if (result.verdict() instanceof Verdict.Invalid) {
         found += result.violations().size();
         for (Finding finding : result.violations()) {
-          if (told.size() < MAX_VIOLATIONS) {
-            told.add(violations.tell(result, finding));
+          if (shown.size() < MAX_VIOLATIONS) {
+            shown.add(violations.tell(result, finding));
           }
         }
       }
@@ -164,11 +164,11 @@ public final class RunPage {
                 .filter(phase -> !phase.name().equals("leader") && !phase.name().equals("deposed"))
                 .map(phase -> new RunStory.Moment(phase.name(), phase.timeNanos() / 1_000))
                 .toList(),
-            told,
-            found - told.size(),
+            shown,
+            found - shown.size(),
             ErrorGroup.allIn(history),
             steps,
-            logs.isEmpty() ? NodeLogs.Excerpt.EMPTY : excerpt(logs.get(), run, told),
+            logs.isEmpty() ? NodeLogs.Excerpt.EMPTY : excerpt(logs.get(), run, shown),
             columns.names());
     String title = summary.verdict() + " " + summary.name();
     new PageFile(title, words, SCRIPTS, story, columns).write(file);

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 public final class ShellCommand {
 
   /** The launcher's path in a source checkout. */
-  private static final String OF_CHECKOUT = "./faultline";
+  private static final String CHECKOUT_LAUNCHER = "./faultline";
 
   /** The system property in which the launcher records how it was invoked. */
   private static final String LAUNCHER = "faultline.launcher";
@@ -22,7 +22,7 @@ public final class ShellCommand {
    * same way as this process was invoked: by a name on the PATH, or by the launcher's path.
    */
   public static String of(List<String> arguments) {
-    return quoted(System.getProperty(LAUNCHER, OF_CHECKOUT)) + " " + words(arguments);
+    return quoted(System.getProperty(LAUNCHER, CHECKOUT_LAUNCHER)) + " " + words(arguments);
   }
 
   /**
@@ -30,7 +30,7 @@ public final class ShellCommand {
    * others.
    */
   public static String ofCheckout(List<String> arguments) {
-    return OF_CHECKOUT + " " + words(arguments);
+    return CHECKOUT_LAUNCHER + " " + words(arguments);
   }
 
   private static String words(List<String> arguments) {

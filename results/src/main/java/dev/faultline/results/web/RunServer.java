@@ -31,7 +31,7 @@ import java.util.zip.ZipOutputStream;
 public final class RunServer implements AutoCloseable {
 
   private static final byte[] LOOPBACK = {127, 0, 0, 1};
-  private static final int AS_LONG_AS_IT_GETS = 0;
+  private static final int CHUNKED = 0;
   private static final String HTML = "text/html; charset=utf-8";
   private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -132,7 +132,7 @@ public final class RunServer implements AutoCloseable {
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", ServedFiles.type(file));
-    exchange.sendResponseHeaders(200, AS_LONG_AS_IT_GETS); // A history may still be growing.
+    exchange.sendResponseHeaders(200, CHUNKED); // A history may still be growing.
     try (OutputStream body = exchange.getResponseBody()) {
       Files.copy(file, body);
     }
@@ -145,7 +145,7 @@ public final class RunServer implements AutoCloseable {
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", "application/zip");
-    exchange.sendResponseHeaders(200, AS_LONG_AS_IT_GETS);
+    exchange.sendResponseHeaders(200, CHUNKED);
     try (OutputStream body = exchange.getResponseBody()) {
       files.archive(found.get(), body);
     }

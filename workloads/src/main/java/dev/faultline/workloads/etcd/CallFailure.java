@@ -10,7 +10,7 @@ public final class CallFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** The prefix of etcd's own error messages. Receiving one proves that the connection works. */
-  private static final String SAID_BY_SERVER = "etcdserver:";
+  private static final String SERVER_MESSAGE_PREFIX = "etcdserver:";
 
   private final String status;
   private final boolean sent;
@@ -60,8 +60,8 @@ public final class CallFailure extends RuntimeException {
   }
 
   /** Returns whether the next call should go over a fresh connection. */
-  public boolean putsConnectionInDoubt() {
-    boolean broken = status.equals("UNAVAILABLE") && !message().startsWith(SAID_BY_SERVER);
+  public boolean requiresReconnect() {
+    boolean broken = status.equals("UNAVAILABLE") && !message().startsWith(SERVER_MESSAGE_PREFIX);
     return broken || status.equals("DEADLINE_EXCEEDED") || !sent;
   }
 }

@@ -126,8 +126,8 @@ public record ErrorTable(List<Rule> rows) {
   public OperationError classify(CallFailure failure) {
     Rule rule =
         rows.stream().filter(candidate -> candidate.covers(failure)).findFirst().orElseThrow();
-    String said = failure.message().isEmpty() ? "" : ": " + failure.message();
-    return new OperationError(rule.code(), failure.status() + said, rule.definite());
+    String detail = failure.message().isEmpty() ? "" : ": " + failure.message();
+    return new OperationError(rule.code(), failure.status() + detail, rule.definite());
   }
 
   /**

@@ -50,7 +50,7 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
   private static final Pattern COMMAS = Pattern.compile(COMMA);
 
   /** A placeholder for the transaction's own revision, which is not known until it commits. */
-  private static final long OWN = -1;
+  private static final long OWN_REVISION = -1;
 
   public static Set<Class<? extends Operation>> supports() {
     return new LinkedHashSet<>(
@@ -85,7 +85,7 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
               etcd, stored.storedIn(), false, seen -> write(stored.on(seen.texts())));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
       case RevisionOperation change -> new EtcdRevisions(etcd).perform(change);
-      case EtcdOperation own -> own.perform(etcd);
+      case EtcdOperation custom -> custom.perform(etcd);
       case Operation.Other other ->
           CompletableFuture.completedFuture(
               refused(
@@ -201,12 +201,13 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
               yield each.json();
             }
           });
-      revisions.add(puts.containsKey(key) ? OWN : seen.modRevision(key));
+      revisions.add(puts.containsKey(key) ? OWN_REVISION : seen.modRevision(key));
     }
     return new GuardedWrite(
         puts,
         revision -> {
-          Stream<Json> known = revisions.stream().map(of -> Json.of(of == OWN ? revision : of));
+          Stream<Json> known =
+              revisions.stream().map(of -> Json.of(of == OWN_REVISION ? revision : of));
           Json.Obj meta = new Json.Obj(Map.of("revision", Json.of(revision)));
           return new Outcome.Ok(
               new Json.Array(values), meta.with("modRevision", new Json.Array(known.toList())));

@@ -41,8 +41,8 @@ record EtcdLocks(EtcdTransport etcd) {
     return switch (operation) {
       case LockOperation.Grant(String unused, long ttlSeconds) ->
           etcd.call(client -> client.getLeaseClient().grant(ttlSeconds))
-              .thenApply(
-                  granted -> told(granted.getTTL(), LockOperation.LEASE, Json.of(granted.getID())));
+              .thenApply(granted ->
+                  okWithMeta(granted.getTTL(), LockOperation.LEASE, Json.of(granted.getID())));
       case LockOperation.Renew(String unused, long lease) ->
           etcd.call(client -> client.getLeaseClient().keepAliveOnce(lease))
               .thenApply(kept -> new Outcome.Ok(Json.of(kept.getTTL()), null));
@@ -83,13 +83,13 @@ record EtcdLocks(EtcdTransport etcd) {
     return key + ".lock";
   }
 
-  private static Outcome told(long answer, String beside, Json value) {
-    return new Outcome.Ok(Json.of(answer), new Json.Obj(Map.of(beside, value)));
+  private static Outcome okWithMeta(long answer, String metaName, Json value) {
+    return new Outcome.Ok(Json.of(answer), new Json.Obj(Map.of(metaName, value)));
   }
 
   private static CompletionStage<Outcome> held(long token, String storeKey) {
     return CompletableFuture.completedFuture(
-        told(token, LockOperation.STORE_KEY, Json.of(storeKey)));
+        okWithMeta(token, LockOperation.STORE_KEY, Json.of(storeKey)));
   }
 
   /**

@@ -34,7 +34,7 @@ record EtcdWatch(Follow watch) {
         .thenCompose(end -> checkForCompaction(end, session.responses, etcd))
         .thenApply(end ->
             new Outcome.Ok(
-                told(session.responses), new Json.Obj(Map.of(Follow.END, Json.of(end.word())))));
+                toJson(session.responses), new Json.Obj(Map.of(Follow.END, Json.of(end.word())))));
   }
 
   /**
@@ -186,7 +186,7 @@ record EtcdWatch(Follow watch) {
     }
   }
 
-  private Json told(List<WatchResponse> responses) {
+  private Json toJson(List<WatchResponse> responses) {
     List<Json> parts = new ArrayList<>();
     for (WatchResponse response : responses) {
       if (response.getEvents().isEmpty()) {

@@ -12,13 +12,13 @@ import java.util.random.RandomGenerator;
 public record OperationLimit(String key, Generator inner, long left) implements Wrapper {
 
   /**
-   * Returns a generator with a random limit between 90% and 100% of {@code most} operations, so
-   * that keys that start together do not all finish together.
+   * Returns a generator with a random limit between 90% and 100% of {@code max} operations, so that
+   * keys that start together do not all finish together.
    */
   public static OperationLimit jittered(
-      String key, Generator inner, int most, RandomGenerator random) {
-    long least = Math.ceilDiv(most * 9L, 10);
-    return new OperationLimit(key, inner, random.nextLong(least, most + 1L));
+      String key, Generator inner, int max, RandomGenerator random) {
+    long min = Math.ceilDiv(max * 9L, 10);
+    return new OperationLimit(key, inner, random.nextLong(min, max + 1L));
   }
 
   @Override

@@ -42,11 +42,11 @@ final class Shares {
           context.random().nextInt(groups.count()),
           context.nowNanos(),
           place -> {
-            Context own = context.within(groups.threads(place));
-            Step step = copies.get(place).next(own);
+            Context groupContext = context.within(groups.threads(place));
+            Step step = copies.get(place).next(groupContext);
             // The operation in flight may still retire the process, whose successor starts a new
             // copy.
-            return perProcess && own.free().isEmpty() && step instanceof Step.Done
+            return perProcess && groupContext.free().isEmpty() && step instanceof Step.Done
                 ? Step.Pending.untilEvent(Choices.NOTHING)
                 : step;
           },
@@ -100,10 +100,10 @@ final class Shares {
             if (!context.free().intersects(groups.threads(group))) {
               return Step.Pending.untilEvent(current.get(group));
             }
-            Context own = context.within(groups.threads(group));
-            Step step = current.get(group).next(own);
+            Context groupContext = context.within(groups.threads(group));
+            Step step = current.get(group).next(groupContext);
             while (step instanceof Step.Done && key[0] < keyCount) {
-              step = keys.forKey(key[0]++, context.random()).next(own);
+              step = keys.forKey(key[0]++, context.random()).next(groupContext);
             }
             return step;
           },

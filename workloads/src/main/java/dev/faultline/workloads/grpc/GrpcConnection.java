@@ -37,7 +37,7 @@ final class GrpcConnection implements ClientLoop.Listener {
    * Go servers send a ping with each response, and would otherwise have to wake up for each
    * acknowledgment.
    */
-  private static final Duration PING_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration MAX_PING_ACK_DELAY = Duration.ofSeconds(1);
 
   private static final int HEAD_BYTES = 9;
   private static final int MAX_BYTES = 1 << 14;
@@ -123,8 +123,8 @@ final class GrpcConnection implements ClientLoop.Listener {
     /** Writes as much of the buffered requests as the flow-control windows allow. */
     private void send() {
       while (requests.isReadable() && Math.min(window, room) > 0) {
-        int most = (int) Math.min(MAX_BYTES, Math.min(window, room));
-        ByteBuf part = requests.readSlice(Math.min(most, requests.readableBytes()));
+        int maxBytes = (int) Math.min(MAX_BYTES, Math.min(window, room));
+        ByteBuf part = requests.readSlice(Math.min(maxBytes, requests.readableBytes()));
         window -= part.readableBytes();
         room -= part.readableBytes();
         boolean isLast = hasAllRequests && !requests.isReadable();
@@ -255,7 +255,7 @@ final class GrpcConnection implements ClientLoop.Listener {
       case PING -> {
         if ((flags & ACKNOWLEDGED) == 0) {
           out.add(PING, ACKNOWLEDGED, 0, frame.readableBytes()).writeBytes(frame);
-          loop.after(PING_PATIENCE, this::flush);
+          loop.after(MAX_PING_ACK_DELAY, this::flush);
         }
       }
       case GO_AWAY -> isOver = true; // Unanswered calls fail when the connection closes.

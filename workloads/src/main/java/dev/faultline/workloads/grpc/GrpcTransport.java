@@ -141,7 +141,7 @@ public final class GrpcTransport implements EtcdTransport {
             timeout,
             responses,
             failure -> {
-              if (failure != null && failure.putsConnectionInDoubt()) {
+              if (failure != null && failure.requiresReconnect()) {
                 used.close("UNAVAILABLE", "the connection was closed after a failed call");
               }
               end.accept(failure);

@@ -64,7 +64,7 @@ final class JetcdTransport implements EtcdTransport {
         .thenComposeAsync(client -> attempt.makeWith(() -> request.apply(client)), caller)
         .exceptionally(error -> {
           CallFailure failure = failure(error, attempt);
-          if (failure.putsConnectionInDoubt()) {
+          if (failure.requiresReconnect()) {
             doubt(current);
           }
           throw failure;

@@ -49,7 +49,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   private static final class WatchedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final Attempt attempt;
-    private @Nullable Q said;
+    private @Nullable Q sentRequest;
 
     WatchedCall(ClientCall<Q, R> call, Attempt attempt) {
       super(call);
@@ -66,8 +66,8 @@ final class OneAttemptInterceptor implements ClientInterceptor {
      */
     @Override
     public void sendMessage(Q message) {
-      if (!message.equals(said)) {
-        said = message;
+      if (!message.equals(sentRequest)) {
+        sentRequest = message;
         super.sendMessage(message);
       }
     }

@@ -35,7 +35,7 @@ final class RequestEvaluation {
   private final Choices choices;
 
   /** The revision in the actual response, or {@link Store#UNKNOWN} if there was none. */
-  private final long told;
+  private final long reportedRevision;
 
   private final TreeMap<String, Held> keys;
   private final TreeMap<Long, Boolean> leases;
@@ -53,9 +53,9 @@ final class RequestEvaluation {
    *
    * @param ended whether to assume that all short leases have expired
    */
-  RequestEvaluation(Store start, long told, boolean ended, Choices choices) {
+  RequestEvaluation(Store start, long reportedRevision, boolean ended, Choices choices) {
     this.start = start;
-    this.told = told;
+    this.reportedRevision = reportedRevision;
     this.choices = choices;
     keys = new TreeMap<>(start.keys());
     leases = new TreeMap<>(start.leases());
@@ -90,19 +90,19 @@ final class RequestEvaluation {
   /** Returns the resulting state, or null if the revision in the actual response is too low. */
   @Nullable Store end() {
     long least = start.revision() + (wrote ? 1 : 0);
-    if (told == UNKNOWN) {
+    if (reportedRevision == UNKNOWN) {
       return new Store(keys, leases, least, start.past());
     }
-    if (told < least) {
+    if (reportedRevision < least) {
       return null;
     }
     List<Moment> past = new ArrayList<>(start.past());
-    past.removeIf(moment -> moment.revision() == told);
-    past.add(new Moment(told, keys));
+    past.removeIf(moment -> moment.revision() == reportedRevision);
+    past.add(new Moment(reportedRevision, keys));
     return new Store(
         keys,
         leases,
-        told,
+        reportedRevision,
         List.copyOf(past.subList(Math.max(0, past.size() - REMEMBERED), past.size())));
   }
 
@@ -137,7 +137,7 @@ final class RequestEvaluation {
     long lease = request.number("lease");
     refused |= lease != 0 && !leases.containsKey(lease);
     Held was = keys.get(key);
-    long revision = told == UNKNOWN ? -(start.revision() + 1) : told;
+    long revision = reportedRevision == UNKNOWN ? -(start.revision() + 1) : reportedRevision;
     keys.put(
         key,
         new Held(

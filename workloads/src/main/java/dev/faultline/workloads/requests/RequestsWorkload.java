@@ -27,7 +27,7 @@ public record RequestsWorkload() implements Workload {
           unused -> new RequestsWorkload());
 
   /** With more clients, there would be too many possible orders to check. */
-  private static final int CLIENTS_OF_A_GROUP = 3;
+  private static final int CLIENTS_PER_GROUP = 3;
 
   @Override
   public String name() {
@@ -57,7 +57,7 @@ public record RequestsWorkload() implements Workload {
   @Override
   public Generator mainPhase(List<String> nodes, int concurrency) {
     return Generators.perKey(
-        Math.ceilDiv(concurrency, CLIENTS_OF_A_GROUP),
+        Math.ceilDiv(concurrency, CLIENTS_PER_GROUP),
         (number, unused) -> RandomRequests.of("r" + number));
   }
 

@@ -58,22 +58,22 @@ record StoreModel() implements NondeterministicModel<Store> {
   private static @Nullable Store step(
       Store store, StoreRequest request, Call call, boolean ended, Choices choices) {
     boolean answered = call.answer() == Call.Answer.OK;
-    Json.Obj told = call.result() instanceof Json.Obj result ? result : new Json.Obj(Map.of());
+    Json.Obj response = call.result() instanceof Json.Obj result ? result : new Json.Obj(Map.of());
     long revision =
-        told.members().get(REVISION) instanceof Json.Int(long number) ? number : Store.UNKNOWN;
+        response.members().get(REVISION) instanceof Json.Int(long number) ? number : Store.UNKNOWN;
     var turn = new RequestEvaluation(store, revision, ended, choices);
     switch (request.word()) {
       case StoreRequest.COMPACT -> {
         return store;
       }
       case StoreRequest.GRANT -> {
-        if (told.members().get("lease") instanceof Json.Int(long lease)) {
+        if (response.members().get("lease") instanceof Json.Int(long lease)) {
           turn.grant(lease, request.number(StoreRequest.GRANT) < LONG_SECONDS);
         }
       }
       default -> {
         Json expected = turn.answer(request);
-        if (answered && !agree(expected, told)) {
+        if (answered && !agree(expected, response)) {
           return null;
         }
       }
@@ -82,25 +82,25 @@ record StoreModel() implements NondeterministicModel<Store> {
   }
 
   /**
-   * Reports whether the actual response {@code told} matches {@code expected}. An expected JSON
+   * Reports whether the actual response {@code response} matches {@code expected}. An expected JSON
    * null matches anything, and the response may also contain a revision.
    */
-  private static boolean agree(@Nullable Json expected, @Nullable Json told) {
+  private static boolean agree(@Nullable Json expected, @Nullable Json response) {
     return switch (expected) {
-      case null -> told == null;
+      case null -> response == null;
       case Json.Null unused -> true;
       case Json.Obj(Map<String, Json> members) ->
-          told instanceof Json.Obj(Map<String, Json> others)
+          response instanceof Json.Obj(Map<String, Json> others)
               && members.entrySet().stream()
                   .allMatch(member -> agree(member.getValue(), others.get(member.getKey())))
               && others.keySet().stream()
                   .allMatch(name -> members.containsKey(name) || name.equals(REVISION));
       case Json.Array(List<Json> values) ->
-          told instanceof Json.Array(List<Json> others)
+          response instanceof Json.Array(List<Json> others)
               && others.size() == values.size()
               && IntStream.range(0, values.size())
                   .allMatch(i -> agree(values.get(i), others.get(i)));
-      default -> expected.equals(told);
+      default -> expected.equals(response);
     };
   }
 

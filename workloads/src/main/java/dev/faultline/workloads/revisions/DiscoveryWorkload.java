@@ -27,10 +27,10 @@ public final class DiscoveryWorkload {
   private static final long TTL_SECONDS = 2;
 
   /** Slightly longer than the time that the checker allows for the last instances to expire. */
-  private static final Duration UNTIL_FORGOTTEN = Duration.ofSeconds(10);
+  private static final Duration EXPIRY_WAIT = Duration.ofSeconds(10);
 
-  private static final Duration LOOKS_EVERY = Duration.ofMillis(200);
-  private static final RevisionOperation LOOK = new RevisionOperation.ListKeys(PREFIX);
+  private static final Duration LIST_INTERVAL = Duration.ofMillis(200);
+  private static final RevisionOperation LIST = new RevisionOperation.ListKeys(PREFIX);
 
   /** The factory of the {@code discovery} workload. */
   public static final WorkloadFactory FACTORY =
@@ -38,18 +38,18 @@ public final class DiscoveryWorkload {
           NAME,
           "Service discovery: instances register with leases, renew them, and leave or die. Checks that live instances are listed and departed ones are not.",
           List.of(WatchedWorkload.BOOKMARKS),
-          chosen -> withTimeToForget(watched(chosen.of(WatchedWorkload.BOOKMARKS))));
+          chosen -> withExpiryWait(watched(chosen.of(WatchedWorkload.BOOKMARKS))));
 
   private DiscoveryWorkload() {}
 
   /** Returns the workload. It trusts clocks, because lease expiry depends on the leader's clock. */
   private static StandardWorkload watched(boolean bookmarks) {
-    return new WatchedWorkload(PREFIX, LOOK, bookmarks, new Instances(1, new TreeMap<>()))
+    return new WatchedWorkload(PREFIX, LIST, bookmarks, new Instances(1, new TreeMap<>()))
         .named(NAME, true, "register", "renew", "leave", "read", "watch");
   }
 
-  private static StandardWorkload withTimeToForget(StandardWorkload workload) {
-    Generator looks = Generators.draw(unused -> LOOK).delay(LOOKS_EVERY).timeLimit(UNTIL_FORGOTTEN);
+  private static StandardWorkload withExpiryWait(StandardWorkload workload) {
+    Generator looks = Generators.draw(unused -> LIST).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
     return workload.endingWith((nodes, used) -> looks.then(workload.finalPhase(nodes, used)));
   }
 
@@ -73,27 +73,28 @@ public final class DiscoveryWorkload {
 
     @Override
     public Draw draw(Context context, int thread) {
-      Instance own = alive.get(thread);
-      if (own == null) {
+      Instance registered = alive.get(thread);
+      if (registered == null) {
         return new Draw(
             new RevisionOperation.Register(PREFIX + next, next, TTL_SECONDS),
             new Instances(next + 1, alive));
       }
-      long unheard = context.nowNanos() - own.renewedNanos();
+      long unheard = context.nowNanos() - registered.renewedNanos();
       if (unheard < TimeUnit.SECONDS.toNanos(TTL_SECONDS) / RENEWALS) {
-        return new Draw(LOOK, this);
+        return new Draw(LIST, this);
       }
       SortedMap<Integer, Instance> after = new TreeMap<>(alive);
       if (context.random().nextInt(ENDS_ONE_IN) > 0) {
-        after.put(thread, new Instance(own.name(), own.lease(), context.nowNanos()));
+        after.put(thread, new Instance(registered.name(), registered.lease(), context.nowNanos()));
         return new Draw(
-            new RevisionOperation.Renew(own.name(), own.lease()), new Instances(next, after));
+            new RevisionOperation.Renew(registered.name(), registered.lease()),
+            new Instances(next, after));
       }
       after.remove(thread);
       Operation last =
           context.random().nextBoolean()
-              ? new RevisionOperation.Leave(own.name(), own.lease())
-              : LOOK; // The instance crashes: it just stops renewing.
+              ? new RevisionOperation.Leave(registered.name(), registered.lease())
+              : LIST; // The instance crashes: it just stops renewing.
       return new Draw(last, new Instances(next, after));
     }
 
@@ -103,7 +104,7 @@ public final class DiscoveryWorkload {
       SortedMap<Integer, Instance> now = new TreeMap<>(alive);
       if (completed.operation() instanceof RevisionOperation.Register instance
           && outcome instanceof Outcome.Ok) {
-        long lease = RevisionOperation.told(outcome, RevisionOperation.LEASE);
+        long lease = RevisionOperation.metaLong(outcome, RevisionOperation.LEASE);
         now.put(
             completed.thread(), new Instance(instance.instance(), lease, completed.timeNanos()));
       } else if (completed.operation() instanceof RevisionOperation.Renew

@@ -110,11 +110,11 @@ public sealed interface RevisionOperation extends Operation.Other {
 
   /** Returns the revision in the metadata of {@code outcome}, or 0 if there is none. */
   static long revision(Outcome outcome) {
-    return told(outcome, REVISION);
+    return metaLong(outcome, REVISION);
   }
 
   /** Returns the integer metadata field {@code name} of {@code outcome}, or 0 if there is none. */
-  static long told(Outcome outcome, String name) {
+  static long metaLong(Outcome outcome, String name) {
     return outcome instanceof Outcome.Ok ok
             && ok.meta() != null
             && ok.meta().members().get(name) instanceof Json.Int(long number)

@@ -61,7 +61,7 @@ final class Leader {
     newCommitIndex = log.lastIndex();
     follow(replica.configuration(), log.lastIndex() + 1);
     heartbeatNanos = replica.nowNanos() + replica.config().heartbeat().toNanos();
-    quorumCheckNanos = replica.nowNanos() + replica.quorumPatienceNanos();
+    quorumCheckNanos = replica.nowNanos() + replica.checkQuorumTimeoutNanos();
     append(new Payload.NoOp());
   }
 
@@ -92,7 +92,7 @@ final class Leader {
   /** Returns the time at which the leader loses its quorum unless more responses arrive. */
   private long quorumEndsNanos() {
     return reachedByQuorum(progress -> progress.heardNanos, replica.nowNanos())
-        + replica.quorumPatienceNanos();
+        + replica.checkQuorumTimeoutNanos();
   }
 
   /**
@@ -100,7 +100,7 @@ final class Leader {
    * votes. This waits until the removal is committed, because until then a candidate that lacks the
    * entry may need that member's vote.
    */
-  private void tellRemoved() {
+  private void notifyRemovedMember() {
     if (removed != null && replica.commitIndex() >= log.configuration().index()) {
       removed.skipTo(log.previousIndex() + 1); // The log may have been compacted meanwhile.
       followers.put(removed.follower, removed);
@@ -321,7 +321,7 @@ final class Leader {
 
   void conclude() {
     advanceCommit();
-    tellRemoved();
+    notifyRemovedMember();
     members.conclude();
     if (replica.leading() == null) {
       return; // Leadership was transferred.

@@ -60,7 +60,7 @@ final class Progress {
 
   boolean hasAnswered;
   long ackedRound;
-  private long commitTold;
+  private long sentCommitIndex;
 
   /** The last index to send immediately. Later entries may be delayed for batching. */
   private long wantedIndex;
@@ -69,7 +69,7 @@ final class Progress {
   private long awaitedIndex;
 
   /** The highest index that the leader has reported to this follower as durable on its own disk. */
-  private long storedTold;
+  private long sentStoredIndex;
 
   Progress(Member member, long firstRound, long nextIndex, long nowNanos) {
     this.follower = member.node();
@@ -85,7 +85,7 @@ final class Progress {
   }
 
   void sent(long lastIndex, long commitIndex) {
-    commitTold = Math.max(commitTold, Math.min(commitIndex, lastIndex));
+    sentCommitIndex = Math.max(sentCommitIndex, Math.min(commitIndex, lastIndex));
     if (probing) {
       probeUnderWay = true;
     } else if (lastIndex >= nextIndex) {
@@ -122,23 +122,23 @@ final class Progress {
    * notified of and cannot infer.
    */
   boolean awaitsCommit() {
-    return awaitedIndex > Math.max(storedTold, commitTold);
+    return awaitedIndex > Math.max(sentStoredIndex, sentCommitIndex);
   }
 
   boolean awaitsStored(long durableIndex) {
-    return awaitsCommit() && !probing && durableIndex > Math.max(storedTold, commitTold);
+    return awaitsCommit() && !probing && durableIndex > Math.max(sentStoredIndex, sentCommitIndex);
   }
 
-  void toldStored(long index) {
-    storedTold = index;
+  void recordSentStoredIndex(long index) {
+    sentStoredIndex = index;
   }
 
   boolean knowsCommitted(long index) {
-    return matchIndex >= index && commitTold >= index;
+    return matchIndex >= index && sentCommitIndex >= index;
   }
 
   boolean hasCommitNews(long commitIndex) {
-    return !probing && Math.min(commitIndex, nextIndex - 1) > commitTold;
+    return !probing && Math.min(commitIndex, nextIndex - 1) > sentCommitIndex;
   }
 
   /**
@@ -179,8 +179,8 @@ final class Progress {
     nextIndex = index;
     probing = true;
     probeUnderWay = underWay;
-    commitTold = Math.min(commitTold, matchIndex);
-    storedTold = Math.min(storedTold, matchIndex);
+    sentCommitIndex = Math.min(sentCommitIndex, matchIndex);
+    sentStoredIndex = Math.min(sentStoredIndex, matchIndex);
     inflight.clear();
   }
 }

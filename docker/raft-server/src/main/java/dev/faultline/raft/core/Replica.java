@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replica extends Participant {
 
-  private static final long FOR_EVER_NANOS = Duration.ofDays(36_500).toNanos();
+  private static final long FOREVER_NANOS = Duration.ofDays(36_500).toNanos();
 
   private record Held(long sequence, NodeId to, RaftMessage message) {}
 
@@ -84,10 +84,11 @@ final class Replica extends Participant {
    * Returns the initial configuration. A node that joins an existing cluster must not trust its
    * configured member list, so it starts with none.
    */
-  private static Configuration firstMembers(Configuration told, NodePolicy policy, BootState boot) {
+  private static Configuration firstMembers(
+      Configuration configured, NodePolicy policy, BootState boot) {
     return boot.isNewcomer() && policy.keeps(Rule.NEW_DISK_IS_NEW_MEMBER)
         ? Configuration.UNKNOWN
-        : told;
+        : configured;
   }
 
   private Configuration membersOf(@Nullable Snapshot snapshot) {
@@ -122,8 +123,8 @@ final class Replica extends Participant {
         : Math.max(1, counting().voters().size() / 2);
   }
 
-  long quorumPatienceNanos() {
-    return keeps(Rule.STEP_DOWN_UNHEARD) ? config().electionTimeout().toNanos() : FOR_EVER_NANOS;
+  long checkQuorumTimeoutNanos() {
+    return keeps(Rule.STEP_DOWN_UNHEARD) ? config().electionTimeout().toNanos() : FOREVER_NANOS;
   }
 
   // ---- term, vote and role

@@ -32,7 +32,7 @@ final class Replication {
   private long spreadIndex;
 
   /** The highest index that a follower may have committed on its own. */
-  private long storedTold;
+  private long sentStoredIndex;
 
   /** Creates the replication state of {@code leader}. {@code followers} is a live view. */
   Replication(Replica replica, Leader leader, Collection<Progress> followers) {
@@ -55,7 +55,7 @@ final class Replication {
    * may have committed an entry and responded to its client before the leader learns of it.
    */
   long readIndex() {
-    return Math.max(replica.commitIndex(), storedTold);
+    return Math.max(replica.commitIndex(), sentStoredIndex);
   }
 
   void sendEntries() {
@@ -109,8 +109,8 @@ final class Replication {
       long stored = Math.min(replica.durability.durableIndex(), progress.nextIndex - 1);
       if (replica.quorum() == 2 && progress.counts && progress.awaitsStored(stored)) {
         replica.send(progress.follower, new RaftMessage.Stored(replica.term(), stored));
-        progress.toldStored(stored);
-        storedTold = Math.max(storedTold, stored);
+        progress.recordSentStoredIndex(stored);
+        sentStoredIndex = Math.max(sentStoredIndex, stored);
       }
       boolean hasNews = progress.hasCommitNews(replica.commitIndex());
       if (hasNews && (isLate || progress.awaitsCommit())) {

@@ -15,11 +15,11 @@ public record AutoCompaction(Duration interval, Duration age, long revisions) {
 
   public static final AutoCompaction NEVER = new AutoCompaction(Duration.ZERO, Duration.ZERO, 0);
 
-  private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
+  private static final Duration MAX_INTERVAL = Duration.ofHours(1);
   private static final Duration REVISION_INTERVAL = Duration.ofMinutes(5);
 
   public static AutoCompaction olderThan(Duration age) {
-    return new AutoCompaction(age.compareTo(LONGEST_INTERVAL) < 0 ? age : LONGEST_INTERVAL, age, 0);
+    return new AutoCompaction(age.compareTo(MAX_INTERVAL) < 0 ? age : MAX_INTERVAL, age, 0);
   }
 
   public static AutoCompaction keeping(long revisions) {

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConcurrencyService {
 
   /** The TTL of the lease that the server grants to a client that supplies none, as in etcd. */
-  private static final long OWN_LEASE_SECONDS = 60;
+  private static final long DEFAULT_LEASE_SECONDS = 60;
 
   private final EtcdService etcd;
   private final NodeCalls calls;
@@ -133,23 +133,23 @@ public final class ConcurrencyService {
    * leader or its value. Returns an action that ends the observation.
    */
   public Runnable observe(LeaderRequest request, Consumer<LeaderResponse> observer) {
-    KvStateMachine.Listener look =
+    KvStateMachine.Listener listener =
         new KvStateMachine.Listener() {
-          private long toldRevision;
+          private long reportedRevision;
 
           @Override
           public void changed() {
             KvSnapshot snapshot = store.snapshot();
             KeyValue leader = first(snapshot, request.getName());
-            if (leader != null && leader.getModRevision() != toldRevision) {
-              toldRevision = leader.getModRevision();
+            if (leader != null && leader.getModRevision() != reportedRevision) {
+              reportedRevision = leader.getModRevision();
               observer.accept(response(leader, snapshot.revision()));
             }
           }
         };
-    store.addListener(look);
-    look.changed();
-    return () -> store.removeListener(look);
+    store.addListener(listener);
+    listener.changed();
+    return () -> store.removeListener(listener);
   }
 
   private LeaderResponse response(KeyValue leader, long revision) {
@@ -192,7 +192,7 @@ public final class ConcurrencyService {
                 LeaderKey place = joined.place();
                 await(joined, turn, ifGone, header -> turn.complete(answer.apply(header, place)));
               } else {
-                turn.completeExceptionally(asEtcdTells(failure));
+                turn.completeExceptionally(toEtcdError(failure));
               }
             });
     return turn;
@@ -202,7 +202,7 @@ public final class ConcurrencyService {
    * Translates "lease not found", for which etcd's lock and election services use a different
    * status code.
    */
-  private static Throwable asEtcdTells(Throwable failure) {
+  private static Throwable toEtcdError(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND
         ? EtcdError.SESSION_NOT_FOUND.exception()
@@ -216,12 +216,13 @@ public final class ConcurrencyService {
       ByteString name, long lease, ByteString value, EtcdError ifGone) {
     if (lease == 0) {
       return etcd.leases()
-          .grant(LeaseGrantRequest.newBuilder().setTTL(OWN_LEASE_SECONDS).build())
+          .grant(LeaseGrantRequest.newBuilder().setTTL(DEFAULT_LEASE_SECONDS).build())
           .thenCompose(granted -> join(name, granted.getID(), value, ifGone));
     }
     ByteString key = name.concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease)));
     LeaderKey.Builder place = LeaderKey.newBuilder().setName(name).setKey(key).setLease(lease);
-    TxnRequest request = ifMadeAt(0, key, put(key, value, lease)).addFailure(get(key)).build();
+    TxnRequest request =
+        ifCreateRevisionIs(0, key, put(key, value, lease)).addFailure(get(key)).build();
     return etcd.txn(request)
         .thenCompose(answer -> {
           ResponseHeader header = answer.getHeader();
@@ -246,7 +247,7 @@ public final class ConcurrencyService {
     if (isFirst(place)) {
       begin.accept(joined.header());
     }
-    KvStateMachine.Listener look =
+    KvStateMachine.Listener listener =
         new KvStateMachine.Listener() {
           @Override
           public void changed() {
@@ -258,13 +259,13 @@ public final class ConcurrencyService {
         };
     var unused =
         turn.whenComplete((unused2, unused3) -> {
-          store.removeListener(look);
+          store.removeListener(listener);
           if (turn.isCancelled()) {
             var unused4 = leave(place);
           }
         });
     if (!turn.isDone()) {
-      store.addListener(look);
+      store.addListener(listener);
     }
   }
 
@@ -323,14 +324,15 @@ public final class ConcurrencyService {
   }
 
   private static TxnRequest ifThere(LeaderKey place, RequestOp.Builder then) {
-    return ifMadeAt(place.getRev(), place.getKey(), then).build();
+    return ifCreateRevisionIs(place.getRev(), place.getKey(), then).build();
   }
 
   /**
    * Builds a transaction conditional on the key's create revision being {@code made}, where 0 means
    * absent.
    */
-  private static TxnRequest.Builder ifMadeAt(long made, ByteString key, RequestOp.Builder then) {
+  private static TxnRequest.Builder ifCreateRevisionIs(
+      long made, ByteString key, RequestOp.Builder then) {
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()

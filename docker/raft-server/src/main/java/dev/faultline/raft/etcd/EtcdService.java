@@ -44,11 +44,11 @@ public final class EtcdService {
    * The separator between {@link #VERSION} and the server's own version, which is SemVer build
    * metadata.
    */
-  public static final String OWN_VERSION_MARK = "+faultline.";
+  public static final String BUILD_METADATA_PREFIX = "+faultline.";
 
   private static final String BOTH_VERSIONS =
       VERSION
-          + OWN_VERSION_MARK
+          + BUILD_METADATA_PREFIX
           + Objects.requireNonNullElse(
               EtcdService.class.getPackage().getImplementationVersion(), "dev");
 

@@ -53,13 +53,13 @@ record RangeReader(RangeRequest request) {
         request.getLimit() > 0
             && request.getSortOrder() == SortOrder.NONE
             && (request.getSortTarget() == SortTarget.KEY || !isFiltered());
-    long most = isCutByKey ? request.getLimit() : Long.MAX_VALUE;
-    List<KeyValue> found = new ArrayList<>((int) Math.min(most, count));
+    long maxKeys = isCutByKey ? request.getLimit() : Long.MAX_VALUE;
+    List<KeyValue> found = new ArrayList<>((int) Math.min(maxKeys, count));
     for (KeyValue keyValue : view.in(range)) {
       if (passes(keyValue)) {
         found.add(keyValue);
       }
-      if (found.size() > most) {
+      if (found.size() > maxKeys) {
         break; // One extra key shows that there are more.
       }
     }

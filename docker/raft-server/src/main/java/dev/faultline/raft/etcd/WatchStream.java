@@ -137,7 +137,7 @@ public final class WatchStream implements KvStateMachine.Listener {
       while (advanceAgain) {
         advanceAgain = false;
         List.copyOf(watchers.keySet()).forEach(this::advance);
-        tellProgressIfAsked();
+        sendProgressIfRequested();
       }
     } finally {
       advancing = false;
@@ -172,7 +172,7 @@ public final class WatchStream implements KvStateMachine.Listener {
    * Answers a pending progress request once every watch has been sent all events up to the current
    * revision.
    */
-  private void tellProgressIfAsked() {
+  private void sendProgressIfRequested() {
     long revision = store.snapshot().revision();
     if (progressAsked && watchers.values().stream().allMatch(watch -> watch.isAt(revision))) {
       progressAsked = false;

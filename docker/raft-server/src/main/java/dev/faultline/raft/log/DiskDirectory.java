@@ -102,7 +102,7 @@ public final class DiskDirectory implements LogDirectory {
   }
 
   @Override
-  public LogDirectory telling(Runnable synced) {
+  public LogDirectory withSyncListener(Runnable synced) {
     return timed(unused -> synced.run());
   }
 

@@ -36,7 +36,7 @@ public interface LogDirectory extends AutoCloseable {
   /**
    * Registers {@code synced} to run after every subsequent file sync, and returns this directory.
    */
-  LogDirectory telling(Runnable synced);
+  LogDirectory withSyncListener(Runnable synced);
 
   /** Releases the directory for use by others. Idempotent. Does not close any open files. */
   @Override

@@ -40,16 +40,16 @@ final class LogReplay extends EntryLog {
    * Sets the snapshot from which the log continues, and returns whether the log already matched its
    * last entry.
    */
-  boolean goesOnFrom(Snapshot newest) {
+  boolean continueFrom(Snapshot newest) {
     snapshot = newest;
-    return goesOnFrom(newest.index(), newest.term());
+    return continueFrom(newest.index(), newest.term());
   }
 
   /**
    * Returns whether the log matches the given entry. If not, its entries are discarded, because any
    * that conflict were never committed.
    */
-  private boolean goesOnFrom(long index, long term) {
+  private boolean continueFrom(long index, long term) {
     boolean leadsThere = matches(index, term);
     if (!leadsThere) {
       restart(index, term);
@@ -69,7 +69,7 @@ final class LogReplay extends EntryLog {
       }
       case LogRecord.Append(Entry entry) -> takeEntry(entry, file, offset);
       case LogRecord.Start(long index, long term) -> {
-        if (goesOnFrom(index, term)) {
+        if (continueFrom(index, term)) {
           truncateFrom(index + 1);
         }
       }

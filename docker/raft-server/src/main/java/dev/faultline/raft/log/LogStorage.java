@@ -130,7 +130,7 @@ public final class LogStorage implements AutoCloseable {
     if (snapshot == null && replay.previousIndex() > 0) {
       throw segments.beginningMissing(replay.previousIndex());
     }
-    boolean goesOn = snapshot == null || replay.goesOnFrom(snapshot);
+    boolean goesOn = snapshot == null || replay.continueFrom(snapshot);
     BootState boot = replay.boot();
     this.incarnation = boot.incarnation();
     this.state = boot.state();
@@ -278,7 +278,7 @@ public final class LogStorage implements AutoCloseable {
     if (group.isEmpty()) {
       return;
     }
-    if (writer.sizeBytes() >= enoughForAFile()) {
+    if (writer.sizeBytes() >= segmentLimitBytes()) {
       beginSegment();
     }
     long before = writer.sizeBytes();
@@ -295,7 +295,7 @@ public final class LogStorage implements AutoCloseable {
     }
   }
 
-  private long enoughForAFile() {
+  private long segmentLimitBytes() {
     int doublings = Math.min(segments.count() / MANY_FILES, MAX_DOUBLINGS);
     long bytes = Math.min((long) segmentBytes << doublings, SEGMENT_BYTES);
     // Each segment starts with the durable state. If that is large, small segments would consist

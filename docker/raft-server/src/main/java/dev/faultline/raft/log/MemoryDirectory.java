@@ -69,7 +69,7 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   @Override
-  public LogDirectory telling(Runnable synced) {
+  public LogDirectory withSyncListener(Runnable synced) {
     onSync = synced;
     return this;
   }
@@ -80,10 +80,10 @@ public final class MemoryDirectory implements LogDirectory {
    * While it is set, a sync takes effect without waiting for {@link #reachPlatter}, and a crash
    * keeps a prefix of the unsynced directory changes.
    *
-   * @param told the listener, or null to remove it
+   * @param listener the listener, or null to remove it
    */
-  public void tellChanges(@Nullable Consumer<String> told) {
-    onChange = told;
+  public void setChangeListener(@Nullable Consumer<String> listener) {
+    onChange = listener;
   }
 
   private void nameChanged(String kind, String name) {
@@ -103,11 +103,11 @@ public final class MemoryDirectory implements LogDirectory {
     synced.forEach(Content::reachPlatter);
     synced.clear();
     if (namesSynced) {
-      namesReachPlatter();
+      persistNames();
     }
   }
 
-  private void namesReachPlatter() {
+  private void persistNames() {
     durableNames = new TreeMap<>(names);
     namesSynced = false;
     changedNames.clear();
@@ -116,7 +116,7 @@ public final class MemoryDirectory implements LogDirectory {
   /** Discards all contents, as if the disk were replaced. No file may be open. */
   public void erase() {
     names = new TreeMap<>();
-    namesReachPlatter();
+    persistNames();
     synced.clear();
     damaged = null;
   }
@@ -130,7 +130,7 @@ public final class MemoryDirectory implements LogDirectory {
     synced.clear();
     int kept = changedNames.isEmpty() ? 0 : torn.nextInt(changedNames.size() + 1);
     names = kept == 0 ? new TreeMap<>(durableNames) : changedNames.get(kept - 1);
-    namesReachPlatter();
+    persistNames();
     names.values().forEach(content -> content.crash(torn));
   }
 
@@ -230,7 +230,7 @@ public final class MemoryDirectory implements LogDirectory {
   public void sync() {
     namesSynced = true;
     if (onChange != null) {
-      namesReachPlatter();
+      persistNames();
     }
   }
 

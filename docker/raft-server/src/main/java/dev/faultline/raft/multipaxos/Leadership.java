@@ -36,15 +36,15 @@ final class Leadership {
   private final Map<NodeId, Contact> contacts = new TreeMap<>();
   private final ReadRounds reads = new ReadRounds();
   private long heartbeatNanos;
-  private long signNanos;
-  private int unansweredSigns;
+  private long lastHeartbeatNanos;
+  private int unansweredHeartbeats;
 
   /** The time at which an acceptor first reported a promise to a higher proposal number. */
   private long outbidNanos = Long.MAX_VALUE;
 
   private long lastSlot;
   private long sentSlot;
-  private long toldSlot;
+  private long announcedSlot;
   private long openBytes;
 
   /**
@@ -141,7 +141,7 @@ final class Leadership {
       beginRound();
       ask(List.of());
     }
-    if (chosen.lastIndex() > toldSlot) {
+    if (chosen.lastIndex() > announcedSlot) {
       ask(List.of());
     }
   }
@@ -164,8 +164,8 @@ final class Leadership {
   }
 
   private void ask(List<Entry> entries) {
-    toldSlot = chosen.lastIndex();
-    var request = new MultiPaxosMessage.Accept(number, entries, toldSlot, reads.round());
+    announcedSlot = chosen.lastIndex();
+    var request = new MultiPaxosMessage.Accept(number, entries, announcedSlot, reads.round());
     node.configuration().voters().forEach(acceptor -> node.send(acceptor, request));
   }
 
@@ -177,10 +177,11 @@ final class Leadership {
     reads.begin(node.policy.readSlot(chosen.lastIndex(), recoveredSlot), true);
   }
 
-  void speakUp() {
-    unansweredSigns = majorityHeardNanos() >= signNanos ? 0 : unansweredSigns + 1;
-    signNanos = node.nowNanos();
-    heartbeatNanos = signNanos + node.config().heartbeat().toNanos();
+  void sendHeartbeats() {
+    unansweredHeartbeats =
+        majorityHeardNanos() >= lastHeartbeatNanos ? 0 : unansweredHeartbeats + 1;
+    lastHeartbeatNanos = node.nowNanos();
+    heartbeatNanos = lastHeartbeatNanos + node.config().heartbeat().toNanos();
     beginRound();
     ask(List.of());
     List<Entry> unanswered =
@@ -206,7 +207,7 @@ final class Leadership {
     } else if (majorityHeardNanos() > outbidNanos) {
       node.prepare();
     } else {
-      speakUp();
+      sendHeartbeats();
     }
   }
 
@@ -215,7 +216,7 @@ final class Leadership {
    * elapsed time, because clocks may jump.
    */
   private boolean isUnheard() {
-    Duration silence = node.config().heartbeat().multipliedBy(unansweredSigns);
+    Duration silence = node.config().heartbeat().multipliedBy(unansweredHeartbeats);
     return silence.compareTo(node.config().electionTimeout()) >= 0;
   }
 

@@ -197,7 +197,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     if (preparing != null && preparing.isDoneWith(from, promise)) {
       become(Role.LEADER, self(), self());
       leadership = new Leadership(this, preparing);
-      leadership.speakUp();
+      leadership.sendHeartbeats();
     }
   }
 

@@ -105,7 +105,7 @@ public final class HostedNode<R> {
             new NodeMetrics(new Metrics()));
     loop = new NodeLoop<>(node, host);
     clients = node.clients(loop::take);
-    loop.wakeInTime();
+    loop.scheduleWakeUp();
   }
 
   public ConsensusNode<R> clients() {

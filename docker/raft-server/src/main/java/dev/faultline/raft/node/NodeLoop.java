@@ -48,14 +48,14 @@ final class NodeLoop<R> {
     taken = batch;
     node.step(batch, timing.nowNanos(), timing.draw());
     batch.clear();
-    wakeInTime();
+    scheduleWakeUp();
   }
 
   /**
    * Schedules a wake-up for the node's next deadline. Every heartbeat postpones the deadline, so
    * the timer is moved to a later time only after it has fired.
    */
-  void wakeInTime() {
+  void scheduleWakeUp() {
     long deadlineNanos = node.nextDeadlineNanos();
     if (deadlineNanos < wakesNanos) {
       wakesNanos = deadlineNanos;
@@ -71,7 +71,7 @@ final class NodeLoop<R> {
     if (node.nextDeadlineNanos() <= timing.nowNanos()) {
       step();
     } else {
-      wakeInTime();
+      scheduleWakeUp();
     }
   }
 

@@ -281,7 +281,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
       metrics.watch(registry, server::status, server.requests::proposalsUnderWay);
       runtime.set(server);
       server.disk.start();
-      thread.execute(() -> server.run(server.loop::wakeInTime));
+      thread.execute(() -> server.run(server.loop::scheduleWakeUp));
       transport.start();
       return server;
     } catch (IOException | RuntimeException | Error e) {

@@ -22,7 +22,7 @@ final class SnapshotSender {
    * The retransmission timeout for an empty part. On a lossy link, it determines how long a
    * transfer of many small parts takes.
    */
-  private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long RETRANSMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The initial addition to the timeout per byte, which assumes a link of at least 10 MB/s. */
   private static final long NANOS_FOR_EACH_BYTE = 100;
@@ -31,10 +31,10 @@ final class SnapshotSender {
    * The minimum size of a part from which the link speed is estimated, so that a slow link does not
    * carry every part twice. The timing of smaller parts is too noisy.
    */
-  private static final int TELLING_BYTES = 64 << 10;
+  private static final int MIN_SAMPLE_BYTES = 64 << 10;
 
   /** The maximum retransmission timeout, however slow the link has been. */
-  private static final long MAX_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_RETRANSMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * How long after the last acknowledgement the log retains the entries that follow the snapshot,
@@ -46,7 +46,7 @@ final class SnapshotSender {
    * How long a transfer may go unacknowledged before it is discarded, and restarted if still
    * needed.
    */
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long TRANSFER_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** The number of low bits of a transfer ID that count the transfers within one incarnation. */
   private static final int COUNTER_BITS = 32;
@@ -86,8 +86,9 @@ final class SnapshotSender {
           number, snapshot.index(), snapshot.term(), index, !blocks.hasNext(), bytes);
     }
 
-    long patienceNanos() {
-      return Math.min(ANSWER_NANOS + part.bytes().length * nanosForEachByte, MAX_ANSWER_NANOS);
+    long retransmitTimeoutNanos() {
+      return Math.min(
+          RETRANSMIT_NANOS + part.bytes().length * nanosForEachByte, MAX_RETRANSMIT_NANOS);
     }
 
     /**
@@ -96,7 +97,7 @@ final class SnapshotSender {
      */
     void arrived(long nowNanos) {
       int sizeBytes = part.bytes().length;
-      if (sizeBytes >= TELLING_BYTES) {
+      if (sizeBytes >= MIN_SAMPLE_BYTES) {
         nanosForEachByte = Math.max(NANOS_FOR_EACH_BYTE, (nowNanos - begunNanos) / sizeBytes);
       }
       begunNanos = nowNanos;
@@ -125,7 +126,7 @@ final class SnapshotSender {
     if (transfer == null || transfer.done) {
       transfer = new Transfer(++lastTransfer, snapshot.get(), nowNanos);
       transfers.put(to, transfer);
-    } else if (nowNanos - transfer.sentNanos < transfer.patienceNanos()) {
+    } else if (nowNanos - transfer.sentNanos < transfer.retransmitTimeoutNanos()) {
       return;
     }
     sendWanted(to, transfer, nowNanos);
@@ -164,7 +165,9 @@ final class SnapshotSender {
    * receiver needs next.
    */
   long forgettable(long nowNanos) {
-    transfers.values().removeIf(transfer -> nowNanos - transfer.answeredNanos > PATIENCE_NANOS);
+    transfers
+        .values()
+        .removeIf(transfer -> nowNanos - transfer.answeredNanos > TRANSFER_TIMEOUT_NANOS);
     return transfers.values().stream()
         .filter(transfer -> !transfer.done || nowNanos - transfer.answeredNanos <= HOLD_NANOS)
         .mapToLong(transfer -> transfer.snapshot.index())

@@ -121,8 +121,8 @@ public final class Snapshots {
 
   /** Returns the highest index that is too old to be retained for any follower. */
   private long tooOld() {
-    long most = Math.max(Math.min(MAX_KEPT_BYTES, config.maxHeldBytes()), lastSizeBytes);
-    while (appliedBytes - marks.getFirst().appliedBytes() > most) {
+    long maxBytes = Math.max(Math.min(MAX_KEPT_BYTES, config.maxHeldBytes()), lastSizeBytes);
+    while (appliedBytes - marks.getFirst().appliedBytes() > maxBytes) {
       marks.removeFirst();
     }
     return marks.getFirst().index();

@@ -71,9 +71,9 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
         new HttpsConfigurator(tls.context()) {
           @Override
           public void configure(HttpsParameters parameters) {
-            SSLParameters own = getSSLContext().getDefaultSSLParameters();
-            own.setNeedClientAuth(tls.demandsCertificates());
-            parameters.setSSLParameters(own);
+            SSLParameters defaults = getSSLContext().getDefaultSSLParameters();
+            defaults.setNeedClientAuth(tls.demandsCertificates());
+            parameters.setSSLParameters(defaults);
           }
         });
     return https;

@@ -80,7 +80,7 @@ public final class CertificateAuthority {
 
   public Identity issue(String subject, Collection<InetAddress> addresses) {
     try {
-      KeyPair own = newKeys();
+      KeyPair subjectKeys = newKeys();
       byte[] signatures = usage(7, 0x80);
       byte[][] names =
           addresses.stream()
@@ -89,8 +89,8 @@ public final class CertificateAuthority {
       byte[] alternatives = // subject alternative names, omitted if empty
           addresses.isEmpty() ? new byte[0] : extension("551d11", false, Der.sequence(names));
       X509Certificate signed =
-          signed(subject, own.getPublic(), signatures, BOTH_ENDS, alternatives);
-      return new Identity(own.getPrivate(), List.of(signed));
+          signed(subject, subjectKeys.getPublic(), signatures, BOTH_ENDS, alternatives);
+      return new Identity(subjectKeys.getPrivate(), List.of(signed));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }

@@ -140,7 +140,7 @@ final class PeerAcceptor {
     private State state = State.NEW;
 
     /** The time of the last response to the connecting side. */
-    private long toldNanos;
+    private long lastResponseNanos;
 
     /** The connecting peer, or null for a probe. */
     private @Nullable NodeId from;
@@ -160,14 +160,16 @@ final class PeerAcceptor {
     /** Reports to the peer that its data is arriving, even if a frame takes long to complete. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-      if (state == State.WELCOME && from != null && System.nanoTime() - toldNanos > pingNanos) {
+      if (state == State.WELCOME
+          && from != null
+          && System.nanoTime() - lastResponseNanos > pingNanos) {
         answer(context, PeerFrame.Pong.MORE);
       }
       super.channelReadComplete(context);
     }
 
     private void answer(ChannelHandlerContext context, long token) {
-      toldNanos = System.nanoTime();
+      lastResponseNanos = System.nanoTime();
       ByteBuf pong = FrameCodec.encode(context.alloc(), new PeerFrame.Pong(token));
       var unused = context.writeAndFlush(pong, context.voidPromise());
     }
@@ -207,9 +209,9 @@ final class PeerAcceptor {
       from = dialler.purpose() == Handshake.PROBE ? null : dialler.from();
       ByteBuf answer = context.alloc().ioBuffer();
       Handshake.writeAnswer(answer, refusal);
-      toldNanos = System.nanoTime();
+      lastResponseNanos = System.nanoTime();
       if (refusal.isEmpty()) {
-        warnIfToldOtherwise(context, dialler);
+        warnIfMembersDiffer(context, dialler);
         var unused = context.writeAndFlush(answer, context.voidPromise());
       } else {
         warnings.warn(context.channel().remoteAddress(), "refused: " + refusal);
@@ -221,7 +223,7 @@ final class PeerAcceptor {
      * Warns if the peer is configured with different members. That is allowed because the
      * membership may change, but nodes that use different memberships compute different majorities.
      */
-    private void warnIfToldOtherwise(ChannelHandlerContext context, Handshake.Hello dialler) {
+    private void warnIfMembersDiffer(ChannelHandlerContext context, Handshake.Hello dialler) {
       if (from != null && dialler.clusterId() != config.cluster().membership()) {
         warnings.warn(
             context.channel().remoteAddress(), from + " was told other members than this node");
@@ -270,7 +272,7 @@ final class PeerAcceptor {
         warnings.warn(context.channel().remoteAddress(), "refused: " + tlsTrouble);
       } else if (cause instanceof IOException
           || cause instanceof ReadTimeoutException
-          || TlsTrouble.hasLostPatience(cause)) {
+          || TlsTrouble.isPeerTimeout(cause)) {
         log.debug("lost {}", context.channel().remoteAddress(), cause);
       } else {
         // The peer reconnects. Its messages are lost, which the protocol tolerates.

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class TlsTrouble {
 
   /** The alert sent by a peer that abandons a handshake (RFC 8446, section 6.1). */
-  private static final String LOST_PATIENCE = "user_canceled";
+  private static final String PEER_TIMEOUT_ALERT = "user_canceled";
 
   private TlsTrouble() {}
 
@@ -23,7 +23,7 @@ final class TlsTrouble {
         return "this is no TLS"; // The exception's message quotes the bytes, which vary.
       }
       if (cause instanceof SSLException trouble) {
-        return hasLostPatience(failure) ? null : describe(trouble);
+        return isPeerTimeout(failure) ? null : describe(trouble);
       }
     }
     return null;
@@ -47,8 +47,8 @@ final class TlsTrouble {
    * Returns whether the other side abandoned the handshake because this side was slow, which is not
    * a configuration error.
    */
-  static boolean hasLostPatience(Throwable failure) {
-    return String.valueOf(root(failure).getMessage()).contains(LOST_PATIENCE);
+  static boolean isPeerTimeout(Throwable failure) {
+    return String.valueOf(root(failure).getMessage()).contains(PEER_TIMEOUT_ALERT);
   }
 
   private static Throwable root(Throwable failure) {

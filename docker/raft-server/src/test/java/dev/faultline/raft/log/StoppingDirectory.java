@@ -36,8 +36,8 @@ final class StoppingDirectory implements LogDirectory {
   }
 
   @Override
-  public LogDirectory telling(Runnable synced) {
-    directory.telling(synced);
+  public LogDirectory withSyncListener(Runnable synced) {
+    directory.withSyncListener(synced);
     return this;
   }
 

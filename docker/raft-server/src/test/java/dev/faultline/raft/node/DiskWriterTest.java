@@ -54,7 +54,7 @@ class DiskWriterTest {
                 SnapshotConfig.ANY_SIZE)
             .storage();
     syncsOfStart = directory.syncs();
-    directory.telling(this::awaitProceed);
+    directory.withSyncListener(this::awaitProceed);
     writer = writer(NodePolicy.SOUND);
   }
 
@@ -150,7 +150,7 @@ class DiskWriterTest {
   void writesSnapshotsOfOthersOnAThreadOfItsOwn() {
     writeUntilQuick();
     Set<String> threads = new ConcurrentSkipListSet<>();
-    directory.telling(() -> threads.add(Thread.currentThread().getName()));
+    directory.withSyncListener(() -> threads.add(Thread.currentThread().getName()));
     var snapshot = new Snapshot(9, 1, new byte[0], List.of(new byte[1]));
     writer.submit(new Effect.Persist(4, null, snapshot, List.of()));
     writer.close();

@@ -207,7 +207,7 @@ class NodeLoopTest {
 
   private void start(boolean answersOnlyWhenApplied, Function<Input, List<Effect>> script) {
     loop = loop(answersOnlyWhenApplied, script);
-    loop.wakeInTime();
+    loop.scheduleWakeUp();
     runDue();
   }
 

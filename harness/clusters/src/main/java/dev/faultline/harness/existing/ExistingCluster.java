@@ -144,9 +144,18 @@ public final class ExistingCluster implements ManagedCluster {
   /** Returns the node as a custom fault sees it, with only its name and address. */
   @Override
   public CompletionStage<FaultedNode> faulted(String node) {
-    InetSocketAddress own = address(node);
+    InetSocketAddress endpoint = address(node);
     NodeAddresses addresses =
-        new NodeAddresses(node, own, own, own, own, endpoints, Optional.empty(), "", endpoints);
+        new NodeAddresses(
+            node,
+            endpoint,
+            endpoint,
+            endpoint,
+            endpoint,
+            endpoints,
+            Optional.empty(),
+            "",
+            endpoints);
     return CompletableFuture.completedFuture(
         new FaultedNode(addresses, Map.of(), true, Optional.empty()));
   }

@@ -50,9 +50,9 @@ public final class RunLedger implements AutoCloseable {
    * XDG_STATE_HOME} if set, or else below {@code ~/.local/state/faultline}.
    */
   public static Path directory() {
-    String own = System.getenv("FAULTLINE_STATE");
-    if (own != null && !own.isBlank()) {
-      return Path.of(own, "ledgers");
+    String configured = System.getenv("FAULTLINE_STATE");
+    if (configured != null && !configured.isBlank()) {
+      return Path.of(configured, "ledgers");
     }
     String xdg = System.getenv("XDG_STATE_HOME");
     Path base =

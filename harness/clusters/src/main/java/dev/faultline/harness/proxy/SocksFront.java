@@ -126,12 +126,12 @@ public final class SocksFront implements AutoCloseable {
         client.close();
       } else if (message instanceof Socks5InitialRequest greeting) {
         boolean accepts = greeting.authMethods().contains(Socks5AuthMethod.NO_AUTH);
-        ChannelFuture told =
+        ChannelFuture reply =
             client.writeAndFlush(
                 new DefaultSocks5InitialResponse(
                     accepts ? Socks5AuthMethod.NO_AUTH : Socks5AuthMethod.UNACCEPTED));
         if (!accepts) {
-          told.addListener(ChannelFutureListener.CLOSE);
+          reply.addListener(ChannelFutureListener.CLOSE);
         }
       } else if (message instanceof Socks5CommandRequest request) {
         connect(request);

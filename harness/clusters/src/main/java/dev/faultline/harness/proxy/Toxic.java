@@ -91,8 +91,8 @@ record Toxic(
     int nextPiece(int left, RandomGenerator random) {
       long shift = variationBytes == 0 ? 0 : random.nextLong(-variationBytes, variationBytes);
       long size = pieceBytes == 0 ? left : pieceBytes + shift;
-      double most = NANOS_PER_TRICKLE / nanosPerByte;
-      return (int) Math.max(1, Math.min(Math.min(left, size), (long) most));
+      double maxBytes = NANOS_PER_TRICKLE / nanosPerByte;
+      return (int) Math.max(1, Math.min(Math.min(left, size), (long) maxBytes));
     }
   }
 }

@@ -46,8 +46,8 @@ final class SimulatedDisk {
   }
 
   /** Sets the listener that is called after each file change. Null removes it. */
-  void tellChanges(@Nullable Consumer<String> told) {
-    directory.tellChanges(told);
+  void setChangeListener(@Nullable Consumer<String> told) {
+    directory.setChangeListener(told);
   }
 
   LogDirectory directory() {

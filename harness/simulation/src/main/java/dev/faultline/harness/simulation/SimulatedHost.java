@@ -62,7 +62,7 @@ final class SimulatedHost implements VirtualCluster.Node {
   /** Applies the background fault rates in {@code settings}. */
   void become(WorldSettings settings) {
     world = settings;
-    disk.tellChanges(
+    disk.setChangeListener(
         settings.share(WorldFault.BLACKOUT) > 0
             ? kind -> cluster.blackouts.changed(kind, settings)
             : null);

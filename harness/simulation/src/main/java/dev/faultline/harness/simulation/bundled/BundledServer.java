@@ -270,8 +270,8 @@ abstract class BundledServer extends EtcdServer {
    * Extracts the server's own version from a string that also contains the version of the etcd API.
    */
   private static String ownVersion(String both) {
-    int mark = both.indexOf(EtcdService.OWN_VERSION_MARK);
-    return mark < 0 ? both : both.substring(mark + EtcdService.OWN_VERSION_MARK.length());
+    int mark = both.indexOf(EtcdService.BUILD_METADATA_PREFIX);
+    return mark < 0 ? both : both.substring(mark + EtcdService.BUILD_METADATA_PREFIX.length());
   }
 
   @Override

@@ -85,7 +85,7 @@ final class SimulatedServer {
             self,
             new Configuration(members),
             told.protocol(),
-            machine.disk().telling(life::synced),
+            machine.disk().withSyncListener(life::synced),
             snapshots,
             judged,
             life);
