@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,19 @@ class ConformanceIT {
     assertThat(simulated.output())
         .contains("preempted a thread that was busy-waiting", "the other one ran");
     assertThat(simulated.status()).isZero();
+  }
+
+  @Test
+  void pollingAdvancesTimeInGrowingSteps() throws IOException, InterruptedException {
+    AtomicInteger calls = new AtomicInteger();
+
+    OneProgram loops =
+        OneProgram.run(
+            folder, 1, _ -> calls.incrementAndGet(), compile("polling").toString(), "1000");
+
+    assertThat(loops.output()).endsWith("loop 4 ended\n");
+    assertThat(loops.time()).isBetween(Duration.ofMillis(5_000), Duration.ofMillis(5_010));
+    assertThat(calls).hasValueLessThan(20_000);
   }
 
   @Test

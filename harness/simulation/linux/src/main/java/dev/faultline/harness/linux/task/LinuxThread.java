@@ -76,6 +76,7 @@ public final class LinuxThread implements Call {
 
   private int signal;
   private boolean isSpinning;
+  private final PollingBackoff polling = new PollingBackoff();
 
   /**
    * The number of polling sleeps since the thread blocked in a call other than nanosleep or futex.
@@ -217,6 +218,11 @@ public final class LinuxThread implements Call {
   /** Returns the raw system call number, which may be unknown to the simulator. */
   int callNumber() {
     return (int) tracee.get(ORIG_RAX);
+  }
+
+  /** Returns how long the thread must sleep after its call has returned {@code result}, or 0. */
+  long pollingDelay(long result) {
+    return syscall == null ? 0 : polling.delayAfter(syscall, result, hasBlocked);
   }
 
   /** Marks the call as blocked. Returns true unless it was blocked already. */

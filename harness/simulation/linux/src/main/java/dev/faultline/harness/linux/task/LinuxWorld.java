@@ -106,6 +106,11 @@ public final class LinuxWorld implements AutoCloseable {
     }
   }
 
+  /** Lets a thread that is not in a call sleep, and then makes it runnable. */
+  void makeReadyAfter(long delayNanos, LinuxThread thread) {
+    var _ = scheduler.forAnyThread().after(delayNanos, () -> makeReady(thread));
+  }
+
   /** Ends a node's pause and puts its parked threads on the run queue. */
   public void resume(LinuxNode node) {
     ready.addAll(node.resume());
@@ -201,7 +206,13 @@ public final class LinuxWorld implements AutoCloseable {
         if (thread.process().fds().lowFdLimit() > thread.process().tracedFdLimit()) {
           ExecSetup.traceLowFds(thread);
         }
-        keepsRunning = !deliverResult(thread, result) && random.nextInt(MEAN_CALLS_PER_TURN) != 0;
+        long delayNanos = thread.pollingDelay(result);
+        boolean yields = deliverResult(thread, result);
+        if (delayNanos > 0) {
+          makeReadyAfter(delayNanos, thread);
+          return;
+        }
+        keepsRunning = !yields && random.nextInt(MEAN_CALLS_PER_TURN) != 0;
       }
       if (keepsRunning) {
         if (!runToNextCall(thread)) {

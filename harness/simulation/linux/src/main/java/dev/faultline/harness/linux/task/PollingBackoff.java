@@ -1,0 +1,90 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.SystemCall.CLOCK_NANOSLEEP;
+import static dev.faultline.harness.linux.abi.SystemCall.EPOLL_PWAIT;
+import static dev.faultline.harness.linux.abi.SystemCall.EPOLL_PWAIT2;
+import static dev.faultline.harness.linux.abi.SystemCall.EPOLL_WAIT;
+import static dev.faultline.harness.linux.abi.SystemCall.GETPID;
+import static dev.faultline.harness.linux.abi.SystemCall.GETPPID;
+import static dev.faultline.harness.linux.abi.SystemCall.GETRUSAGE;
+import static dev.faultline.harness.linux.abi.SystemCall.GETTID;
+import static dev.faultline.harness.linux.abi.SystemCall.GETTIMEOFDAY;
+import static dev.faultline.harness.linux.abi.SystemCall.NANOSLEEP;
+import static dev.faultline.harness.linux.abi.SystemCall.POLL;
+import static dev.faultline.harness.linux.abi.SystemCall.PPOLL;
+import static dev.faultline.harness.linux.abi.SystemCall.PSELECT6;
+import static dev.faultline.harness.linux.abi.SystemCall.SELECT;
+import static dev.faultline.harness.linux.abi.SystemCall.TIME;
+import static dev.faultline.harness.linux.abi.SystemCall.TIMES;
+import static dev.faultline.harness.linux.abi.SystemCall.WAIT4;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Delays a thread that polls, so that virtual time advances in growing steps. Otherwise a loop
+ * around a call that never blocks needs five million ptrace stops for each virtual second.
+ */
+final class PollingBackoff {
+
+  /** How many polls in a row are not delayed. Runtimes spin briefly before they block. */
+  private static final int FREE_POLLS = 1_000;
+
+  private static final long FIRST_DELAY_NANOS = 1_000;
+
+  /** The longest delay, which is how late a polling thread can notice an event. */
+  private static final long MAX_DELAY_NANOS = Duration.ofMillis(1).toNanos();
+
+  /** Each delay is longer than the previous one by this fraction. */
+  private static final int GROWTH_DIVISOR = 16;
+
+  /** The calls that have found nothing to do if they return 0 without having blocked. */
+  private static final Set<SystemCall> POLLS =
+      EnumSet.of(
+          POLL,
+          PPOLL,
+          SELECT,
+          PSELECT6,
+          EPOLL_WAIT,
+          EPOLL_PWAIT,
+          EPOLL_PWAIT2,
+          WAIT4,
+          NANOSLEEP,
+          CLOCK_NANOSLEEP);
+
+  /**
+   * The calls that only read the process's state, and so neither count as a poll nor end a series.
+   */
+  private static final Set<SystemCall> NEUTRAL =
+      EnumSet.of(GETPID, GETPPID, GETTID, GETRUSAGE, TIMES, TIME, GETTIMEOFDAY);
+
+  private int polls;
+  private long delayNanos;
+
+  /**
+   * Notes the result of a call's handler. Returns how long the thread must sleep afterwards, or 0.
+   */
+  long delayAfter(SystemCall call, long result, boolean hasBlocked) {
+    boolean isPoll =
+        result == -Errno.EAGAIN
+            || result == SyscallHandler.YIELD
+            || (result == 0 && POLLS.contains(call));
+    if (hasBlocked || !isPoll) {
+      if (polls > 0 && !NEUTRAL.contains(call)) {
+        polls = 0;
+        delayNanos = 0;
+      }
+      return 0;
+    }
+    if (polls < FREE_POLLS) {
+      polls++;
+      return 0;
+    }
+    delayNanos =
+        Math.clamp(delayNanos + delayNanos / GROWTH_DIVISOR, FIRST_DELAY_NANOS, MAX_DELAY_NANOS);
+    return delayNanos;
+  }
+}
