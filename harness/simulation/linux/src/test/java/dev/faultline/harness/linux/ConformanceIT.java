@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +66,24 @@ class ConformanceIT {
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {
     assertConforms(compile(name));
+  }
+
+  @Test
+  void theFastPathForGoMatchesTheKernel() throws IOException, InterruptedException {
+    Path program = folder.resolve("fastpath");
+    ProcessBuilder go =
+        new ProcessBuilder(
+            "go", "build", "-o", program.toString(), copy(folder, "fastpath.go").toString());
+    go.environment().put("CGO_ENABLED", "0");
+    go.environment().put("GOTOOLCHAIN", "local");
+    build(go);
+
+    assertConforms(program);
+
+    List<String> events = new ArrayList<>();
+    OneProgram.run(folder, 1, event -> events.add(event.toString()), program.toString());
+    // A write through the fast path is reported with three arguments, and any other with four.
+    assertThat(events).anyMatch(event -> event.matches(".*write\\(\\d+, \\.\\.\\., \\d+\\) = .*"));
   }
 
   /** Runs a program on the kernel, and then with several schedules, each in an empty directory. */
@@ -162,16 +181,18 @@ class ConformanceIT {
     Path source = copy(folder, name + ".c");
     copy(folder, "show.h");
     Path program = folder.resolve(name);
-    try {
-      Process compiler =
-          new ProcessBuilder(
-                  "cc", "-w", "-o", program.toString(), source.toString(), "-lpthread", "-lrt")
-              .inheritIO()
-              .start();
-      assertThat(compiler.waitFor()).isZero();
-    } catch (IOException e) {
-      assumeTrue(false, "there is no C compiler (cc) here: " + e.getMessage());
-    }
+    build(
+        new ProcessBuilder(
+            "cc", "-w", "-o", program.toString(), source.toString(), "-lpthread", "-lrt"));
     return program;
+  }
+
+  /** Runs a compiler, or skips the test if it is not installed. */
+  private static void build(ProcessBuilder compiler) throws InterruptedException {
+    try {
+      assertThat(compiler.inheritIO().start().waitFor()).isZero();
+    } catch (IOException e) {
+      assumeTrue(false, compiler.command().getFirst() + " is not installed: " + e.getMessage());
+    }
   }
 }
