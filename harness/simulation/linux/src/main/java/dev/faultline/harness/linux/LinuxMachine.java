@@ -141,7 +141,7 @@ final class LinuxMachine implements NodeMachine {
       LinuxWorld world = worlds.world();
       world.onTracerThread(() -> world.lifecycle().killAll(last));
       onProgramExit();
-      missed = last.lastUnsupported();
+      missed = last.refusals().possibleCause();
     }
   }
 

@@ -165,6 +165,23 @@ class ConformanceIT {
   }
 
   @Test
+  void eachRefusedFeatureIsLoggedOnce() throws IOException, InterruptedException {
+    assertThat(OneProgram.run(folder, 1, compile("refused").toString()).output())
+        .isEqualTo(
+            """
+            [simulation: the simulator does not provide the system call io_uring_setup]
+            io_uring_setup: Function not implemented
+            io_uring_setup: Function not implemented
+            [simulation: the simulator does not provide the system call userfaultfd]
+            userfaultfd: Function not implemented
+            [simulation: the simulator does not provide priority-inheritance futexes]
+            futex: Function not implemented
+            [simulation: the simulator does not provide IP sockets of type 1 with protocol 132]
+            socket: Protocol not supported
+            """);
+  }
+
+  @Test
   void rdtscReturnsVirtualTime() throws IOException, InterruptedException {
     String program = compile("tsc").toString();
     OneProgram first = OneProgram.run(folder, 1, program);

@@ -9,6 +9,7 @@ public final class Socket {
   public static final int AF_INET = 2;
   public static final int AF_INET6 = 10;
   public static final int AF_NETLINK = 16;
+  public static final int AF_MAX = 46;
 
   // Socket types. The bits outside SOCK_TYPE_MASK are flags.
   public static final int SOCK_STREAM = 1;
@@ -21,6 +22,7 @@ public final class Socket {
   public static final int IPPROTO_TCP = 6;
   public static final int IPPROTO_UDP = 17;
   public static final int IPPROTO_IPV6 = 41;
+  public static final int IPPROTO_MPTCP = 262;
 
   // shutdown(2).
   public static final int SHUT_RD = 0;

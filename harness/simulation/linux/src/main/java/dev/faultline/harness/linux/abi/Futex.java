@@ -44,5 +44,13 @@ public final class Futex {
   public static final int LIST_OP_PENDING = 16;
   public static final int ROBUST_LIST_LIMIT = 2048;
 
+  // Operations with priority inheritance.
+  public static final int FUTEX_LOCK_PI = 6;
+  public static final int FUTEX_UNLOCK_PI = 7;
+  public static final int FUTEX_TRYLOCK_PI = 8;
+  public static final int FUTEX_WAIT_REQUEUE_PI = 11;
+  public static final int FUTEX_CMP_REQUEUE_PI = 12;
+  public static final int FUTEX_LOCK_PI2 = 13;
+
   private Futex() {}
 }

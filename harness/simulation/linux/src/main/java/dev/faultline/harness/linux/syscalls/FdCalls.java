@@ -171,8 +171,7 @@ final class FdCalls implements SyscallHandler {
   private static long dup2RealFile(Call call) {
     int newFd = (int) call.argument(1);
     if (newFd >= FdTable.FIRST_EMULATED) {
-      call.process().node().reportUnsupported("dup2 of a regular file to descriptor " + newFd);
-      return -Errno.EBADF;
+      return call.refuse("dup2 of a regular file to descriptor " + newFd, Errno.EBADF);
     }
     call.process().fds().close(newFd);
     return PASS_THROUGH;

@@ -84,6 +84,9 @@ final class ReadWriteCalls {
       if (count <= 0) {
         return done > 0 ? done : count;
       }
+      if (from instanceof NetworkSocket) {
+        call.process().node().refusals().countNetworkRead();
+      }
       to.scatter(call, done, buffer.array(), count);
       done += count;
       if (done == size || !(waitsForAll || (isStream && count == CHUNK_BYTES))) {

@@ -5,8 +5,10 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
+import static dev.faultline.harness.simulation.kernel.Socket.AF_MAX;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_NETLINK;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_UNSPEC;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_MPTCP;
 import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_TCP;
 import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_UDP;
 import static dev.faultline.harness.simulation.kernel.Socket.SHUT_RD;
@@ -85,10 +87,13 @@ final class SocketCalls implements SyscallHandler {
     if (family == AF_NETLINK && call.syscall() == SOCKET) {
       return protocol == 0
           ? OpenDescriptor.open(call, new NetlinkSocket(call.process()), call.argument(1))
-          : -Errno.EPROTONOSUPPORT;
+          : call.refuse("netlink protocol " + protocol, Errno.EPROTONOSUPPORT);
     }
     if (family != AF_INET && family != AF_INET6) {
-      return -Errno.EAFNOSUPPORT;
+      boolean exists = family > AF_UNSPEC && family < AF_MAX;
+      return exists
+          ? call.refuse("sockets of address family " + family, Errno.EAFNOSUPPORT)
+          : -Errno.EAFNOSUPPORT;
     }
     if (call.syscall() == SOCKETPAIR) {
       return -Errno.EOPNOTSUPP;
@@ -101,7 +106,14 @@ final class SocketCalls implements SyscallHandler {
     if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
       return OpenDescriptor.open(call, new UdpSocket(network, owner, isIpv6), call.argument(1));
     }
-    return -Errno.EPROTONOSUPPORT;
+    boolean isMismatch =
+        (type == SOCK_STREAM && protocol == IPPROTO_UDP)
+            || (type == SOCK_DGRAM && protocol == IPPROTO_TCP);
+    // Many kernels lack Multipath TCP, so Go tries it for each listener and falls back to TCP.
+    return isMismatch || protocol == IPPROTO_MPTCP
+        ? -Errno.EPROTONOSUPPORT
+        : call.refuse(
+            "IP sockets of type " + type + " with protocol " + protocol, Errno.EPROTONOSUPPORT);
   }
 
   private static long handleNetlink(Call call, NetlinkSocket socket) throws BadAddressException {

@@ -28,6 +28,15 @@ public interface Call extends StoppedThread {
   /** Returns the calling process. */
   LinuxProcess process();
 
+  /**
+   * Reports that the simulator lacks the feature {@code what}, and returns the negated {@code
+   * errno}.
+   */
+  default long refuse(String what, int errno) {
+    process().node().reportUnsupported(what);
+    return -errno;
+  }
+
   // Blocking: a handler returns SyscallHandler.WAIT, and runs again after wake().
 
   /** Returns whether the call has already blocked, so that the handler is running again. */

@@ -3,6 +3,9 @@ package dev.faultline.harness.linux.task;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_BITSET_MATCH_ANY;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_CLOCK_REALTIME;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_CMP_REQUEUE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_CMP_REQUEUE_PI;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_LOCK_PI;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_LOCK_PI2;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_ADD;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_ANDN;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_CMP_EQ;
@@ -16,8 +19,11 @@ import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_SET;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_OP_XOR;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_PRIVATE_FLAG;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_REQUEUE;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_TRYLOCK_PI;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_UNLOCK_PI;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT_BITSET;
+import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAIT_REQUEUE_PI;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_BITSET;
 import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_OP;
@@ -96,6 +102,13 @@ final class Futexes implements SyscallHandler {
               ? futexRequeue(call, word)
               : -Errno.EAGAIN;
       case FUTEX_WAKE_OP -> futexWakeOp(call, word);
+      case FUTEX_LOCK_PI,
+          FUTEX_UNLOCK_PI,
+          FUTEX_TRYLOCK_PI,
+          FUTEX_WAIT_REQUEUE_PI,
+          FUTEX_CMP_REQUEUE_PI,
+          FUTEX_LOCK_PI2 ->
+          call.refuse("priority-inheritance futexes", Errno.ENOSYS);
       default -> -Errno.ENOSYS;
     };
   }

@@ -65,6 +65,7 @@ public final class GoIoFastPath {
   private record Used(int number, OpenDescriptor file) {}
 
   private final FdTable files;
+  private final Refusals refusals;
 
   /** The cached descriptors, least recently used first. */
   private final List<Used> used = new ArrayList<>(MAX_FDS + 1);
@@ -78,7 +79,8 @@ public final class GoIoFastPath {
    */
   private final int[] table = new int[MAX_FDS * ENTRY];
 
-  GoIoFastPath(FdTable files) {
+  GoIoFastPath(FdTable files, Refusals refusals) {
+    this.refusals = refusals;
     this.files = files;
   }
 
@@ -152,7 +154,11 @@ public final class GoIoFastPath {
     for (int entry = 0; entry < table.length; entry += ENTRY) {
       if (table[entry] != NONE && table[entry + STATE] == WAS_READ) {
         page.set(JAVA_INT, FILES + (long) (entry + STATE) * Integer.BYTES, IS_EMPTY);
-        file(table[entry]).read(ByteBuffer.allocate(table[entry + LENGTH]));
+        Descriptor file = file(table[entry]);
+        file.read(ByteBuffer.allocate(table[entry + LENGTH]));
+        if (file instanceof StreamSocket) {
+          refusals.countNetworkRead();
+        }
       }
     }
     int end = page.get(JAVA_INT, QUEUED);

@@ -11,9 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -36,7 +34,7 @@ public final class LinuxNode implements Owner {
   private final IntConsumer exited;
   private final List<LinuxProcess> processes = new ArrayList<>();
   private final List<LinuxThread> parked = new ArrayList<>();
-  private final Set<String> unsupported = new LinkedHashSet<>();
+  private final Refusals refusals;
   private int lastPid;
   private int lastAddressSpace;
   private boolean hasBusyLoops;
@@ -71,7 +69,8 @@ public final class LinuxNode implements Owner {
     this.disk = disk;
     this.view = view;
     this.log = log;
-    this.writeMonitor = new WriteMonitor(view, nowNanos, this::appendToLog);
+    this.refusals = new Refusals(nowNanos, slot == SharedPage.COMMAND_SLOT);
+    this.writeMonitor = new WriteMonitor(view, refusals, this::appendToLog);
     this.exited = exited;
     this.lastPid = FIRST_PID + 1000 * (incarnation - 1);
   }
@@ -200,7 +199,7 @@ public final class LinuxNode implements Owner {
 
   /** Logs that a program used a feature that the simulator lacks, once per feature. */
   public void reportUnsupported(String what) {
-    if (unsupported.add(what)) {
+    if (refusals.add(what)) {
       appendToLog("the simulator does not provide " + what);
     }
   }
@@ -234,12 +233,8 @@ public final class LinuxNode implements Owner {
     }
   }
 
-  /**
-   * Describes a recently refused write, or else the last unsupported feature, as a possible cause
-   * of an exit. Returns null if there is neither.
-   */
-  public @Nullable String lastUnsupported() {
-    String refusal = writeMonitor.recentRefusal();
-    return refusal != null || unsupported.isEmpty() ? refusal : List.copyOf(unsupported).getLast();
+  /** Returns the unsupported features and the writes that this node was refused. */
+  public Refusals refusals() {
+    return refusals;
   }
 }

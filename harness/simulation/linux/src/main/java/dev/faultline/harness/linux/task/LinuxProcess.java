@@ -51,7 +51,7 @@ public final class LinuxProcess {
     this.pid = pid;
     this.parent = parent;
     this.fds = fds;
-    this.goFastPath = new GoIoFastPath(fds);
+    this.goFastPath = new GoIoFastPath(fds, node.refusals());
     this.addressSpace = addressSpace;
     this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
     this.isGo = parent != null && parent.isGo;

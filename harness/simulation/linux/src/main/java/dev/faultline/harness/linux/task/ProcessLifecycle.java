@@ -105,6 +105,10 @@ public final class ProcessLifecycle {
       signal = 0;
       if (stop == Tracee.SECCOMP_STOP) {
         thread.beginCall();
+        if (thread.isKnown() && SeccompFilter.UNSUPPORTED.contains(thread.syscall())) {
+          thread.complete(SyscallTable.refuse(thread));
+          continue;
+        }
         if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
           node.writeMonitor().run(thread);
           continue;

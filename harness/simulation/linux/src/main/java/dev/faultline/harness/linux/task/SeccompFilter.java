@@ -118,11 +118,17 @@ final class SeccompFilter {
           PWRITEV, FTRUNCATE);
 
   /**
-   * The calls that fail with ENOSYS. Some would act outside the simulator's control, and {@code
-   * rseq} reveals which CPU a thread runs on.
+   * The calls that fail as on a kernel built without them, because they reveal the host's CPUs.
+   * They are not logged as refusals: glibc and libnuma probe for them in every program, and cope.
    */
-  private static final Set<SystemCall> UNSUPPORTED =
-      EnumSet.of(IO_URING_SETUP, IO_SETUP, GET_MEMPOLICY, RSEQ, USERFAULTFD, PERF_EVENT_OPEN, BPF);
+  private static final Set<SystemCall> NOT_CONFIGURED = EnumSet.of(RSEQ, GET_MEMPOLICY);
+
+  /**
+   * The calls that are refused without the scheduler seeing them. They would act outside the
+   * simulator's control.
+   */
+  static final Set<SystemCall> UNSUPPORTED =
+      EnumSet.of(IO_URING_SETUP, IO_SETUP, USERFAULTFD, PERF_EVENT_OPEN, BPF);
 
   // Classic BPF opcodes.
   private static final int LOAD = BPF_LD | BPF_W | BPF_ABS;
@@ -172,7 +178,7 @@ final class SeccompFilter {
     Set<SystemCall> allowed = EnumSet.copyOf(UNSCHEDULED);
     allowed.removeIf(call -> isMonitored(call, confinement));
     returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);
-    returnIfOneOf(code, UNSUPPORTED, SECCOMP_RET_ERRNO | Errno.ENOSYS);
+    returnIfOneOf(code, NOT_CONFIGURED, SECCOMP_RET_ERRNO | Errno.ENOSYS);
     // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
     skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
     skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);

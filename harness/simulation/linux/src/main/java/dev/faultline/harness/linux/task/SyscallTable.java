@@ -68,11 +68,7 @@ public final class SyscallTable {
           INOTIFY_ADD_WATCH,
           INOTIFY_RM_WATCH);
 
-  private static final SyscallHandler UNKNOWN =
-      call -> {
-        call.process().node().reportUnsupported("the system call " + call.syscall());
-        return -Errno.ENOSYS;
-      };
+  private static final SyscallHandler UNKNOWN = SyscallTable::refuse;
 
   /** The handlers, indexed by {@link SystemCall#ordinal}. */
   private final SyscallHandler[] handlers = new SyscallHandler[SystemCall.values().length];
@@ -88,6 +84,11 @@ public final class SyscallTable {
     this.emulatedFds = emulatedFds;
     Arrays.fill(handlers, UNKNOWN);
     register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
+  }
+
+  /** Logs that the simulator lacks a call, and returns ENOSYS. */
+  static long refuse(Call call) {
+    return call.refuse("the system call " + call.syscall(), Errno.ENOSYS);
   }
 
   /** Sets the handler of {@code calls}. It does not get those on emulated descriptors. */

@@ -20,7 +20,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,24 +33,20 @@ public final class WriteMonitor {
   /** How many different refusals are logged between a node's start and its exit. */
   public static final int MAX_LOGGED = 20;
 
-  /** An exit this soon after a refusal may have been caused by it. */
-  private static final long CAUSE_NANOS = 100_000_000;
-
   /** The errors of a refused write. Calls that set extended attributes always return ENOSYS. */
   private static final List<Integer> ERRORS =
       List.of(Errno.EROFS, Errno.EACCES, Errno.EPERM, Errno.EXDEV, Errno.EBUSY, Errno.ENOSYS);
 
   private final FileSystemView view;
-  private final LongSupplier nowNanos;
+  private final Refusals refusals;
   private final Consumer<String> log;
   private final Set<String> logged = new LinkedHashSet<>();
-  private @Nullable String latest;
-  private long latestNanos;
+
   private boolean isDataRemoved;
 
-  WriteMonitor(FileSystemView view, LongSupplier nowNanos, Consumer<String> log) {
+  WriteMonitor(FileSystemView view, Refusals refusals, Consumer<String> log) {
     this.view = view;
-    this.nowNanos = nowNanos;
+    this.refusals = refusals;
     this.log = log;
   }
 
@@ -137,8 +132,7 @@ public final class WriteMonitor {
     String path =
         file.path().toString().replaceFirst("^/proc/\\d+", "/proc/self").replaceAll("\\p{Cc}", "?");
     if (!path.contains("/__pycache__")) { // Python tries this on each import and ignores errors.
-      latest = "write access to " + path + " (" + call + ")";
-      latestNanos = nowNanos.getAsLong();
+      refusals.add("write access to " + path + " (" + call + ")");
     }
     if (logged.size() <= MAX_LOGGED && logged.add(call + path)) {
       log.accept(
@@ -146,11 +140,6 @@ public final class WriteMonitor {
               ? "further refused writes are not logged"
               : "refused %s %s: read-only; write to {data}, $HOME or /tmp".formatted(call, path));
     }
-  }
-
-  /** Describes a refusal that may explain why the node exits now, or returns null. */
-  @Nullable String recentRefusal() {
-    return nowNanos.getAsLong() - latestNanos <= CAUSE_NANOS ? latest : null;
   }
 
   private static boolean removesDirectory(Call call) {

@@ -1,0 +1,91 @@
+package dev.faultline.harness.linux.task;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers what the simulator has refused a node, and decides whether that can explain the node's
+ * exit.
+ *
+ * <p>A refusal must not be blamed on the program. But programs also probe for optional features and
+ * carry on without them, and such a probe must not excuse a later crash. A refusal counts as
+ * <em>survived</em> once the program has kept running and has kept reading from the network, which
+ * a program that is about to give up does not do for long.
+ */
+public final class Refusals {
+
+  /** The time and the number of network reads after a refusal that show that it was survived. */
+  private record Survival(Duration time, int reads) {}
+
+  /** For a refusal before the first network read, which is when programs probe for features. */
+  private static final Survival AT_STARTUP = new Survival(Duration.ofMillis(100), 10);
+
+  /** For a later refusal. It allows for a server that drains its connections before it exits. */
+  private static final Survival WHILE_SERVING = new Survival(Duration.ofSeconds(2), 10);
+
+  /** For a test command, which may make a single request. */
+  private static final Survival IN_COMMAND = new Survival(Duration.ZERO, 1);
+
+  /** After this time, a refusal counts as survived even without any network traffic. */
+  private static final long IDLE_NANOS = Duration.ofSeconds(60).toNanos();
+
+  /** A program that has survived a refusal, and has met it this often, evidently has a fallback. */
+  private static final int ROUTINE_COUNT = 20;
+
+  private record Moment(long nanos, long reads) {}
+
+  private record Refusal(Moment first, Moment latest, long count) {}
+
+  private final LongSupplier nowNanos;
+  private final boolean isCommand;
+
+  /** The refusals by their description, most recent last. */
+  private final SequencedMap<String, Refusal> refusals = new LinkedHashMap<>();
+
+  private long reads;
+
+  /** Creates an empty record. {@code isCommand} is set for a test command instead of a server. */
+  Refusals(LongSupplier nowNanos, boolean isCommand) {
+    this.nowNanos = nowNanos;
+    this.isCommand = isCommand;
+  }
+
+  /** Records that {@code what} was refused. Returns true the first time. */
+  boolean add(String what) {
+    Moment now = new Moment(nowNanos.getAsLong(), reads);
+    Refusal earlier = refusals.get(what);
+    refusals.putLast(
+        what,
+        earlier == null
+            ? new Refusal(now, now, 1)
+            : new Refusal(earlier.first, now, earlier.count + 1));
+    return earlier == null;
+  }
+
+  /** Records that the program has read data from a TCP or UDP socket. */
+  public void countNetworkRead() {
+    reads++;
+  }
+
+  /** Returns the most recent refusal that could have caused an exit now, or null. */
+  public @Nullable String possibleCause() {
+    for (Map.Entry<String, Refusal> each : refusals.reversed().entrySet()) {
+      Refusal refusal = each.getValue();
+      if (!isSurvived(refusal.count >= ROUTINE_COUNT ? refusal.first : refusal.latest)) {
+        return each.getKey();
+      }
+    }
+    return null;
+  }
+
+  private boolean isSurvived(Moment refused) {
+    Survival needed = isCommand ? IN_COMMAND : refused.reads == 0 ? AT_STARTUP : WHILE_SERVING;
+    long passedNanos = nowNanos.getAsLong() - refused.nanos;
+    return passedNanos >= IDLE_NANOS
+        || (passedNanos >= needed.time.toNanos() && reads - refused.reads >= needed.reads);
+  }
+}

@@ -1,0 +1,13 @@
+// Calls that the simulator does not provide. Each must fail and be named in the log.
+#include "show.h"
+#include <linux/futex.h>
+
+int main(void) {
+    char parameters[256] = ""; int word = 0;
+    setbuf(stdout, 0);
+    for (int i = 0; i < 2; i++) show_result("io_uring_setup", syscall(SYS_io_uring_setup, 1, parameters));
+    show_result("userfaultfd", syscall(SYS_userfaultfd, 0));
+    show_result("futex", syscall(SYS_futex, &word, FUTEX_LOCK_PI, 0, 0, 0, 0));
+    show_result("socket", socket(AF_INET, SOCK_STREAM, IPPROTO_SCTP));
+    return 0;
+}
