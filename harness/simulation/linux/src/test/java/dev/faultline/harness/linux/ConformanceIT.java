@@ -185,7 +185,12 @@ class ConformanceIT {
   void rdtscReturnsVirtualTime() throws IOException, InterruptedException {
     String program = compile("tsc").toString();
     OneProgram first = OneProgram.run(folder, 1, program);
-    assertThat(first.output()).contains("a sleep of a second: 1\n");
+    assertThat(first.output())
+        .contains(
+            "compiled: a second has 1000 million ticks",
+            "generated rdtscp: a second has 1000 million ticks",
+            "generated rdtsc: a second has 1000 million ticks")
+        .doesNotContain("busy-waiting");
     assertThat(OneProgram.run(folder, 1, program)).isEqualTo(first);
   }
 

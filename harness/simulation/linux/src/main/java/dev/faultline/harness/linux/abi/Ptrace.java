@@ -51,5 +51,9 @@ public final class Ptrace {
   // Size of struct user_regs_struct.
   public static final int SIZEOF_USER_REGS_STRUCT = 216;
 
+  // The option of prctl(2) that makes RDTSC raise SIGSEGV.
+  public static final int PR_SET_TSC = 26;
+  public static final int PR_TSC_SIGSEGV = 2;
+
   private Ptrace() {}
 }

@@ -7,6 +7,7 @@ public final class Signal {
   public static final int SIGILL = 4;
   public static final int SIGTRAP = 5;
   public static final int SIGKILL = 9;
+  public static final int SIGSEGV = 11;
   public static final int SIGUSR1 = 10;
   public static final int SIGPIPE = 13;
   public static final int SIGALRM = 14;

@@ -17,6 +17,8 @@ import static dev.faultline.harness.linux.abi.Mman.PROT_EXEC;
 import static dev.faultline.harness.linux.abi.Mman.PROT_READ;
 import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
 import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
+import static dev.faultline.harness.linux.abi.Ptrace.PR_SET_TSC;
+import static dev.faultline.harness.linux.abi.Ptrace.PR_TSC_SIGSEGV;
 import static dev.faultline.harness.linux.abi.Ptrace.RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Ptrace.RSP;
@@ -91,6 +93,8 @@ final class ExecSetup {
       if (directory != null) {
         calls.inject(SystemCall.CHDIR, calls.copyString(directory.toString()));
         closeInheritedFds(tracee, calls);
+        // Descendants inherit this. If it fails, the patches still cover most uses.
+        tracee.inject(/* isBeforeCall= */ false, SystemCall.PRCTL, PR_SET_TSC, PR_TSC_SIGSEGV);
       }
       mapSharedPage(tracee, calls, thread.process().node().slot());
       patchVdso(tracee, vdsoBase, functions);

@@ -35,6 +35,7 @@ public final class LinuxNode implements Owner {
   private final List<LinuxProcess> processes = new ArrayList<>();
   private final List<LinuxThread> parked = new ArrayList<>();
   private final Refusals refusals;
+  private final TimeStampCounter tsc;
   private int lastPid;
   private int lastAddressSpace;
   private boolean hasBusyLoops;
@@ -71,6 +72,7 @@ public final class LinuxNode implements Owner {
     this.log = log;
     this.refusals = new Refusals(nowNanos, slot == SharedPage.COMMAND_SLOT);
     this.writeMonitor = new WriteMonitor(view, refusals, this::appendToLog);
+    this.tsc = new TimeStampCounter(nowNanos);
     this.exited = exited;
     this.lastPid = FIRST_PID + 1000 * (incarnation - 1);
   }
@@ -102,6 +104,10 @@ public final class LinuxNode implements Owner {
 
   public WriteMonitor writeMonitor() {
     return writeMonitor;
+  }
+
+  TimeStampCounter tsc() {
+    return tsc;
   }
 
   Path log() {

@@ -220,6 +220,10 @@ public final class LinuxThread implements Call {
     return (int) tracee.get(ORIG_RAX);
   }
 
+  PollingBackoff polling() {
+    return polling;
+  }
+
   /** Returns how long the thread must sleep after its call has returned {@code result}, or 0. */
   long pollingDelay(long result) {
     return syscall == null ? 0 : polling.delayAfter(syscall, result, hasBlocked);

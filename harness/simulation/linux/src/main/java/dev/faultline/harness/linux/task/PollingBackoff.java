@@ -61,6 +61,16 @@ final class PollingBackoff {
   private static final Set<SystemCall> NEUTRAL =
       EnumSet.of(GETPID, GETPPID, GETTID, GETRUSAGE, TIMES, TIME, GETTIMEOFDAY);
 
+  /**
+   * This many reads of the time-stamp counter count as one poll. Working code reads it often too.
+   */
+  private static final int RDTSCS_PER_POLL = 16;
+
+  /** The longest sleep of a preempted thread. It is about the CPU time that the thread has used. */
+  private static final long MAX_SPIN_DELAY_NANOS = Duration.ofMillis(64).toNanos();
+
+  private int rdtscs;
+  private long spinDelayNanos;
   private int polls;
   private long delayNanos;
 
@@ -68,6 +78,8 @@ final class PollingBackoff {
    * Notes the result of a call's handler. Returns how long the thread must sleep afterwards, or 0.
    */
   long delayAfter(SystemCall call, long result, boolean hasBlocked) {
+    rdtscs = 0;
+    spinDelayNanos = 0;
     boolean isPoll =
         result == -Errno.EAGAIN
             || result == SyscallHandler.YIELD
@@ -79,6 +91,21 @@ final class PollingBackoff {
       }
       return 0;
     }
+    return countPoll();
+  }
+
+  /** Returns how long the thread must sleep after it has read the time-stamp counter, or 0. */
+  long delayAfterRdtsc() {
+    return ++rdtscs % RDTSCS_PER_POLL == 0 ? countPoll() : 0;
+  }
+
+  /** Returns how long the thread must sleep after {@link BusyLoopWatchdog} has preempted it. */
+  long delayAfterPreemption() {
+    spinDelayNanos = Math.clamp(2 * spinDelayNanos, MAX_DELAY_NANOS, MAX_SPIN_DELAY_NANOS);
+    return spinDelayNanos;
+  }
+
+  private long countPoll() {
     if (polls < FREE_POLLS) {
       polls++;
       return 0;

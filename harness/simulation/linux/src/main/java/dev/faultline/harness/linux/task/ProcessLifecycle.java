@@ -18,7 +18,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -26,9 +25,6 @@ import java.util.List;
  * ptrace events.
  */
 public final class ProcessLifecycle {
-
-  /** The virtual time charged to a thread that was preempted in a busy loop. */
-  private static final long LOOP_NANOS = Duration.ofMillis(1).toNanos();
 
   private final LinuxWorld world;
   private final CLibrary library = new CLibrary();
@@ -138,11 +134,16 @@ public final class ProcessLifecycle {
             return false;
           }
           if (stop == SIGSTOP && world.watchdog().hasInterrupted(thread)) {
-            world.scheduler().pass(LOOP_NANOS);
-            world.makeReady(thread);
+            world.makeReadyAfter(thread.polling().delayAfterPreemption(), thread);
             return false;
           }
-          if (stop <= SIGRTMAX) { // Higher values are ptrace events, such as a group-stop.
+          if (node.tsc().emulate(thread, stop)) {
+            long delayNanos = thread.polling().delayAfterRdtsc();
+            if (delayNanos > 0) {
+              world.makeReadyAfter(delayNanos, thread);
+              return false;
+            }
+          } else if (stop <= SIGRTMAX) { // Higher values are ptrace events, such as a group-stop.
             signal = signals.onDeliveryStop(thread, stop);
             if (thread.process().groupStop().isStopped()) {
               world.makeReady(thread);

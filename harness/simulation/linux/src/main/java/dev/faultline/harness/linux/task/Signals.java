@@ -1,15 +1,10 @@
 package dev.faultline.harness.linux.task;
 
-import static dev.faultline.harness.linux.abi.Ptrace.RAX;
-import static dev.faultline.harness.linux.abi.Ptrace.RCX;
-import static dev.faultline.harness.linux.abi.Ptrace.RDX;
-import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
 import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
 import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
 import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
 import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
-import static dev.faultline.harness.linux.abi.Signal.SIGILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
 import static dev.faultline.harness.linux.abi.Signal.SIGURG;
 import static dev.faultline.harness.linux.abi.Signal.SIGWINCH;
@@ -21,7 +16,6 @@ import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
-import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -256,9 +250,7 @@ public final class Signals {
 
   /** Handles a ptrace signal-delivery-stop. Returns the signal to deliver, or 0 to suppress it. */
   int onDeliveryStop(LinuxThread thread, int signal) {
-    if (signal == SIGILL && emulateRdtsc(thread)) {
-      return 0;
-    }
+
     if (signal == SIGSTOP || stops.intercept(thread.process(), signal)) {
       return 0; // A late SIGSTOP from the watchdog, or a stop signal that was blocked until now.
     }
@@ -266,26 +258,5 @@ public final class Signals {
     SignalInfo.virtualize(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
     thread.tracee.setSiginfo();
     return signal;
-  }
-
-  /**
-   * Emulates a replaced RDTSC or RDTSCP with the world time. Returns false for any other SIGILL.
-   */
-  private boolean emulateRdtsc(LinuxThread thread) {
-    Tracee tracee = thread.tracee;
-    tracee.readRegisters();
-    int length = thread.process().rdtscLengthAt(tracee.get(RIP));
-    if (length == 0) {
-      return false;
-    }
-    long now = world.scheduler().nowNanos();
-    tracee.set(RAX, now & 0xffffffffL);
-    tracee.set(RDX, now >>> Integer.SIZE);
-    if (length > 2) { // RDTSCP also returns the CPU number.
-      tracee.set(RCX, 0);
-    }
-    tracee.set(RIP, tracee.get(RIP) + length);
-    tracee.writeRegisters();
-    return true;
   }
 }
