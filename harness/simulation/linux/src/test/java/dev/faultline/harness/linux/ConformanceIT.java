@@ -62,6 +62,7 @@ class ConformanceIT {
         "shared",
         "realtime",
         "mutexes",
+        "pidfd",
         "chance"
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {

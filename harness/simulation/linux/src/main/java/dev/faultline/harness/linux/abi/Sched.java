@@ -6,6 +6,7 @@ public final class Sched {
   // Flags of clone(2) and unshare(2).
   public static final long CLONE_VM = 0x100;
   public static final long CLONE_FILES = 0x400;
+  public static final long CLONE_PIDFD = 0x1000;
   public static final long CLONE_VFORK = 0x4000;
   public static final long CLONE_THREAD = 0x10000;
   public static final int CLONE_NEWNS = 0x20000;
@@ -17,6 +18,7 @@ public final class Sched {
 
   // Member offsets of struct clone_args.
   public static final int CLONE_ARGS_FLAGS = 0;
+  public static final int CLONE_ARGS_PIDFD = 8;
   public static final int CLONE_ARGS_CHILD_TID = 16;
   public static final int CLONE_ARGS_PARENT_TID = 24;
 

@@ -15,6 +15,7 @@ public final class Wait {
   public static final int P_ALL = 0;
   public static final int P_PID = 1;
   public static final int P_PGID = 2;
+  public static final int P_PIDFD = 3;
 
   // Parts of a wait status, as glibc encodes it. W_STOPPED is the low byte after a stop.
   public static final int W_STOPPED = 0x7f;

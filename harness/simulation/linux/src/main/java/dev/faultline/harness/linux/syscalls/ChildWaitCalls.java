@@ -18,6 +18,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Wait.P_ALL;
 import static dev.faultline.harness.linux.abi.Wait.P_PGID;
 import static dev.faultline.harness.linux.abi.Wait.P_PID;
+import static dev.faultline.harness.linux.abi.Wait.P_PIDFD;
 import static dev.faultline.harness.linux.abi.Wait.WCONTINUED;
 import static dev.faultline.harness.linux.abi.Wait.WCOREFLAG;
 import static dev.faultline.harness.linux.abi.Wait.WEXITED;
@@ -32,6 +33,8 @@ import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
+import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.PidFd;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
@@ -134,19 +137,34 @@ final class ChildWaitCalls implements SyscallHandler {
     return changed.pid();
   }
 
-  /** Implements waitid(2), without P_PIDFD. */
+  /** Implements waitid(2). */
   private static long waitid(LinuxThread parent) throws BadAddressException {
     int idType = (int) parent.argument(0);
     int options = (int) parent.argument(3);
-    if (idType > P_PGID || (options & ANY_CHANGE) == 0) {
+    if (idType > P_PIDFD || (options & ANY_CHANGE) == 0) {
       return -Errno.EINVAL;
     }
-    LinuxProcess changed = findChanged(parent, idType, (int) parent.argument(1), options);
+    int id = (int) parent.argument(1);
+    boolean isNonBlocking = false;
+    if (idType == P_PIDFD) {
+      // The descriptor may be closed while the call blocks.
+      LinuxProcess child =
+          parent.savedState() instanceof LinuxProcess saved ? saved : PidFd.process(parent, id);
+      if (child == null) {
+        return id < 0 ? -Errno.EINVAL : -Errno.EBADF;
+      }
+      parent.saveState(child);
+      OpenDescriptor file = OpenDescriptor.find(parent, id);
+      isNonBlocking = file != null && file.isNonBlocking();
+      idType = P_PID;
+      id = child.pid();
+    }
+    LinuxProcess changed = findChanged(parent, idType, id, options);
     if (changed == parent.process()) {
       return -Errno.ECHILD;
     }
     if (changed == null && (options & WNOHANG) == 0) {
-      return WAIT;
+      return isNonBlocking ? -Errno.EAGAIN : WAIT;
     }
     if (parent.argument(2) != 0) {
       ByteBuffer info = Structs.allocate(SIZEOF_SIGINFO);
@@ -154,6 +172,9 @@ final class ChildWaitCalls implements SyscallHandler {
         fillSiginfo(info, changed.pid(), status(changed));
       }
       Structs.write(parent, parent.argument(2), info);
+    }
+    if (changed != null && parent.argument(4) != 0) {
+      parent.write(parent.argument(4), new byte[SIZEOF_RUSAGE]);
     }
     if (changed != null && (options & WNOWAIT) == 0) {
       consumeStatus(parent, changed);

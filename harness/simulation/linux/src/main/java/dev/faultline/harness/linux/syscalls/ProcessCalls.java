@@ -1,15 +1,19 @@
 package dev.faultline.harness.linux.syscalls;
 
+import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
 import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
 import static dev.faultline.harness.linux.abi.Signal.SI_SIGNO;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.PIDFD_OPEN;
+import static dev.faultline.harness.linux.abi.SystemCall.PIDFD_SEND_SIGNAL;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.CloneArgs;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
+import dev.faultline.harness.linux.task.PidFd;
 import dev.faultline.harness.linux.task.ProcessLifecycle;
 import dev.faultline.harness.linux.task.SignalInfo;
 import dev.faultline.harness.linux.task.Signals;
@@ -60,6 +64,8 @@ final class ProcessCalls implements SyscallHandler {
         KILL,
         TKILL,
         TGKILL,
+        PIDFD_OPEN,
+        PIDFD_SEND_SIGNAL,
         RT_SIGQUEUEINFO,
         RT_TGSIGQUEUEINFO,
         RT_SIGSUSPEND,
@@ -104,6 +110,8 @@ final class ProcessCalls implements SyscallHandler {
                   (int) call.argument(2),
                   process.pid(),
                   call.read(call.argument(3), SIZEOF_SIGINFO)));
+      case PIDFD_OPEN -> pidfdOpen(call, first, second);
+      case PIDFD_SEND_SIGNAL -> pidfdSendSignal(call, first, second);
       case RT_SIGSUSPEND -> rtSigsuspend(thread);
       case RT_SIGTIMEDWAIT -> rtSigtimedwait(thread);
       case PAUSE -> WAIT;
@@ -180,6 +188,35 @@ final class ProcessCalls implements SyscallHandler {
       }
     }
     return isFound ? resultAfterSending(sender) : -Errno.ESRCH;
+  }
+
+  /** Implements pidfd_open(2). The process may be a zombie. */
+  private static long pidfdOpen(Call call, int pid, int flags) {
+    if (pid <= 0 || (flags & ~O_NONBLOCK) != 0) {
+      return -Errno.EINVAL;
+    }
+    for (LinuxProcess each : call.process().node().processes()) {
+      if (each.pid() == pid && !each.isReaped()) {
+        return PidFd.open(call, each, flags);
+      }
+    }
+    return -Errno.ESRCH;
+  }
+
+  /** Implements pidfd_send_signal(2). */
+  private long pidfdSendSignal(Call call, int fd, int signal) throws BadAddressException {
+    LinuxProcess sender = call.process();
+    LinuxProcess target = PidFd.process(call, fd);
+    if (target == null || (int) call.argument(3) != 0) {
+      return target == null ? -Errno.EBADF : -Errno.EINVAL;
+    }
+    long info = call.argument(2);
+    return kill(
+        sender,
+        target.pid(),
+        info == 0
+            ? SignalInfo.toProcess(signal, sender.pid())
+            : SignalInfo.withValue(signal, sender.pid(), call.read(info, SIZEOF_SIGINFO)));
   }
 
   /** Implements tkill(2), tgkill(2) and rt_tgsigqueueinfo(2). */

@@ -26,6 +26,7 @@ public final class LinuxProcess {
 
   private final List<LinuxThread> threads = new ArrayList<>();
   private final List<SignalFd> signalFds = new ArrayList<>();
+  private final List<PidFd> pidFds = new ArrayList<>();
   private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
   private final List<SignalInfo> sentSignals = new ArrayList<>();
   private int pgid;
@@ -145,6 +146,11 @@ public final class LinuxProcess {
   /** Returns the signalfd(2) files that this process created. */
   List<SignalFd> signalFds() {
     return signalFds;
+  }
+
+  /** Returns the open pidfds that refer to this process. */
+  List<PidFd> pidFds() {
+    return pidFds;
   }
 
   /** Returns the pid on the host, which is also the host id of the thread group leader. */
@@ -296,6 +302,7 @@ public final class LinuxProcess {
     this.hasExited = true;
     this.status = status;
     fds.closeAll();
+    pidFds.forEach(PidFd::onExit);
   }
 
   public int status() {

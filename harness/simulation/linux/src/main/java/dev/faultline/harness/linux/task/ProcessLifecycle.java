@@ -210,6 +210,9 @@ public final class ProcessLifecycle {
       if (args.setsChildTid()) {
         Structs.writeInt(child, args.childTidAddress(), child.tid());
       }
+      if (args.opensPidfd()) {
+        replacePidfd(parent, child.process(), args.pidfdAddress());
+      }
       parent.awaitChild(child);
       world.makeReady(child);
       if (args.isVfork()) {
@@ -222,6 +225,17 @@ public final class ProcessLifecycle {
     }
   }
 
+  /**
+   * Swaps the kernel's pidfd for an emulated one. The former is closed when the clone call ends.
+   */
+  private static void replacePidfd(LinuxThread parent, LinuxProcess child, long address)
+      throws BadAddressException {
+    parent.saveState(new KernelPidfd(Structs.readInt(parent, address)));
+    Structs.writeInt(parent, address, PidFd.open(parent, child, 0));
+  }
+
+  private record KernelPidfd(int fd) {}
+
   /** Lets the parent's clone call return, with the child's virtual id as its result. */
   private static void finishClone(LinuxThread parent) {
     int stop = parent.tracee.resume(Tracee.Until.SYSCALL, 0);
@@ -229,6 +243,9 @@ public final class ProcessLifecycle {
       throw new IllegalStateException("expected clone to return, but got stop " + stop);
     }
     parent.tracee.readRegisters();
+    if (parent.savedState() instanceof KernelPidfd(int fd)) {
+      parent.tracee.inject(/* isBeforeCall= */ false, SystemCall.CLOSE, fd);
+    }
     parent.complete(parent.awaitedChild().tid());
   }
 
