@@ -63,6 +63,7 @@ class ConformanceIT {
         "realtime",
         "mutexes",
         "pidfd",
+        "sigio",
         "chance"
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {

@@ -38,7 +38,10 @@ public final class Fcntl {
   public static final int F_GETLK = 5;
   public static final int F_SETLKW = 7;
   public static final int F_SETOWN = 8;
+  public static final int F_GETOWN = 9;
+  public static final int F_SETSIG = 10;
   public static final int F_SETOWN_EX = 15;
+  public static final int F_GETOWN_EX = 16;
   public static final int F_OFD_GETLK = 36;
   public static final int F_OFD_SETLKW = 38;
   public static final int F_DUPFD_CLOEXEC = 1030;
@@ -66,6 +69,13 @@ public final class Fcntl {
 
   // splice(2).
   public static final int SPLICE_F_NONBLOCK = 2;
+
+  // The status flag for signal-driven I/O.
+  public static final int O_ASYNC = 0x2000;
+
+  // Types of the owner in struct f_owner_ex.
+  public static final int F_OWNER_PID = 1;
+  public static final int F_OWNER_PGRP = 2;
 
   private Fcntl() {}
 }

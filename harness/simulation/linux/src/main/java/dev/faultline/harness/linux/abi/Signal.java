@@ -18,6 +18,7 @@ public final class Signal {
   public static final int SIGTTOU = 22;
   public static final int SIGURG = 23;
   public static final int SIGWINCH = 28;
+  public static final int SIGIO = 29;
 
   // The kernel's range of real-time signals. The C library reserves the first few.
   public static final int SIGRTMIN = 32;

@@ -7,16 +7,24 @@ import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD;
 import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.F_GETFD;
 import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETOWN;
+import static dev.faultline.harness.linux.abi.Fcntl.F_GETOWN_EX;
 import static dev.faultline.harness.linux.abi.Fcntl.F_GETPIPE_SZ;
+import static dev.faultline.harness.linux.abi.Fcntl.F_OWNER_PGRP;
+import static dev.faultline.harness.linux.abi.Fcntl.F_OWNER_PID;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETFD;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETFL;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN_EX;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETPIPE_SZ;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETSIG;
+import static dev.faultline.harness.linux.abi.Fcntl.O_ASYNC;
 import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
 import static dev.faultline.harness.linux.abi.Fcntl.O_RDONLY;
 import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
 import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
+import static dev.faultline.harness.linux.abi.Ioctl.FIOASYNC;
 import static dev.faultline.harness.linux.abi.Ioctl.FIOCLEX;
 import static dev.faultline.harness.linux.abi.Ioctl.FIONBIO;
 import static dev.faultline.harness.linux.abi.Ioctl.FIONCLEX;
@@ -209,8 +217,8 @@ final class FdCalls implements SyscallHandler {
 
   // Flags and metadata.
 
-  /** Implements fcntl(2). Of the status flags, only O_NONBLOCK can be changed. */
-  private static long fcntl(Call call, OpenDescriptor file, int fd) {
+  /** Implements fcntl(2). Of the status flags, only O_NONBLOCK and O_ASYNC can be changed. */
+  private static long fcntl(Call call, OpenDescriptor file, int fd) throws BadAddressException {
     FdTable files = call.process().fds();
     long argument = call.argument(2);
     int command = (int) call.argument(1);
@@ -227,16 +235,42 @@ final class FdCalls implements SyscallHandler {
         files.setCloseOnExec(fd, (argument & FD_CLOEXEC) != 0);
         yield fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
       }
-      case F_GETFL -> (file.isNonBlocking() ? O_NONBLOCK : 0) | accessMode(file.descriptor());
+      case F_GETFL ->
+          (file.isNonBlocking() ? O_NONBLOCK : 0)
+              | (file.isAsync() ? O_ASYNC : 0)
+              | accessMode(file.descriptor());
       case F_SETFL -> {
         file.setNonBlocking((argument & O_NONBLOCK) != 0);
+        setAsync(call, file, (argument & O_ASYNC) != 0);
         yield 0;
       }
-      case F_SETOWN -> 0;
+      case F_SETOWN -> {
+        file.signalDrivenIo(call).setOwner((int) argument);
+        yield 0;
+      }
+      case F_GETOWN -> file.signalDrivenIo(call).owner();
+      case F_GETOWN_EX -> getOwnerEx(call, file, argument);
+      case F_SETOWN_EX, F_SETSIG ->
+          call.refuse("fcntl command " + command + " on sockets and pipes", Errno.EINVAL);
       case F_GETPIPE_SZ, F_SETPIPE_SZ ->
           file.descriptor() instanceof PipeEnd ? PipeEnd.MAX_BYTES : -Errno.EBADF;
       default -> -Errno.EINVAL;
     };
+  }
+
+  private static void setAsync(Call call, OpenDescriptor file, boolean isAsync) {
+    if (isAsync != file.isAsync()) {
+      file.signalDrivenIo(call).setEnabled(isAsync);
+    }
+  }
+
+  /** Implements F_GETOWN_EX, which glibc uses for F_GETOWN. */
+  private static long getOwnerEx(Call call, OpenDescriptor file, long address)
+      throws BadAddressException {
+    int owner = file.signalDrivenIo(call).owner();
+    Structs.writeInt(call, address, owner < 0 ? F_OWNER_PGRP : F_OWNER_PID);
+    Structs.writeInt(call, address + Integer.BYTES, Math.abs(owner));
+    return 0;
   }
 
   private static int accessMode(Descriptor descriptor) {
@@ -250,6 +284,7 @@ final class FdCalls implements SyscallHandler {
       case FIONREAD -> Structs.writeInt(call, address, file.descriptor().available());
       case TIOCOUTQ -> Structs.writeInt(call, address, 0);
       case FIONBIO -> file.setNonBlocking(Structs.readInt(call, address) != 0);
+      case FIOASYNC -> setAsync(call, file, Structs.readInt(call, address) != 0);
       case FIOCLEX -> call.process().fds().setCloseOnExec(fd, true);
       case FIONCLEX -> call.process().fds().setCloseOnExec(fd, false);
       default -> {

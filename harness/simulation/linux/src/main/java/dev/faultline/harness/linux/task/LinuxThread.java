@@ -102,6 +102,10 @@ public final class LinuxThread implements Call {
     return tid;
   }
 
+  LinuxWorld world() {
+    return world;
+  }
+
   // Lifecycle and scheduling.
 
   /**

@@ -23,6 +23,8 @@ public final class OpenDescriptor extends OpenFile {
   /** The O_NONBLOCK status flag. */
   private boolean isNonBlocking;
 
+  private @Nullable SignalDrivenIo signalDrivenIo;
+
   OpenDescriptor(Descriptor descriptor, boolean isNonBlocking) {
     this.descriptor = descriptor;
     this.isNonBlocking = isNonBlocking;
@@ -77,6 +79,19 @@ public final class OpenDescriptor extends OpenFile {
 
   public void setNonBlocking(boolean isNonBlocking) {
     this.isNonBlocking = isNonBlocking;
+  }
+
+  /** Returns whether the O_ASYNC status flag is set. */
+  public boolean isAsync() {
+    return signalDrivenIo != null && signalDrivenIo.isEnabled();
+  }
+
+  /** Returns the file's settings for SIGIO. They are created when a program first needs them. */
+  public SignalDrivenIo signalDrivenIo(Call call) {
+    if (signalDrivenIo == null) {
+      signalDrivenIo = new SignalDrivenIo((LinuxThread) call, descriptor);
+    }
+    return signalDrivenIo;
   }
 
   // Blocking.
