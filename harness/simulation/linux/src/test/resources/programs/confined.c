@@ -20,6 +20,7 @@ static void change(const char *directory) {
     char *file = in(directory, "file"), *fresh = in(directory, "new");
     TRY(open(file, O_WRONLY | O_APPEND)); TRY(open(file, O_RDONLY | O_TRUNC)); TRY(creat(fresh, 0600));
     TRY(truncate(file, 1)); TRY(chmod(file, 0600)); TRY(chown(file, getuid(), -1)); TRY(utime(file, 0));
+    TRY(lsetxattr(file, "user.a", "b", 1, 0)); TRY(fsetxattr(open(file, O_RDONLY), "user.a", "b", 1, 0));
     TRY(setxattr(file, "user.a", "b", 1, 0)); TRY(mkdir(fresh, 0700)); TRY(symlink("file", fresh));
     TRY(link(file, fresh)); TRY(link(file, "linked")); TRY(rename(file, "moved")); TRY(rename(file, fresh));
     TRY(open(directory, O_TMPFILE | O_RDWR, 0600)); TRY(unlink(file)); TRY(rmdir(in(directory, "empty")));

@@ -64,6 +64,7 @@ class ConformanceIT {
         "mutexes",
         "pidfd",
         "sigio",
+        "attributes",
         "chance"
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {

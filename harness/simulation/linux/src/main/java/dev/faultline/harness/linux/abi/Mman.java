@@ -20,5 +20,10 @@ public final class Mman {
   // memfd_create(2).
   public static final int MFD_CLOEXEC = 1;
 
+  // Flags of mlockall(2).
+  public static final int MCL_CURRENT = 1;
+  public static final int MCL_FUTURE = 2;
+  public static final int MCL_ONFAULT = 4;
+
   private Mman() {}
 }

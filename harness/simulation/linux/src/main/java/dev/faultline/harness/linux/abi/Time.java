@@ -31,6 +31,11 @@ public final class Time {
   // The flag of timerfd_settime(2) that makes reads fail after the clock was set.
   public static final int TFD_TIMER_CANCEL_ON_SET = 2;
 
+  // Size and member offsets of struct timex. See adjtimex(2).
+  public static final int SIZEOF_TIMEX = 208;
+  public static final int TIMEX_TIME = 72;
+  public static final int TIMEX_TICK = 88;
+
   private Time() {}
 
   /**

@@ -2,9 +2,13 @@ package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
+import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEX;
 import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
+import static dev.faultline.harness.linux.abi.Time.TIMEX_TICK;
+import static dev.faultline.harness.linux.abi.Time.TIMEX_TIME;
 
 import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.linux.task.Call;
@@ -14,6 +18,7 @@ import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
@@ -75,6 +80,11 @@ final class ClockCalls implements SyscallHandler {
               ? -Errno.EINVAL
               : clockNanosleep(
                   call, clockId, (second & TIMER_ABSTIME) != 0, call.argument(2), call.argument(3));
+      case ADJTIMEX -> adjtimex(call, clock.realtime(time), first);
+      case CLOCK_ADJTIME ->
+          clockId == CLOCK_REALTIME
+              ? adjtimex(call, clock.realtime(time), second)
+              : -Errno.EOPNOTSUPP;
       case SCHED_YIELD -> YIELD;
       default -> -Errno.EPERM; // Programs may not set or adjust a clock.
     };
@@ -89,6 +99,23 @@ final class ClockCalls implements SyscallHandler {
     }
     TimeStructs.writeTimespec(call, address, clock.read(clockId, time));
     return YIELD; // Most reads avoid this call, so the thread may be spinning on the clock.
+  }
+
+  /**
+   * Implements adjtimex(2) for reading. The clock always claims to be synchronized, without error.
+   */
+  private static long adjtimex(Call call, long realtimeNanos, long address)
+      throws BadAddressException {
+    if (Structs.readInt(call, address) != 0) { // The member modes.
+      return -Errno.EPERM;
+    }
+    Structs.write(
+        call,
+        address,
+        Structs.allocate(SIZEOF_TIMEX)
+            .put(TIMEX_TIME, TimeStructs.timeval(realtimeNanos))
+            .putLong(TIMEX_TICK, TimeUnit.NANOSECONDS.toMicros(TICK_NANOS)));
+    return 0;
   }
 
   /** Implements clock_getres(2). Every clock has a resolution of one nanosecond. */

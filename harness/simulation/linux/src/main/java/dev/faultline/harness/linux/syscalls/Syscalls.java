@@ -38,6 +38,7 @@ public final class Syscalls {
     new SystemInfoFiles(scheduler::nowNanos).registerIn(calls);
     new StatCalls(scheduler::nowNanos).registerIn(calls);
     new UserCalls().registerIn(calls);
+    new XattrCalls().registerIn(calls);
     new SharedMemoryCalls().registerIn(calls);
     calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
     new ProcessCalls(world.lifecycle()).registerIn(calls);

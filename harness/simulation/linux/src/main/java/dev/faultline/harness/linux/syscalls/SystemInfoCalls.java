@@ -1,5 +1,8 @@
 package dev.faultline.harness.linux.syscalls;
 
+import static dev.faultline.harness.linux.abi.Mman.MCL_CURRENT;
+import static dev.faultline.harness.linux.abi.Mman.MCL_FUTURE;
+import static dev.faultline.harness.linux.abi.Mman.MCL_ONFAULT;
 import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
 import static dev.faultline.harness.linux.abi.Resource.SIZEOF_RUSAGE;
 import static dev.faultline.harness.linux.abi.Resource.SIZEOF_SYSINFO;
@@ -13,6 +16,8 @@ import static dev.faultline.harness.linux.abi.Stat.EXT4_SUPER_MAGIC;
 import static dev.faultline.harness.linux.abi.Stat.NAME_MAX;
 import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATFS;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.MLOCKALL;
+import static dev.faultline.harness.linux.abi.SystemCall.MUNLOCKALL;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxClock;
@@ -70,6 +75,8 @@ final class SystemInfoCalls implements SyscallHandler {
         IOPRIO_GET,
         IOPRIO_SET,
         PERSONALITY,
+        MLOCKALL,
+        MUNLOCKALL,
         SYNC);
   }
 
@@ -118,6 +125,13 @@ final class SystemInfoCalls implements SyscallHandler {
         return Long.BYTES;
       }
       case SCHED_GETPARAM -> call.write(second, new byte[Integer.BYTES]);
+      case MLOCKALL -> { // Swapping cannot be observed in virtual time, so nothing is locked.
+        int flags = (int) first;
+        return (flags & ~MCL_ONFAULT) == 0
+                || (flags & ~(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT)) != 0
+            ? -Errno.EINVAL
+            : 0;
+      }
       case GETPRIORITY -> {
         return 20; // The raw call returns 20 minus the nice value.
       }

@@ -8,6 +8,12 @@ import static dev.faultline.harness.linux.abi.Ptrace.RDI;
 import static dev.faultline.harness.linux.abi.Ptrace.RSI;
 import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.FREMOVEXATTR;
+import static dev.faultline.harness.linux.abi.SystemCall.FSETXATTR;
+import static dev.faultline.harness.linux.abi.SystemCall.LREMOVEXATTR;
+import static dev.faultline.harness.linux.abi.SystemCall.LSETXATTR;
+import static dev.faultline.harness.linux.abi.SystemCall.REMOVEXATTR;
+import static dev.faultline.harness.linux.abi.SystemCall.SETXATTR;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.Confinement;
@@ -36,8 +42,23 @@ final class MountEmulation {
   /** The calls that change metadata, which Landlock does not restrict. See landlock(7), CAVEATS. */
   private static final Set<SystemCall> METADATA =
       EnumSet.of(
-          CHMOD, FCHMOD, FCHMODAT, CHOWN, LCHOWN, FCHOWN, FCHOWNAT, UTIME, UTIMES, FUTIMESAT,
-          UTIMENSAT);
+          CHMOD,
+          FCHMOD,
+          FCHMODAT,
+          CHOWN,
+          LCHOWN,
+          FCHOWN,
+          FCHOWNAT,
+          UTIME,
+          UTIMES,
+          FUTIMESAT,
+          UTIMENSAT,
+          SETXATTR,
+          LSETXATTR,
+          FSETXATTR,
+          REMOVEXATTR,
+          LREMOVEXATTR,
+          FREMOVEXATTR);
 
   private MountEmulation() {}
 

@@ -10,6 +10,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
 import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
 import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.LLISTXATTR;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -54,6 +55,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
           GETXATTR,
           LGETXATTR,
           LISTXATTR,
+          LLISTXATTR,
           EXECVE,
           EXECVEAT);
 
@@ -86,6 +88,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
             GETXATTR,
             LGETXATTR,
             LISTXATTR,
+            LLISTXATTR,
             SETXATTR,
             LSETXATTR,
             REMOVEXATTR,
@@ -159,7 +162,8 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
           (arguments[3] & AT_SYMLINK_NOFOLLOW) == 0;
       case FCHOWNAT, EXECVEAT -> (arguments[4] & AT_SYMLINK_NOFOLLOW) == 0;
       case LINKAT -> pathIndex == 1 && (arguments[4] & AT_SYMLINK_FOLLOW) != 0;
-      case LSTAT, READLINK, READLINKAT, LCHOWN, LGETXATTR, LSETXATTR, LREMOVEXATTR -> false;
+      case LSTAT, READLINK, READLINKAT, LCHOWN, LGETXATTR, LLISTXATTR, LSETXATTR, LREMOVEXATTR ->
+          false;
       case MKDIR, MKDIRAT, MKNOD, MKNODAT, SYMLINK, SYMLINKAT, LINK -> false;
       case UNLINK, UNLINKAT, RMDIR, RENAME, RENAMEAT, RENAMEAT2 -> false;
       default -> true;
