@@ -65,6 +65,7 @@ class ConformanceIT {
         "pidfd",
         "sigio",
         "attributes",
+        "proc",
         "chance"
       })
   void theSimulatorMatchesTheKernel(String name) throws IOException, InterruptedException {

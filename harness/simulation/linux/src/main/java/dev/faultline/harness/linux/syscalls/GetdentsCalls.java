@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.syscalls;
 
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_CUR;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
 import static dev.faultline.harness.linux.abi.Stat.DT_DIR;
@@ -12,8 +13,9 @@ import dev.faultline.harness.linux.fs.DirectoryEntry;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdInfo;
-import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
+import dev.faultline.harness.linux.task.LinuxThread;
+import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Implements getdents64(2) with entries sorted by name, because the file system's own order differs
@@ -103,7 +106,18 @@ final class GetdentsCalls implements SyscallHandler {
     try {
       Path directory = Files.readSymbolicLink(link);
       if (directory.equals(PROC)) {
-        showOwnProcesses(call.process().node(), entries);
+        replaceIds(
+            entries,
+            call.process().node().processes().stream()
+                .filter(each -> !each.hasExited())
+                .map(LinuxProcess::pid));
+      }
+      ProcPath proc =
+          directory.startsWith(PROC)
+              ? ProcPath.of(call, AT_FDCWD, ProcPath.directory(call, fd))
+              : null;
+      if (proc != null && proc.process() != null && proc.rest().equals("/task")) {
+        replaceIds(entries, proc.process().threads().stream().map(LinuxThread::tid));
       }
       for (Path hidden : call.process().node().view().passedThrough()) {
         if (directory.equals(hidden.getParent())) {
@@ -125,12 +139,9 @@ final class GetdentsCalls implements SyscallHandler {
     return 0;
   }
 
-  private static void showOwnProcesses(LinuxNode node, List<DirectoryEntry> entries) {
+  /** Replaces the host's process or thread directories with those of the virtual {@code ids}. */
+  private static void replaceIds(List<DirectoryEntry> entries, Stream<Integer> ids) {
     entries.removeIf(entry -> Character.isDigit(entry.name().charAt(0)));
-    for (LinuxProcess each : node.processes()) {
-      if (!each.hasExited()) {
-        entries.add(new DirectoryEntry(Integer.toString(each.pid()), each.pid(), DT_DIR));
-      }
-    }
+    ids.forEach(id -> entries.add(new DirectoryEntry(id.toString(), id, DT_DIR)));
   }
 }

@@ -12,6 +12,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -19,7 +20,6 @@ import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 
 /** Handles the stat(2) family and utimensat(2) for real files. See {@link FileMetadata}. */
@@ -67,11 +67,9 @@ final class StatCalls implements SyscallHandler {
     long scratch = call.scratch(SIZEOF_STATX + PATH_MAX);
     long path = file.path;
     if (path != SharedPage.EMPTY_STRING) {
-      String named = call.readString(path);
-      String hostPath = SystemInfoFiles.toHostPath(call, named);
-      if (!named.equals(hostPath)) {
-        path = scratch + SIZEOF_STATX;
-        call.write(path, (hostPath + '\0').getBytes(StandardCharsets.ISO_8859_1));
+      ProcPath proc = ProcPath.of(call, (int) file.dirfd, call.readString(path));
+      if (proc != null && proc.hasIds()) {
+        path = proc.copyTo(call, scratch + SIZEOF_STATX);
       }
     }
     long error = call.inject(STATX, file.dirfd, path, file.flags, STATX_ALL, scratch);

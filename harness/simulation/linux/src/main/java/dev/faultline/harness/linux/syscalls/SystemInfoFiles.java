@@ -2,8 +2,11 @@ package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
+import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
 import static dev.faultline.harness.linux.abi.Mman.MFD_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.fs.FileMetadata;
@@ -11,7 +14,9 @@ import dev.faultline.harness.linux.net.ProcNetTcp;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxProcess;
+import dev.faultline.harness.linux.task.LinuxThread;
 import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -28,8 +33,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,13 +47,8 @@ final class SystemInfoFiles implements SyscallHandler {
 
   private static final List<String> RANDOM_DEVICES = List.of("/dev/urandom", "/dev/random");
 
-  /** Matches a file below {@code /proc/PID}, where PID is a virtual pid or {@code self}. */
-  private static final Pattern PROCESS_FILE = Pattern.compile("/proc/(\\d+|self)(/.*)");
-
   /** The contents of the static files, by path. */
   private static final Map<String, String> TEXTS = texts();
-
-  private static final Pattern PROCESS = Pattern.compile("/proc/(\\d{1,9})(|/.*)");
 
   private final LongSupplier now;
 
@@ -87,42 +85,30 @@ final class SystemInfoFiles implements SyscallHandler {
     if (RANDOM_DEVICES.contains(path)) {
       return OpenDescriptor.open(call, new DevRandom(call.process().node()), flags);
     }
-    Matcher match = PROCESS_FILE.matcher(path);
-    if (!match.matches()) {
+    ProcPath proc = ProcPath.of(call, pathIndex == 0 ? AT_FDCWD : (int) call.argument(0), path);
+    if (proc == null) {
       String text = systemFile(call, path);
       return text == null ? PASS_THROUGH : openMemfd(call, text, flags);
     }
-    boolean isOwn = match.group(1).equals("self");
-    LinuxProcess process =
-        isOwn ? call.process() : call.process().node().process(Integer.parseInt(match.group(1)));
+    LinuxProcess process = proc.process();
     if (process == null) {
       return -Errno.ENOENT; // Processes of the host and of other nodes are invisible.
     }
-    String text = processFile(process, match.group(2));
+    LinuxThread thread = proc.thread();
+    String text =
+        proc.rest().startsWith("/net/")
+            ? systemFile(call, "/proc" + proc.rest())
+            : processFile(process, thread == null ? process.pid() : thread.tid(), proc.rest());
+    if (text == null && proc.rest().equals("/comm") && (flags & (O_WRONLY | O_RDWR)) != 0) {
+      text =
+          ""; // pthread_setname_np(3) must succeed although /proc is read-only. The name is lost.
+    }
     if (text != null) {
       return openMemfd(call, text, flags);
     }
-    return isOwn
-        ? PASS_THROUGH
-        : call.inject(
-            OPENAT,
-            AT_FDCWD,
-            copyString(call, "/proc/" + process.hostPid() + match.group(2)),
-            flags,
-            0);
-  }
-
-  /**
-   * Replaces the virtual pid in a {@code /proc/PID} path with the host pid. Returns other paths
-   * unchanged.
-   */
-  static String toHostPath(Call call, String path) {
-    Matcher named = PROCESS.matcher(path);
-    if (!named.matches()) {
-      return path;
-    }
-    LinuxProcess process = call.process().node().process(Integer.parseInt(named.group(1)));
-    return "/proc/" + (process == null ? "none" : process.hostPid()) + named.group(2);
+    return proc.hasIds()
+        ? call.inject(OPENAT, AT_FDCWD, proc.copyTo(call, call.scratch(PATH_MAX)), flags, 0)
+        : PASS_THROUGH;
   }
 
   private static long copyString(Call call, String text) throws BadAddressException {
@@ -175,14 +161,18 @@ final class SystemInfoFiles implements SyscallHandler {
     };
   }
 
-  private @Nullable String processFile(LinuxProcess process, String file) {
+  /**
+   * Returns a file of {@code /proc/PID} or of {@code /proc/PID/task/TID}, where {@code id} is the
+   * last id.
+   */
+  private @Nullable String processFile(LinuxProcess process, int id, String file) {
     LinuxProcess parent = process.parent();
     int parentNumber = parent == null ? 1 : parent.pid();
     return switch (file) {
       case "/stat" ->
           "%d (program) S %d %d %d 0 -1 4194560 100 0 0 0 %d 0 0 0 20 0 %d 0 100 100000000 5000%s\n"
               .formatted(
-                  process.pid(),
+                  id,
                   parentNumber,
                   process.pgid(),
                   process.sid(),
@@ -196,7 +186,7 @@ final class SystemInfoFiles implements SyscallHandler {
           Umask:\t0022
           State:\tS (sleeping)
           Tgid:\t%1$d
-          Pid:\t%1$d
+          Pid:\t%5$d
           PPid:\t%2$d
           TracerPid:\t0
           Uid:\t%3$d\t%3$d\t%3$d\t%3$d
@@ -208,7 +198,8 @@ final class SystemInfoFiles implements SyscallHandler {
           Cpus_allowed:\t1
           Cpus_allowed_list:\t0
           """
-              .formatted(process.pid(), parentNumber, FileMetadata.UID, process.threads().size());
+              .formatted(
+                  process.pid(), parentNumber, FileMetadata.UID, process.threads().size(), id);
       default -> TEXTS.get("/proc/self" + file);
     };
   }

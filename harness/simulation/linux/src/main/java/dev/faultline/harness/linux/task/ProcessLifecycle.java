@@ -106,7 +106,9 @@ public final class ProcessLifecycle {
           continue;
         }
         if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
-          node.writeMonitor().run(thread);
+          if (!ProcPath.intercept(thread)) {
+            node.writeMonitor().run(thread);
+          }
           continue;
         }
       }

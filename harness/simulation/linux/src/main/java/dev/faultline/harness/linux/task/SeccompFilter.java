@@ -145,8 +145,8 @@ final class SeccompFilter {
   private SeccompFilter() {}
 
   /**
-   * Returns whether a call stops only for the {@link WriteMonitor}. The scheduler does not see such
-   * a stop, so the schedule is the same under each {@link Confinement}.
+   * Returns whether a call stops only for the {@link WriteMonitor} or {@link ProcPath}. The
+   * scheduler does not see such a stop, so the schedule is the same under each {@link Confinement}.
    */
   static boolean isUnscheduled(SystemCall call, LinuxNode node) {
     return UNSCHEDULED.contains(call)
@@ -159,7 +159,7 @@ final class SeccompFilter {
   private static boolean isMonitored(SystemCall call, Confinement confinement) {
     return confinement == Confinement.LANDLOCK
         ? !PathArgument.of(call).isEmpty()
-        : PathArgument.mayWrite(call);
+        : PathArgument.mayWrite(call) || ProcPath.UNSCHEDULED.contains(call);
   }
 
   /**
