@@ -23,8 +23,19 @@ public record NodeStatus(
   }
 
   /** Returns whether the node reports its applied index. */
-  public boolean tellsApplied() {
+  public boolean reportsAppliedIndex() {
     return appliedIndex < Long.MAX_VALUE;
+  }
+
+  /**
+   * The former name of {@link #reportsAppliedIndex}.
+   *
+   * @deprecated Use {@link #reportsAppliedIndex} instead.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public boolean tellsApplied() {
+    return reportsAppliedIndex();
   }
 
   /** Returns whether the node claims to be the leader. */

@@ -113,7 +113,7 @@ public final class ClusterFaults implements CustomFaults {
         new CustomFault(provider.name()),
         provider.description(),
         provider.reach(),
-        provider.endsNodes(),
+        provider.mayCrashNodes(),
         platform == Platform.IN_PROCESS_SIMULATOR
             ? Optional.of("nothing from outside reaches the simulated nodes of " + system.name())
             : provider.refusal(platform.kind().word()));
@@ -210,7 +210,7 @@ public final class ClusterFaults implements CustomFaults {
   private CompletionStage<?> end(Known of, String name) {
     Place place = Objects.requireNonNull(of.places().get(name));
     return reached(of, place.nodes)
-        .thenCompose(node -> of.offer().endsNodes() ? restart(of, place, node) : end(of, node))
+        .thenCompose(node -> of.offer().mayCrashNodes() ? restart(of, place, node) : end(of, node))
         .thenAccept(isOver -> {
           place.isLeft = !isOver;
           if (isOver) {
@@ -243,7 +243,9 @@ public final class ClusterFaults implements CustomFaults {
     return ended(of, node)
         .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_LOOKS))
         .thenCompose(isOver ->
-            isOver || !node.runs() ? CompletableFuture.completedFuture(isOver) : mend(of, node));
+            isOver || !node.runs()
+                ? CompletableFuture.completedFuture(isOver)
+                : forceEnd(of, node));
   }
 
   private CompletionStage<Boolean> ended(Known of, FaultedNode node) {
@@ -256,11 +258,11 @@ public final class ClusterFaults implements CustomFaults {
         .exceptionally(unused -> false);
   }
 
-  private CompletionStage<Boolean> mend(Known of, FaultedNode node) {
+  private CompletionStage<Boolean> forceEnd(Known of, FaultedNode node) {
     return timed(
             of,
             () -> {
-              of.provider().mend(node);
+              of.provider().forceEnd(node);
               return true;
             })
         .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_LOOKS))
@@ -291,7 +293,7 @@ public final class ClusterFaults implements CustomFaults {
   }
 
   private CompletionStage<?> mayEnd(Known of, Place place, boolean may) {
-    return of.offer().endsNodes()
+    return of.offer().mayCrashNodes()
         ? each(of, place, node -> cluster.mayEnd(node, of.provider().name(), may))
         : CompletableFuture.completedFuture(null);
   }

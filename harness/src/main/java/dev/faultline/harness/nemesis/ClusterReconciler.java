@@ -171,11 +171,11 @@ final class ClusterReconciler {
         .want(
             faults.nodesOf(fault),
             settled -> {
-              boolean endsNodes =
-                  runner.own.offer(fault).filter(OfferedFault::endsNodes).isPresent();
+              boolean mayCrashNodes =
+                  runner.own.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
               gather(
                   touched.stream()
-                      .filter(unused -> endsNodes)
+                      .filter(unused -> mayCrashNodes)
                       .<Consumer<Consumer<Settled>>>map(node -> node::wantProcess)
                       .toList(),
                   also -> then.accept(settled.and(also)));

@@ -174,7 +174,7 @@ final class RecoveryWait {
               });
         })
         .thenCompose(view ->
-            view.leader().orElseThrow().tellsApplied()
+            view.leader().orElseThrow().reportsAppliedIndex()
                 ? CompletableFuture.<Map<String, Answer>>completedFuture(null)
                 : watch.until(
                     this::probeLeader, patience, answers -> describe(failed(answers), answers)));

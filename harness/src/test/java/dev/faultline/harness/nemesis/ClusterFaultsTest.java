@@ -50,7 +50,7 @@ class ClusterFaultsTest {
     final Set<String> inForce = new TreeSet<>();
     final Set<String> failing = new HashSet<>();
     boolean hasProbe = true;
-    boolean endsNodes;
+    boolean mayCrashNodes;
 
     Noted(String name, Reach reach) {
       this.name = name;
@@ -83,7 +83,7 @@ class ClusterFaultsTest {
     public void begin(FaultedNode node) {
       act("begin", node);
       inForce.add(node.name());
-      if (endsNodes) {
+      if (mayCrashNodes) {
         cluster.conditions.put(node.name(), NodeCondition.DOWN);
       }
     }
@@ -95,7 +95,7 @@ class ClusterFaultsTest {
     }
 
     @Override
-    public void mend(FaultedNode node) {
+    public void forceEnd(FaultedNode node) {
       act("mend", node);
       inForce.remove(node.name());
     }
@@ -106,8 +106,8 @@ class ClusterFaultsTest {
     }
 
     @Override
-    public boolean endsNodes() {
-      return endsNodes;
+    public boolean mayCrashNodes() {
+      return mayCrashNodes;
     }
 
     @Override
@@ -310,7 +310,7 @@ class ClusterFaultsTest {
   @Test
   void aNodeThatEndsByItStaysDownUntilItIsOver() {
     Noted fault = new Noted("stop", Reach.NODE);
-    fault.endsNodes = true;
+    fault.mayCrashNodes = true;
     PlanRunner runner =
         runner(
             fault,

@@ -6,12 +6,12 @@ import java.util.Optional;
  * A custom fault as a particular cluster provides it.
  *
  * @param description a one-line description
- * @param endsNodes whether it may make nodes exit; they are restarted when it ends
+ * @param mayCrashNodes whether it may make nodes exit; they are restarted when it ends
  * @param refusal a clause that explains why this cluster does not support it; empty if it does
  */
 public record OfferedFault(
     CustomFault fault,
     String description,
     Reach reach,
-    boolean endsNodes,
+    boolean mayCrashNodes,
     Optional<String> refusal) {}

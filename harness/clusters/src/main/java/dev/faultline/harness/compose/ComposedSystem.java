@@ -116,8 +116,8 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
   }
 
   @Override
-  public boolean tellsStatus() {
-    return spoken.tellsStatus();
+  public boolean reportsStatus() {
+    return spoken.reportsStatus();
   }
 
   @Override

@@ -146,7 +146,7 @@ public final class ProxiedLinks implements ClusterLinks {
   }
 
   private void openFronts(String host) throws IOException {
-    if (!routing.hasFront()) {
+    if (!routing.usesSocksProxy()) {
       return;
     }
     try {

@@ -146,7 +146,7 @@ public record CapabilityTable(
 
   private boolean meets(Requirement requirement) {
     return switch (requirement) {
-      case STATUS -> system.tellsStatus();
+      case STATUS -> system.reportsStatus();
       case MEMBERSHIP -> system.changesMembers();
       case ETCD_SERVER -> system instanceof EtcdServer;
       case PROXIES -> links == LinkBackend.PROXIES;
@@ -157,7 +157,7 @@ public record CapabilityTable(
               .image(SystemOptions.STANDARD)
               .filter(image -> image.dataDirectory().isEmpty())
               .isEmpty();
-      case WALL_CLOCK -> system.timekeeping().asksTheMachine();
+      case WALL_CLOCK -> system.timekeeping().mayUseWallClock();
       case LIBC_CLOCK -> system.timekeeping() == Timekeeping.LIBC;
       case SERVED_CLOCK -> system.timekeeping() == Timekeeping.SERVED;
       case FAKETIME -> FakeTime.isInstalled();

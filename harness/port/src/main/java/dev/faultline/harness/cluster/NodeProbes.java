@@ -65,7 +65,7 @@ public final class NodeProbes implements AutoCloseable {
       SystemUnderTest system,
       Map<String, InetSocketAddress> clients,
       Map<String, InetSocketAddress> metrics) {
-    this(system, clients, metrics, system.tellsStatus() ? system.statusProbe(clients) : null);
+    this(system, clients, metrics, system.reportsStatus() ? system.statusProbe(clients) : null);
   }
 
   /** Creates probes that use {@code statusProbe} instead of the system's own status probe. */

@@ -54,6 +54,16 @@ public interface FaultProvider {
    * Forcibly cleans up whatever {@link #end} failed to remove or left behind. The default calls
    * that method again.
    */
+  default void forceEnd(FaultedNode node) throws Exception {
+    mend(node);
+  }
+
+  /**
+   * The former name of {@link #forceEnd}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #forceEnd} instead.
+   */
+  @Deprecated
   default void mend(FaultedNode node) throws Exception {
     end(node);
   }
@@ -62,6 +72,16 @@ public interface FaultProvider {
    * Returns whether the fault may make the node exit. If so, the exit is not reported as a finding.
    * When the fault ends, the node is killed, whether or not it is still running, and restarted.
    */
+  default boolean mayCrashNodes() {
+    return endsNodes();
+  }
+
+  /**
+   * The former name of {@link #mayCrashNodes}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #mayCrashNodes} instead.
+   */
+  @Deprecated
   default boolean endsNodes() {
     return false;
   }

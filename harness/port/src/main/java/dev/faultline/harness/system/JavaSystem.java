@@ -117,7 +117,9 @@ public abstract class JavaSystem implements SystemUnderTest {
     return false;
   }
 
+  @Deprecated
   @Override
+  @SuppressWarnings("InlineMeSuggester")
   public boolean tellsStatus() {
     return false;
   }

@@ -72,6 +72,7 @@ public interface LogDriver extends SystemDriver {
     throw new UnsupportedOperationException("this driver does not say who leads");
   }
 
+  @Deprecated
   @Override
   default boolean tellsStatus() {
     return Leaders.areToldBy(this, LogDriver.class);

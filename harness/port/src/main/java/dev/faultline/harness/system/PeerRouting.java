@@ -34,13 +34,24 @@ public enum PeerRouting {
   DIRECT;
 
   /** Returns whether nodes connect through a SOCKS5 proxy. */
-  public boolean hasFront() {
+  public boolean usesSocksProxy() {
     return this == SOCKS || this == JAVA;
+  }
+
+  /**
+   * The former name of {@link #usesSocksProxy}.
+   *
+   * @deprecated Use {@link #usesSocksProxy} instead.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public boolean hasFront() {
+    return usesSocksProxy();
   }
 
   /** Returns whether a node also sends messages on connections that its peers opened. */
   public boolean isTwoWay() {
-    return hasFront() || this == NAMES;
+    return usesSocksProxy() || this == NAMES;
   }
 
   /** Returns the lowercase name that users write for this value. */

@@ -120,6 +120,7 @@ public interface StoreDriver extends SystemDriver {
         : Optional.empty();
   }
 
+  @Deprecated
   @Override
   default boolean tellsStatus() {
     return Leaders.areToldBy(this, StoreDriver.class);

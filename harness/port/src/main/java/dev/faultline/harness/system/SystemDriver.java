@@ -78,6 +78,16 @@ public interface SystemDriver {
    * node is healthy. It counts as recovered when every node accepts a write or, if not all nodes
    * accepted writes before, when one accepts a write and the others serve a read.
    */
+  default boolean reportsStatus() {
+    return tellsStatus();
+  }
+
+  /**
+   * The former name of {@link #reportsStatus}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #reportsStatus} instead.
+   */
+  @Deprecated
   default boolean tellsStatus() {
     return false;
   }
@@ -92,7 +102,8 @@ public interface SystemDriver {
   }
 
   /**
-   * Returns a probe that queries the status of nodes. Called only if {@link #tellsStatus} is true.
+   * Returns a probe that queries the status of nodes. Called only if {@link #reportsStatus} is
+   * true.
    *
    * @param endpoints the client address of each node
    */

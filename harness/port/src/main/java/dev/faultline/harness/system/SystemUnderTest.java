@@ -133,6 +133,7 @@ public interface SystemUnderTest extends SystemDriver {
     return true;
   }
 
+  @Deprecated
   @Override
   default boolean tellsStatus() {
     return true;

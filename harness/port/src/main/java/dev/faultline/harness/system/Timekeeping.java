@@ -35,11 +35,22 @@ public enum Timekeeping {
   }
 
   /** Returns whether nodes depend on their machine's wall clock, or might do so. */
-  public boolean asksTheMachine() {
+  public boolean mayUseWallClock() {
     return switch (this) {
       case UNKNOWN, KERNEL, LIBC -> true;
       case MONOTONIC, SERVED -> false;
     };
+  }
+
+  /**
+   * The former name of {@link #mayUseWallClock}.
+   *
+   * @deprecated Use {@link #mayUseWallClock} instead.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public boolean asksTheMachine() {
+    return mayUseWallClock();
   }
 
   /** Returns the name of this value in a system file. */

@@ -73,12 +73,12 @@ class NodeProbesTest {
         .withMessageContaining("client 3, metrics Optional.empty");
   }
 
-  private NodeProbes probes(boolean tellsStatus) {
+  private NodeProbes probes(boolean reportsStatus) {
     Map<String, InetSocketAddress> clients = new LinkedHashMap<>();
     clients.put("n1", at(1));
     clients.put("n2", at(2));
     clients.put("n3", at(3));
-    return new NodeProbes(new Told(tellsStatus), clients, Map.of("n1", at(101), "n2", at(102)));
+    return new NodeProbes(new Told(reportsStatus), clients, Map.of("n1", at(101), "n2", at(102)));
   }
 
   private static InetSocketAddress at(int port) {
@@ -88,10 +88,10 @@ class NodeProbesTest {
   /** A system whose nodes tell what the test says; one that it says nothing of does not answer. */
   private final class Told implements SystemUnderTest {
 
-    private final boolean tellsStatus;
+    private final boolean reportsStatus;
 
-    Told(boolean tellsStatus) {
-      this.tellsStatus = tellsStatus;
+    Told(boolean reportsStatus) {
+      this.reportsStatus = reportsStatus;
     }
 
     @Override
@@ -130,8 +130,8 @@ class NodeProbesTest {
     }
 
     @Override
-    public boolean tellsStatus() {
-      return tellsStatus;
+    public boolean reportsStatus() {
+      return reportsStatus;
     }
 
     @Override

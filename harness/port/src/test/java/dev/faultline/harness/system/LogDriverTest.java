@@ -173,7 +173,7 @@ class LogDriverTest {
             return true;
           }
         };
-    assertThat(telling.tellsStatus()).isTrue();
-    assertThat(memory.tellsStatus()).isFalse();
+    assertThat(telling.reportsStatus()).isTrue();
+    assertThat(memory.reportsStatus()).isFalse();
   }
 }

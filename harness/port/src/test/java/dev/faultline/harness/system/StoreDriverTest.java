@@ -191,8 +191,8 @@ class StoreDriverTest {
 
   @Test
   void aDriverThatSaysWhoLeadsTellsHowNodesStand() {
-    assertThat(new Versions().tellsStatus()).isTrue();
-    assertThat(new Memory(Map.of(), Moment.NEVER, false).tellsStatus()).isFalse();
+    assertThat(new Versions().reportsStatus()).isTrue();
+    assertThat(new Memory(Map.of(), Moment.NEVER, false).reportsStatus()).isFalse();
   }
 
   /** A store that can be shared with others. */

@@ -186,7 +186,7 @@ public final class SimulatedCluster extends VirtualCluster {
   public void unleash() {
     become(world);
     members.unleash();
-    if (world.share(WorldFault.COUPS) > 0 && system.tellsStatus()) {
+    if (world.share(WorldFault.COUPS) > 0 && system.reportsStatus()) {
       coups.rest();
     }
   }
@@ -322,7 +322,7 @@ public final class SimulatedCluster extends VirtualCluster {
   /** Returns the names of the coverage points that a cluster of {@code system} can reach. */
   static List<String> momentsOf(SimulatedSystem system) {
     List<String> moments = new ArrayList<>(system.moments());
-    if (!moments.isEmpty() && system.tellsStatus()) {
+    if (!moments.isEmpty() && system.reportsStatus()) {
       moments.add(REPLACED_MEANWHILE);
     }
     return moments;

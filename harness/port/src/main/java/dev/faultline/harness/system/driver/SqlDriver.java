@@ -291,7 +291,7 @@ public record SqlDriver(
   }
 
   @Override
-  public boolean tellsStatus() {
+  public boolean reportsStatus() {
     return leads != null;
   }
 

@@ -51,7 +51,7 @@ public class EtcdDriver implements SystemDriver {
   }
 
   @Override
-  public boolean tellsStatus() {
+  public boolean reportsStatus() {
     return true;
   }
 

@@ -273,8 +273,8 @@ record DescribedSystem(
   }
 
   @Override
-  public boolean tellsStatus() {
-    return driver.tellsStatus();
+  public boolean reportsStatus() {
+    return driver.reportsStatus();
   }
 
   @Override

@@ -42,7 +42,7 @@ record FileFault(
     String shown,
     boolean isSeenByEnd,
     @Nullable FaultAct mending,
-    boolean endsNodes)
+    boolean mayCrashNodes)
     implements FaultProvider {
 
   private static final List<String> KEYS =
@@ -86,9 +86,9 @@ record FileFault(
       throw fault.wrong(
           "'begin' is missing: give the command that injects the fault, or an HTTP request such as 'POST /admin/backup'");
     }
-    boolean endsNodes = is(fault, "heals", RESTART);
+    boolean mayCrashNodes = is(fault, "heals", RESTART);
     boolean isSeenByEnd = is(fault, "probe", DOWN);
-    if (isSeenByEnd && !endsNodes) {
+    if (isSeenByEnd && !mayCrashNodes) {
       throw fault.wrong(
           "'probe: down' requires 'heals: restart'; otherwise the node would stay down");
     }
@@ -112,8 +112,8 @@ record FileFault(
         probe,
         shows.map(YamlNode.Text::value).orElse(""),
         isSeenByEnd,
-        endsNodes ? null : act(fault, "heals", templates, here, reach),
-        endsNodes);
+        mayCrashNodes ? null : act(fault, "heals", templates, here, reach),
+        mayCrashNodes);
   }
 
   private static boolean is(YamlNode.Mapping fault, String key, String word) {
@@ -164,7 +164,7 @@ record FileFault(
   }
 
   @Override
-  public void mend(FaultedNode node) throws Exception {
+  public void forceEnd(FaultedNode node) throws Exception {
     end(mending == null ? ending : mending, node);
   }
 

@@ -363,9 +363,9 @@ class SqlDriverTest {
 
   @Test
   void aNodeCanBeAskedWhetherItLeads() throws Exception {
-    assertThat(system(FILE).tellsStatus()).isFalse();
+    assertThat(system(FILE).reportsStatus()).isFalse();
     SystemUnderTest asked = system(FILE + "  leads: select count(*) = 0 from kv\n");
-    assertThat(asked.tellsStatus()).isTrue();
+    assertThat(asked.reportsStatus()).isTrue();
     try (ClientFactory clients = asked.clients(NODES, Duration.ofSeconds(30));
         SystemUnderTest.StatusProbe probe = asked.statusProbe(NODES)) {
       Client client = open(clients);

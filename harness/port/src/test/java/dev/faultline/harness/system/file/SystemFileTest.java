@@ -67,7 +67,7 @@ class SystemFileTest {
     assertThat(system.description()).isEqualTo("a database");
     assertThat(system.peerRouting()).isEqualTo(PeerRouting.SOCKS);
     assertThat(system.servesMetrics()).isTrue();
-    assertThat(system.tellsStatus()).isTrue();
+    assertThat(system.reportsStatus()).isTrue();
     ContainerImage image = system.image(SystemOptions.STANDARD).orElseThrow();
     assertThat(image.reference()).isEqualTo("example.org/mydb:1.4");
     assertThat(image.recipe()).isEmpty();
@@ -332,7 +332,7 @@ class SystemFileTest {
   @Test
   void aSystemCanLeaveItsClientsToATest() throws Exception {
     SystemUnderTest system = read(LEAST + "api: none\n");
-    assertThat(system.tellsStatus()).isFalse();
+    assertThat(system.reportsStatus()).isFalse();
     assertThat(system.adviceOnStart()).isEmpty();
     assertThatThrownBy(() -> system.clients(Map.of(), Duration.ofSeconds(1)))
         .isInstanceOf(UnsupportedOperationException.class)
@@ -422,7 +422,7 @@ class SystemFileTest {
   void aClientClassIsMadeOnceAndTellsNoStatusUnlessItSaysSo() throws Exception {
     SystemUnderTest system =
         read(LEAST + "client: dev.faultline.harness.system.file.SystemFileTest$Silent\n");
-    assertThat(system.tellsStatus()).isFalse();
+    assertThat(system.reportsStatus()).isFalse();
     assertThatThrownBy(() -> system.statusProbe(Map.of()))
         .isInstanceOf(UnsupportedOperationException.class);
     assertThatThrownBy(() -> system.clients(Map.of(), Duration.ofSeconds(1)))
