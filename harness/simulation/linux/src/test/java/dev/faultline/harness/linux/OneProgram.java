@@ -59,12 +59,22 @@ record OneProgram(String output, int status, Duration time) {
    * @param inputs what it can read even below {@code /tmp}
    * @param losesPower whether all unsynced changes are undone after it has exited
    * @param clockFaults the clock faults, by the virtual time at which each is applied
+   * @param diskFaults the state of the disk while it runs
    */
   record Options(
       Confinement confinement,
       List<Path> inputs,
       boolean losesPower,
-      Map<Duration, ClockState> clockFaults) {
+      Map<Duration, ClockState> clockFaults,
+      DiskState diskFaults) {
+
+    Options(
+        Confinement confinement,
+        List<Path> inputs,
+        boolean losesPower,
+        Map<Duration, ClockState> clockFaults) {
+      this(confinement, inputs, losesPower, clockFaults, DiskState.GOOD);
+    }
 
     Options(Confinement confinement, List<Path> inputs, boolean losesPower) {
       this(confinement, inputs, losesPower, Map.of());
@@ -89,6 +99,7 @@ record OneProgram(String output, int status, Duration time) {
         (time, state) -> scheduler.at(time.toNanos(), () -> clock.become(state, time.toNanos())));
     LinuxDisk disk =
         new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
+    disk.setFaults(options.diskFaults);
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
         LinuxWorld world =
             Syscalls.createWorld(scheduler, network, chance.fork("turns").random(), watch, ours)) {
@@ -121,13 +132,9 @@ record OneProgram(String output, int status, Duration time) {
         // The condition runs one task.
       }
       if (options.losesPower) {
-        disk.entries().losePower(chance.fork("power").random(), /* losesAll= */ true);
-        disk.setFaults(new DiskState(Duration.ZERO, false, false, true));
-        disk.losePower();
+        disk.model().losePower(chance.fork("power").random(), /* losesAll= */ true);
       }
       disk.close();
-      // Deletes the backups of removed files.
-      FileTree.delete(folder.resolveSibling(folder.getFileName() + ".attic"));
       String output = Files.readString(log);
       FileTree.delete(ours);
       return new OneProgram(output, status[0], Duration.ofNanos(scheduler.nowNanos()));

@@ -57,6 +57,7 @@ public final class Fcntl {
   // lseek(2).
   public static final int SEEK_SET = 0;
   public static final int SEEK_CUR = 1;
+  public static final int SEEK_DATA = 3;
 
   // flock(2).
   public static final int LOCK_NB = 4;
@@ -66,6 +67,11 @@ public final class Fcntl {
 
   // fallocate(2).
   public static final int FALLOC_FL_KEEP_SIZE = 1;
+  public static final int FALLOC_FL_PUNCH_HOLE = 2;
+  public static final int FALLOC_FL_ZERO_RANGE = 0x10;
+
+  // renameat2(2).
+  public static final int RENAME_EXCHANGE = 2;
 
   // splice(2).
   public static final int SPLICE_F_NONBLOCK = 2;

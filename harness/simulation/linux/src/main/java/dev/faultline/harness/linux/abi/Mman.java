@@ -17,6 +17,10 @@ public final class Mman {
   public static final int MAP_FIXED = 0x10;
   public static final int MAP_ANONYMOUS = 0x20;
 
+  // Flags of msync(2).
+  public static final int MS_ASYNC = 1;
+  public static final int MS_SYNC = 4;
+
   // memfd_create(2).
   public static final int MFD_CLOEXEC = 1;
 

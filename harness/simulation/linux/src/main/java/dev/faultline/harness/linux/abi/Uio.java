@@ -9,6 +9,8 @@ public final class Uio {
   // Flags of pwritev2(2).
   public static final int RWF_DSYNC = 2;
   public static final int RWF_SYNC = 4;
+  public static final int RWF_APPEND = 0x10;
+  public static final int RWF_NOAPPEND = 0x20;
 
   // Size and member offsets of struct iovec.
   public static final int SIZEOF_IOVEC = 16;

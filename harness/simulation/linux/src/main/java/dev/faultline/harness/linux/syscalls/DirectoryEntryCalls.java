@@ -3,14 +3,15 @@ package dev.faultline.harness.linux.syscalls;
 import static dev.faultline.harness.linux.abi.Fcntl.AT_REMOVEDIR;
 import static dev.faultline.harness.linux.abi.Fcntl.O_CREAT;
 import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
+import static dev.faultline.harness.linux.abi.Fcntl.RENAME_EXCHANGE;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.simulation.kernel.Errno.ENOSPC;
 
+import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.fs.TrackedCalls;
-import dev.faultline.harness.linux.fs.UnsyncedDirectoryEntries;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.SyscallHandler;
@@ -24,7 +25,7 @@ import java.nio.file.Path;
 
 /**
  * Records the creation, removal and renaming of files, so that a power loss can undo them. The
- * kernel performs the operations. See {@link UnsyncedDirectoryEntries}.
+ * kernel performs the operations. See {@link CrashModel}.
  */
 final class DirectoryEntryCalls implements SyscallHandler {
 
@@ -61,13 +62,12 @@ final class DirectoryEntryCalls implements SyscallHandler {
       return PASS_THROUGH;
     }
     Path path = resolvePath(call, 0);
-    LinuxDisk disk = disk(call);
-    if (!disk.contains(path)) {
+    if (!model(call).contains(path)) {
       return PASS_THROUGH;
     }
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       if ((flags & O_TRUNC) != 0 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-        DiskCalls.recordResize(disk.file(path), 0);
+        model(call).beforeResize(path, 0);
       }
       return PASS_THROUGH;
     }
@@ -75,21 +75,19 @@ final class DirectoryEntryCalls implements SyscallHandler {
   }
 
   /** Records the entry that mkdir(2), link(2), symlink(2) or an *at variant creates. */
-  private static long create(Call call) throws BadAddressException {
+  private static long create(Call call) throws BadAddressException, IOException {
     Path path = resolvePath(call, PathArgument.of(call.syscall()).size() - 1);
-    return disk(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;
+    return model(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;
   }
 
-  /** Runs a call that creates {@code path}, and records it. Fails with ENOSPC on a full disk. */
-  private static long runCreate(Call call, Path path) {
-    if (disk(call).rejectsWrite()) {
+  /** Runs a call that creates {@code path}. Fails with ENOSPC on a full disk. */
+  private static long runCreate(Call call, Path path) throws IOException {
+    // The kernel reports EEXIST first, and `mkdir -p` relies on that.
+    if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS) && disk(call).rejectsWrite()) {
       return -ENOSPC;
     }
-    long result = call.inject(call.syscall(), call.arguments());
-    if (result >= 0) {
-      disk(call).entries().created(path);
-    }
-    return result;
+    model(call).beforeCreate(path);
+    return run(call);
   }
 
   /** Records an unlink(2), unlinkat(2) or rmdir(2). */
@@ -101,28 +99,40 @@ final class DirectoryEntryCalls implements SyscallHandler {
     boolean exists =
         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
             && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) == removesDirectory;
-    return exists && disk(call).contains(path)
-        ? runAndRecord(call, disk(call).entries().beforeRemove(path))
-        : PASS_THROUGH;
+    if (!exists || !model(call).contains(path)) {
+      return PASS_THROUGH;
+    }
+    model(call).beforeRemove(path);
+    return run(call);
   }
 
-  /** Records a rename(2) or renameat(2). A renameat2(2) with flags is not recorded. */
+  /** Records a rename(2), renameat(2) or renameat2(2). */
   private static long rename(Call call) throws BadAddressException, IOException {
     Path from = resolvePath(call, 0);
     Path to = resolvePath(call, 1);
-    boolean isPlain = call.syscall() != RENAMEAT2 || call.argument(4) == 0;
-    boolean exists = Files.exists(from, LinkOption.NOFOLLOW_LINKS);
-    return isPlain && exists && disk(call).contains(from) && disk(call).contains(to)
-        ? runAndRecord(call, disk(call).entries().beforeRename(from, to))
-        : PASS_THROUGH;
+    CrashModel model = model(call);
+    if (!Files.exists(from, LinkOption.NOFOLLOW_LINKS)
+        || !model.contains(from)
+        || !model.contains(to)) {
+      return PASS_THROUGH;
+    }
+    if (call.syscall() == RENAMEAT2 && (call.argument(4) & RENAME_EXCHANGE) != 0) {
+      model.beforeExchange(from, to);
+    } else {
+      model.beforeRename(from, to);
+    }
+    return run(call);
   }
 
-  private static long runAndRecord(Call call, Runnable record) {
+  /** Runs a call that has been announced to the model, before any other thread can run. */
+  private static long run(Call call) throws IOException {
     long result = call.inject(call.syscall(), call.arguments());
-    if (result >= 0) {
-      record.run();
-    }
+    model(call).settle();
     return result;
+  }
+
+  private static CrashModel model(Call call) {
+    return disk(call).model();
   }
 
   /**

@@ -1,42 +1,48 @@
 package dev.faultline.harness.linux.syscalls;
 
+import static dev.faultline.harness.crash.CrashModel.END_OF_FILE;
+import static dev.faultline.harness.crash.DataFile.BLOCK_BYTES;
 import static dev.faultline.harness.linux.abi.Fcntl.FALLOC_FL_KEEP_SIZE;
+import static dev.faultline.harness.linux.abi.Fcntl.FALLOC_FL_PUNCH_HOLE;
+import static dev.faultline.harness.linux.abi.Fcntl.FALLOC_FL_ZERO_RANGE;
 import static dev.faultline.harness.linux.abi.Fcntl.O_APPEND;
+import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
-import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
-import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
+import static dev.faultline.harness.linux.abi.Mman.MS_ASYNC;
+import static dev.faultline.harness.linux.abi.Mman.MS_SYNC;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
-import static dev.faultline.harness.linux.abi.Uio.IOV_LEN;
-import static dev.faultline.harness.linux.abi.Uio.RWF_DSYNC;
-import static dev.faultline.harness.linux.abi.Uio.RWF_SYNC;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
 import static dev.faultline.harness.simulation.kernel.Errno.ENOSPC;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.fs.TrackedCalls;
-import dev.faultline.harness.linux.fs.UnsyncedFile;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdInfo;
+import dev.faultline.harness.linux.task.MappingMonitor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
-import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.programs.SharedMapping;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /**
  * Handles fsync(2) and the other calls that make real files durable, and observes writes to them.
  *
  * <p>Syncs never reach the host's disk. They block for a latency that {@link LinuxDisk} chooses,
- * and can fail with EIO. Before the kernel performs a write, the old contents are saved so that a
- * power loss can restore them.
+ * and can fail with EIO. Each write is reported to the {@link CrashModel} before the kernel
+ * performs it.
  */
 final class DiskCalls implements SyscallHandler {
 
@@ -57,13 +63,22 @@ final class DiskCalls implements SyscallHandler {
   @Override
   public long handle(Call call) throws BadAddressException {
     try {
-      if (SYNCS.contains(call.syscall()) || call.savedState() instanceof PendingSync) {
-        return fsync(call);
+      if (call.savedState() instanceof PendingSync pending) {
+        return awaitSync(call, pending);
       }
-      long outcome = disk(call).tracksWrites() ? recordChange(call) : PASS_THROUGH;
-      return outcome == PASS_THROUGH && call.syscall() == FALLOCATE
-          ? extendSparsely(call)
-          : outcome;
+      return switch (call.syscall()) {
+        case FSYNC, FDATASYNC -> fsync(call);
+        case SYNC, SYNCFS -> beginSync(call, disk(call).model().beginSyncAll(), 0);
+        case SYNC_FILE_RANGE -> 0; // It guarantees no durability; see sync_file_range(2).
+        case MSYNC -> msync(call);
+        case FALLOCATE -> fallocate(call);
+        case TRUNCATE, FTRUNCATE -> truncate(call);
+        case MMAP -> {
+          MappingMonitor.mmap(call);
+          yield PASS_THROUGH;
+        }
+        default -> write(call);
+      };
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -73,37 +88,49 @@ final class DiskCalls implements SyscallHandler {
     return call.process().node().disk();
   }
 
+  /** Returns whether changes to {@code file} must be reported to the crash model. */
+  private static boolean isTracked(Call call, Path file) throws IOException {
+    return disk(call).tracksWrites() && disk(call).hasFile(file);
+  }
+
   // Syncs.
 
   /**
    * The saved state of a call that is blocked in a sync.
    *
+   * @param dueNanos when the sync ends, not counting an injected slow-disk fault
    * @param result what the call returns if the sync succeeds
    */
-  private record PendingSync(LinuxDisk.Sync sync, long startNanos, long result) {}
+  private record PendingSync(CrashModel.Sync sync, long dueNanos, long result) {}
+
+  /** Implements fsync(2) and fdatasync(2), which behave alike here. */
+  private long fsync(Call call) throws IOException {
+    Path file = FdInfo.link(call, call.argument(0));
+    return Files.exists(file) ? beginSync(call, disk(call).syncOfFile(file), 0) : -Errno.EBADF;
+  }
 
   /**
-   * Implements fsync(2) and fdatasync(2), which behave alike here. sync(2), syncfs(2) and msync(2)
-   * sync the whole disk, whatever their arguments. sync_file_range(2) does nothing.
+   * Implements msync(2) with MS_SYNC, which syncs only the given range. Without that flag the call
+   * does not stop, and syncs nothing, as on Linux.
    */
-  private long fsync(Call call) throws IOException {
-    if (call.savedState() instanceof PendingSync pending) {
-      return awaitSync(call, pending);
+  private long msync(Call call) throws IOException {
+    long flags = call.argument(2);
+    List<SharedMapping> mappings =
+        MappingMonitor.mappings(call, call.argument(0), call.argument(1));
+    if (mappings.isEmpty() || (flags & MS_ASYNC) != 0) {
+      return PASS_THROUGH;
     }
-    LinuxDisk disk = disk(call);
-    if (call.syscall() == SYNC || call.syscall() == SYNCFS || call.syscall() == MSYNC) {
-      return beginSync(call, disk.beginSyncAll(), 0);
-    }
-    if (call.syscall() == SYNC_FILE_RANGE) {
-      return 0; // It guarantees no durability; see sync_file_range(2).
-    }
-    Path file = FdInfo.link(call, call.argument(0));
-    return Files.exists(file) ? beginSync(call, disk.beginSync(file), 0) : -Errno.EBADF;
+    // The kernel checks the arguments. If a part is not mapped, it still syncs the rest.
+    long result = call.inject(MSYNC, call.argument(0), call.argument(1), flags & ~MS_SYNC);
+    return result == 0 || result == -Errno.ENOMEM
+        ? beginSync(call, disk(call).syncOfMappings(mappings), result)
+        : result;
   }
 
   /** Blocks the call until {@code sync} finishes. The call then returns {@code result}, or EIO. */
-  private long beginSync(Call call, LinuxDisk.Sync sync, long result) throws IOException {
-    PendingSync pending = new PendingSync(sync, scheduler.nowNanos(), result);
+  private long beginSync(Call call, CrashModel.Sync sync, long result) throws IOException {
+    PendingSync pending =
+        new PendingSync(sync, scheduler.nowNanos() + disk(call).beginSyncNanos(), result);
     call.saveState(pending);
     return awaitSync(call, pending);
   }
@@ -114,7 +141,7 @@ final class DiskCalls implements SyscallHandler {
    */
   private long awaitSync(Call call, PendingSync pending) throws IOException {
     LinuxDisk disk = disk(call);
-    long due = pending.startNanos + pending.sync.nanos() + disk.faults().syncDelay().toNanos();
+    long due = pending.dueNanos + disk.faults().syncDelay().toNanos();
     if (due <= scheduler.nowNanos()) {
       return disk.finishSync(pending.sync) ? pending.result : -Errno.EIO;
     }
@@ -130,158 +157,146 @@ final class DiskCalls implements SyscallHandler {
 
   // Writes.
 
-  private long recordChange(Call call) throws BadAddressException, IOException {
-    return switch (call.syscall()) {
-      case WRITE, WRITEV, PWRITE64, PWRITEV, PWRITEV2, COPY_FILE_RANGE -> write(call);
-      case TRUNCATE, FTRUNCATE -> truncate(call);
-      case FALLOCATE -> fallocate(call);
-      case MMAP -> mmap(call);
-      default -> PASS_THROUGH;
-    };
-  }
-
   /**
-   * Records a write(2), writev(2), pwrite(2), pwritev(2), pwritev2(2) or copy_file_range(2) in the
-   * undo log. With O_DSYNC (which O_SYNC includes), RWF_DSYNC or RWF_SYNC, it also performs the
-   * write and then blocks for a sync.
+   * Reports a write(2), writev(2), pwrite(2), pwritev(2), pwritev2(2) or copy_file_range(2). A
+   * synchronous write is performed here, and then blocks for a sync of the range that it wrote.
    */
   private long write(Call call) throws BadAddressException, IOException {
-    boolean isCopy = call.syscall() == COPY_FILE_RANGE;
-    long fd = call.argument(isCopy ? 2 : 0);
-    long offset =
-        switch (call.syscall()) {
-          case PWRITE64, PWRITEV, PWRITEV2 -> call.argument(3);
-          case COPY_FILE_RANGE ->
-              call.argument(3) == 0 ? -1 : Structs.readLong(call, call.argument(3));
-          default -> -1;
-        };
-    Path file = FdInfo.link(call, fd);
-    if (!isOnDisk(call, file)) {
+    LinuxDisk disk = disk(call);
+    FileTransfer write = disk.tracksWrites() ? FileTransfer.of(call) : null;
+    if (write == null) {
       return PASS_THROUGH;
     }
-    FdInfo state = FdInfo.of(call.process(), fd);
-    long outcome = recordWrite(disk(call), file, state, offset, length(call));
-    boolean isSynced =
-        state.has(O_DSYNC)
-            || (call.syscall() == PWRITEV2 && (call.argument(5) & (RWF_DSYNC | RWF_SYNC)) != 0);
-    if (outcome < 0 || !isSynced) {
-      return outcome < 0 ? outcome : PASS_THROUGH;
+    long length = write.length();
+    if (disk.faults().full()) {
+      long room = roomInLastBlock(write);
+      if ((room == 0 || room < length) && disk.rejectsWrite()) {
+        if (room == 0) {
+          return -ENOSPC;
+        }
+        length = room;
+      }
     }
-    long result = call.inject(call.syscall(), call.arguments());
-    return result < 0 ? result : beginSync(call, disk(call).beginSync(file), result);
+    disk.model().beforeWrite(write.file(), write.position(), length);
+    disk.countWrite();
+    boolean isShort = length < write.length();
+    if (!isShort && !write.isSynchronous()) {
+      return PASS_THROUGH;
+    }
+    long result =
+        isShort
+            ? writeShort(call, write, (int) length)
+            : call.inject(call.syscall(), call.arguments());
+    return result < 0 || !write.isSynchronous()
+        ? result
+        : beginSync(call, disk.syncOfRange(write.file(), write.position(), result), result);
   }
 
   /**
-   * Records an imminent write to {@code fd}, if the file is in the node's data directory.
+   * Returns how many bytes of a write a full disk accepts. As on ext4, a file can still grow to the
+   * end of its last block, so the write that crosses that boundary is short; see write(2). As on a
+   * copy-on-write file system, data cannot be overwritten.
+   */
+  private static long roomInLastBlock(FileTransfer write) throws IOException {
+    long size = Files.size(write.file());
+    boolean appends = write.position() == size && !write.state().has(O_DIRECT);
+    return appends ? Math.floorMod(-size, BLOCK_BYTES) : 0;
+  }
+
+  /** Performs a write with only its first {@code length} bytes, which is less than a block. */
+  private static long writeShort(Call call, FileTransfer write, int length)
+      throws BadAddressException {
+    long[] arguments = call.arguments();
+    switch (call.syscall()) {
+      case COPY_FILE_RANGE -> arguments[4] = length;
+      case WRITE, PWRITE64 -> arguments[2] = length;
+      default -> {
+        byte[] data = write.buffers().gather(call, 0, length);
+        long vector = call.scratch(SIZEOF_IOVEC + length);
+        ByteBuffer iovec = ByteBuffer.allocate(SIZEOF_IOVEC + length).order(LITTLE_ENDIAN);
+        call.write(vector, iovec.putLong(vector + SIZEOF_IOVEC).putLong(length).put(data).array());
+        arguments[1] = vector;
+        arguments[2] = 1;
+      }
+    }
+    return call.inject(call.syscall(), arguments);
+  }
+
+  /**
+   * Reports that a sendfile(2) or splice(2) is about to write to {@code fd}.
    *
    * @param offset the file offset, or -1 for the descriptor's current position
    * @return 0, or {@code -ENOSPC} if the disk is full
    */
   static long beforeWrite(Call call, long fd, long offset, long length) throws IOException {
     Path file = FdInfo.link(call, fd);
-    return disk(call).tracksWrites() && isOnDisk(call, file)
-        ? recordWrite(disk(call), file, FdInfo.of(call.process(), fd), offset, length)
-        : 0;
-  }
-
-  private static long recordWrite(LinuxDisk disk, Path file, FdInfo state, long offset, long length)
-      throws IOException {
+    LinuxDisk disk = disk(call);
+    if (!isTracked(call, file)) {
+      return 0;
+    }
     if (disk.rejectsWrite()) {
       return -ENOSPC;
     }
-    UnsyncedFile unsynced = disk.file(file);
-    unsynced.beforeWrite(
-        state.has(O_APPEND) ? unsynced.size() : offset < 0 ? state.position() : offset, length);
+    FdInfo state = FdInfo.of(call.process(), fd);
+    if (state.has(O_DSYNC)) {
+      // A write that is not reported is durable, unless an earlier one is undone.
+      disk.model().complete(disk.syncOfFile(file));
+    } else {
+      long position = offset < 0 ? state.position() : offset;
+      disk.model().beforeWrite(file, state.has(O_APPEND) ? END_OF_FILE : position, length);
+    }
     disk.countWrite();
     return 0;
   }
 
-  private static long length(Call call) throws BadAddressException {
-    return switch (call.syscall()) {
-      case WRITE, PWRITE64 -> call.argument(2);
-      case COPY_FILE_RANGE -> call.argument(4);
-      default -> {
-        long sum = 0;
-        for (long i = 0; i < call.argument(2); i++) {
-          sum += Structs.readLong(call, call.argument(1) + SIZEOF_IOVEC * i + IOV_LEN);
-        }
-        yield sum;
+  /** Reports a truncate(2) or ftruncate(2). */
+  private static long truncate(Call call) throws BadAddressException, IOException {
+    if (disk(call).tracksWrites()) {
+      Path file =
+          call.syscall() == TRUNCATE
+              ? DirectoryEntryCalls.resolvePath(call, 0)
+              : FdInfo.link(call, call.argument(0));
+      if (isTracked(call, file)) {
+        disk(call).model().beforeResize(file, call.argument(1));
       }
-    };
-  }
-
-  /** Records a truncate(2) or ftruncate(2) in the undo log. */
-  private long truncate(Call call) throws BadAddressException, IOException {
-    Path file =
-        call.syscall() == TRUNCATE
-            ? DirectoryEntryCalls.resolvePath(call, 0)
-            : FdInfo.link(call, call.argument(0));
-    if (Files.exists(file) && isOnDisk(call, file)) {
-      recordResize(disk(call).file(file), call.argument(1));
     }
     return PASS_THROUGH;
   }
 
-  /** Saves the range that changes when a file is truncated or extended to {@code size} bytes. */
-  static void recordResize(UnsyncedFile file, long size) throws IOException {
-    long from = Math.min(size, file.size());
-    file.beforeWrite(from, Math.max(size, file.size()) - from);
-  }
-
-  /** Records a fallocate(2) in the undo log, or fails with ENOSPC if the disk is full. */
-  private long fallocate(Call call) throws IOException {
-    Path file = FdInfo.link(call, call.argument(0));
-    if (isOnDisk(call, file)) {
+  /** Implements fallocate(2). On a full disk it fails with ENOSPC. */
+  private static long fallocate(Call call) throws IOException {
+    long fd = call.argument(0);
+    int mode = (int) call.argument(1);
+    long offset = call.argument(2);
+    long length = call.argument(3);
+    long end = offset + length;
+    Path file = FdInfo.link(call, fd);
+    if (offset < 0 || length <= 0 || end < 0 || !Files.isRegularFile(file)) {
+      return PASS_THROUGH; // The kernel rejects it.
+    }
+    long size = Files.size(file);
+    boolean zeroes = (mode & ~FALLOC_FL_KEEP_SIZE) == FALLOC_FL_ZERO_RANGE;
+    boolean allocates = mode == 0 || mode == FALLOC_FL_ZERO_RANGE;
+    if (isTracked(call, file)) {
       if (disk(call).rejectsWrite()) {
         return -ENOSPC;
       }
-      long mode = call.argument(1);
-      UnsyncedFile unsynced = disk(call).file(file);
-      if (mode == 0) {
-        recordResize(unsynced, Math.max(unsynced.size(), call.argument(2) + call.argument(3)));
-      } else if (mode != FALLOC_FL_KEEP_SIZE) {
-        // Other modes can punch holes or shift data, so save the whole file.
-        unsynced.beforeWrite(0, unsynced.size());
+      CrashModel model = disk(call).model();
+      if (zeroes && offset < size) {
+        model.beforeWrite(file, offset, Math.min(end, size) - offset);
+      }
+      if (allocates) {
+        model.beforeAllocate(file, end);
+      } else if (!zeroes && mode != FALLOC_FL_KEEP_SIZE) {
+        model.beforeWrite(file, 0, size); // Other modes can punch holes or shift data.
       }
     }
-    return PASS_THROUGH;
-  }
-
-  /**
-   * Turns a fallocate(2) that grows a file into an ftruncate(2). Servers preallocate many megabytes
-   * that a short run never fills, and the kernel would allocate and zero every page.
-   */
-  private static long extendSparsely(Call call) throws IOException {
-    Path file = FdInfo.link(call, call.argument(0));
-    long length = call.argument(3);
-    long end = call.argument(2) + length;
-    boolean isLonger =
-        call.argument(1) == 0
-            && call.argument(2) >= 0
-            && length > 0
-            && Files.isRegularFile(file)
-            && end > Files.size(file);
-    return isLonger && call.inject(FTRUNCATE, call.argument(0), end) == 0 ? 0 : PASS_THROUGH;
-  }
-
-  /** Records a shared, writable mmap(2) of a file, whose pages a power loss can revert. */
-  private long mmap(Call call) throws IOException {
-    boolean isSharedWritable =
-        (call.argument(2) & PROT_WRITE) != 0
-            && (call.argument(3) & MAP_SHARED) != 0
-            && (int) call.argument(4) >= 0;
-    Path file = FdInfo.link(call, call.argument(4));
-    if (isSharedWritable && isOnDisk(call, file)) {
-      disk(call).file(file).addMapping(call.argument(5), call.argument(1));
+    if (zeroes) { // tmpfs lacks this mode, but a hole reads as zeros too.
+      long result =
+          call.inject(FALLOCATE, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, length);
+      return result == 0 && allocates && end > size ? call.inject(FTRUNCATE, fd, end) : result;
     }
-    return PASS_THROUGH;
-  }
-
-  // Helpers.
-
-  /** Returns whether {@code file} is, or links to, a regular file in the node's data directory. */
-  private static boolean isOnDisk(Call call, Path file) throws IOException {
-    return Files.isRegularFile(file)
-        && disk(call).contains(Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file);
+    // Servers preallocate many megabytes that a short run never fills, so extend the file sparsely.
+    return allocates && end > size && call.inject(FTRUNCATE, fd, end) == 0 ? 0 : PASS_THROUGH;
   }
 }

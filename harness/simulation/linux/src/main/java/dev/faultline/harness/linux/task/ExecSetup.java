@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * Makes a program's clocks and randomness deterministic. It runs after each execve(2), before the
  * program's first instruction.
  */
-final class ExecSetup {
+public final class ExecSetup {
 
   private static final int AT_RANDOM_BYTES = 16;
 
@@ -132,7 +132,17 @@ final class ExecSetup {
    */
   static void traceLowFds(LinuxThread thread) {
     boolean isStandard = thread.process().fds().lowFdLimit() <= STANDARD_FDS;
-    int end = isStandard ? STANDARD_FDS : FdTable.FIRST_EMULATED;
+    traceFdsBelow(thread, isStandard ? STANDARD_FDS : FdTable.FIRST_EMULATED);
+  }
+
+  /** Makes reads and writes on all kernel descriptors of the calling process stop from now on. */
+  public static void traceRealFds(Call thread) {
+    if (thread.process().tracedFdLimit() < FdTable.FIRST_EMULATED) {
+      traceFdsBelow(thread, FdTable.FIRST_EMULATED);
+    }
+  }
+
+  private static void traceFdsBelow(Call thread, int end) {
     byte[] filter = SeccompFilter.forFdsBelow(end, thread.scratch(0));
     try {
       thread.write(thread.scratch(filter.length), filter);

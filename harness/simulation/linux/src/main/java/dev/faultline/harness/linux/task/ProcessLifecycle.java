@@ -105,6 +105,10 @@ public final class ProcessLifecycle {
           thread.complete(SyscallTable.refuse(thread));
           continue;
         }
+        if (thread.isKnown() && MappingMonitor.observeUnscheduled(thread)) {
+          thread.endCall();
+          continue;
+        }
         if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
           if (!ProcPath.intercept(thread)) {
             node.writeMonitor().run(thread);

@@ -4,11 +4,14 @@ import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.F_GETLK;
 import static dev.faultline.harness.linux.abi.Fcntl.F_OFD_GETLK;
 import static dev.faultline.harness.linux.abi.Fcntl.F_OFD_SETLKW;
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETFL;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETLKW;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN;
 import static dev.faultline.harness.linux.abi.Fcntl.F_SETOWN_EX;
+import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.Ioctl.IOC_IN;
 import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
+import static dev.faultline.harness.linux.abi.Mman.MS_SYNC;
 import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
 import static dev.faultline.harness.linux.abi.Seccomp.AUDIT_ARCH_X86_64;
 import static dev.faultline.harness.linux.abi.Seccomp.BPF_ABS;
@@ -187,6 +190,7 @@ final class SeccompFilter {
       skipOnRealFds(code, IOCTL, JUMP_IF_SET, IOC_IN, Errno.ENOTTY);
     }
     traceLocks(code);
+    traceDirectIo(code);
     int left = UNSCHEDULED_ON_REAL_FDS.size();
     for (SystemCall each : UNSCHEDULED_ON_REAL_FDS) {
       add(code, JUMP_IF_EQUAL, left--, 0, each.number());
@@ -224,6 +228,17 @@ final class SeccompFilter {
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
   }
 
+  /** Traces an fcntl(2) that sets O_DIRECT. */
+  private static void traceDirectIo(ByteBuffer code) {
+    add(code, JUMP_IF_EQUAL, 0, 6, FCNTL.number());
+    add(code, LOAD, 0, 0, SECOND_ARGUMENT);
+    add(code, JUMP_IF_EQUAL, 0, 3, F_SETFL);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS + 2 * Long.BYTES);
+    add(code, JUMP_IF_SET, 0, 1, O_DIRECT);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
+  }
+
   /**
    * Returns an additional filter that traces calls on descriptors below {@code end}, for a process
    * that has an emulated file there. The kernel applies the strictest result of all filters.
@@ -242,23 +257,30 @@ final class SeccompFilter {
 
   /**
    * Returns an additional filter that traces all calls that change files, for a disk that tracks
-   * writes. It traces mmap(2) only for shared, writable mappings.
+   * writes. Of the calls on memory, it traces only those that can concern a shared mapping.
    */
   static byte[] forDiskWrites(long address) {
     ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
-    add(code, JUMP_IF_EQUAL, 0, 6, MMAP.number());
-    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS + 2 * Long.BYTES);
-    add(code, JUMP_IF_SET, 0, 3, PROT_WRITE);
-    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS + 3 * Long.BYTES);
-    add(code, JUMP_IF_SET, 0, 1, MAP_SHARED);
-    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
-    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
+    traceOnlyWithFlag(code, MMAP, 3, MAP_SHARED);
+    traceOnlyWithFlag(code, MPROTECT, 2, PROT_WRITE);
+    traceOnlyWithFlag(code, PKEY_MPROTECT, 2, PROT_WRITE);
+    traceOnlyWithFlag(code, MSYNC, 2, MS_SYNC);
+    returnIfOneOf(code, EnumSet.of(MREMAP), SECCOMP_RET_TRACE);
     returnIfOneOf(code, TrackedCalls.WRITES, SECCOMP_RET_TRACE);
     returnIfOneOf(code, TrackedCalls.DIRECTORY_CHANGES, SECCOMP_RET_TRACE);
     add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
     return program(code, address);
+  }
+
+  /** Traces {@code call} if the argument with the given index has a flag, and else allows it. */
+  private static void traceOnlyWithFlag(ByteBuffer code, SystemCall call, int index, int flag) {
+    add(code, JUMP_IF_EQUAL, 0, 4, call.number());
+    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS + index * Long.BYTES);
+    add(code, JUMP_IF_SET, 0, 1, flag);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    add(code, RETURN, 0, 0, SECCOMP_RET_ALLOW);
   }
 
   private static byte[] program(ByteBuffer code, long address) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record IoVector(List<Part> parts) {
 
   /** One {@code struct iovec}. */
-  record Part(long address, long length) {}
+  public record Part(long address, long length) {}
 
   public static IoVector of(long address, long length) {
     return new IoVector(List.of(new Part(address, length)));

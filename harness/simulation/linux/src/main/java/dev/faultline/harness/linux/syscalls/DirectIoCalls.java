@@ -1,0 +1,74 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Fcntl.F_SETFL;
+import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
+import static dev.faultline.harness.linux.abi.SystemCall.FCNTL;
+import static dev.faultline.harness.linux.abi.SystemCall.OPEN;
+import static dev.faultline.harness.linux.abi.SystemCall.OPENAT;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.ExecSetup;
+import dev.faultline.harness.linux.task.SyscallHandler;
+import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.IoVector;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+
+/**
+ * Enforces the alignment that O_DIRECT requires on a real disk; see open(2). The data directory is
+ * normally on tmpfs, which accepts any. Reads and writes of files stop for this check only once a
+ * process has asked for O_DIRECT.
+ */
+final class DirectIoCalls implements SyscallHandler {
+
+  /** The smallest logical block size of any disk. */
+  private static final int SECTOR_BYTES = 512;
+
+  void registerIn(SyscallTable table) {
+    table.registerFallback(this, OPEN, OPENAT, FCNTL);
+    table.registerFallback(this, FileTransfer.READS.toArray(SystemCall[]::new));
+    table.registerFallback(this, FileTransfer.WRITES.toArray(SystemCall[]::new));
+  }
+
+  @Override
+  public long handle(Call call) throws BadAddressException {
+    return switch (call.syscall()) {
+      case OPEN -> observeFlags(call, call.argument(1));
+      case OPENAT -> observeFlags(call, call.argument(2));
+      case FCNTL -> observeFlags(call, (int) call.argument(1) == F_SETFL ? call.argument(2) : 0);
+      default -> call.process().node().disk().hasDirectIo() ? checkAlignment(call) : PASS_THROUGH;
+    };
+  }
+
+  private static long observeFlags(Call call, long flags) {
+    if ((flags & O_DIRECT) != 0) {
+      call.process().node().disk().noteDirectIo();
+      ExecSetup.traceRealFds(call);
+    }
+    return PASS_THROUGH;
+  }
+
+  private static long checkAlignment(Call call) throws BadAddressException {
+    try {
+      FileTransfer transfer = FileTransfer.of(call);
+      if (transfer == null || !transfer.state().has(O_DIRECT) || transfer.length() == 0) {
+        return PASS_THROUGH;
+      }
+      if (FileTransfer.READS.contains(call.syscall())
+          && transfer.position() >= Files.size(transfer.file())) {
+        return PASS_THROUGH; // The end of a file need not be aligned.
+      }
+      long bits = transfer.position();
+      for (IoVector.Part part : transfer.buffers().parts()) {
+        bits |= part.length() == 0 ? 0 : part.address() | part.length();
+      }
+      return bits % SECTOR_BYTES == 0 ? PASS_THROUGH : -Errno.EINVAL;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

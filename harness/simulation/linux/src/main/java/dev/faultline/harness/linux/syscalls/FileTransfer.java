@@ -1,0 +1,87 @@
+package dev.faultline.harness.linux.syscalls;
+
+import static dev.faultline.harness.linux.abi.Fcntl.O_APPEND;
+import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
+import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.Uio.RWF_APPEND;
+import static dev.faultline.harness.linux.abi.Uio.RWF_DSYNC;
+import static dev.faultline.harness.linux.abi.Uio.RWF_NOAPPEND;
+import static dev.faultline.harness.linux.abi.Uio.RWF_SYNC;
+import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdInfo;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.IoVector;
+import dev.faultline.harness.linux.trace.Structs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decoded arguments of a read(2), a write(2), one of their positional and vectored variants, or
+ * the destination of a copy_file_range(2).
+ *
+ * @param file the descriptor's entry in {@code /proc}
+ * @param position the file offset at which the transfer takes place
+ * @param buffers the program's memory; for copy_file_range(2), only its size has a meaning
+ * @param isSynchronous whether a write must be durable when it returns
+ */
+record FileTransfer(
+    Path file, FdInfo state, long position, IoVector buffers, boolean isSynchronous) {
+
+  static final Set<SystemCall> READS = EnumSet.of(READ, READV, PREAD64, PREADV, PREADV2);
+  static final Set<SystemCall> WRITES = EnumSet.of(WRITE, WRITEV, PWRITE64, PWRITEV, PWRITEV2);
+
+  /** The offset that stands for the descriptor's current position. */
+  private static final long CURRENT = -1;
+
+  /** Returns null if the file is not in the data directory, or the kernel will reject the call. */
+  static @Nullable FileTransfer of(Call call) throws BadAddressException, IOException {
+    SystemCall syscall = call.syscall();
+    long fd = call.argument(syscall == COPY_FILE_RANGE ? 2 : 0);
+    Path file = FdInfo.link(call, fd);
+    if (!call.process().node().disk().hasFile(file)) {
+      return null;
+    }
+    IoVector buffers =
+        switch (syscall) {
+          case READ, PREAD64, WRITE, PWRITE64 -> IoVector.of(call.argument(1), call.argument(2));
+          case COPY_FILE_RANGE -> IoVector.of(0, call.argument(4) & Long.MAX_VALUE);
+          default ->
+              call.argument(2) < 0 || call.argument(2) > UIO_MAXIOV
+                  ? null
+                  : IoVector.read(call, call.argument(1), (int) call.argument(2));
+        };
+    long offset =
+        switch (syscall) {
+          case READ, READV, WRITE, WRITEV -> CURRENT;
+          case COPY_FILE_RANGE ->
+              call.argument(3) == 0 ? CURRENT : Structs.readLong(call, call.argument(3));
+          default -> call.argument(3);
+        };
+    if (buffers == null || buffers.size() < 0 || offset < CURRENT) {
+      return null;
+    }
+    FdInfo state = FdInfo.of(call.process(), fd);
+    long flags = syscall == PWRITEV2 ? call.argument(5) : 0;
+    // O_APPEND overrides even the offset of a pwrite(2).
+    boolean appends =
+        (state.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
+            || (flags & RWF_APPEND) != 0;
+    return new FileTransfer(
+        file,
+        state,
+        appends ? Files.size(file) : offset == CURRENT ? state.position() : offset,
+        buffers,
+        state.has(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
+  }
+
+  long length() {
+    return buffers.size();
+  }
+}

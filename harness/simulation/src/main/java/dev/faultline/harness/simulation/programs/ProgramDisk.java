@@ -1,0 +1,222 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.DataFile;
+import dev.faultline.harness.crash.WritebackOrder;
+import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.nemeses.DiskState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * The disk of a simulated machine that runs an unmodified program: its injected faults, and the
+ * {@link CrashModel} of its data directory. Each simulator extends it with the latency of syncs.
+ */
+public abstract class ProgramDisk {
+
+  /** After this many writes without a sync, each further write can trigger a power loss. */
+  private static final int MAX_UNSYNCED_WRITES = 16;
+
+  private final CrashModel model;
+  private final RandomGenerator random;
+  private final boolean tracksWrites;
+  private final Runnable onPowerLoss;
+
+  /** Wakes blocked syncs when the injected faults change. */
+  private final List<Runnable> faultListeners = new ArrayList<>();
+
+  private WorldSettings world;
+  private DiskState faults = DiskState.GOOD;
+  private int writesSinceSync;
+  private boolean hasReturnedError;
+
+  /**
+   * Creates a disk without faults.
+   *
+   * @param directory the machine's data directory, which must exist
+   * @param tracksWrites whether changes are intercepted, which is slower but necessary to undo or
+   *     reject them
+   * @param onPowerLoss called to request a randomly chosen power loss
+   */
+  protected ProgramDisk(
+      Path directory,
+      DataFile.Opener opener,
+      RandomGenerator random,
+      WorldSettings world,
+      boolean tracksWrites,
+      Runnable onPowerLoss)
+      throws IOException {
+    this.model = new CrashModel(directory, WritebackOrder.IN_ORDER, opener);
+    this.random = random;
+    this.world = world;
+    this.tracksWrites = tracksWrites;
+    this.onPowerLoss = onPowerLoss;
+  }
+
+  /** Returns whether changes must be reported to the {@link #model} before they happen. */
+  public final boolean tracksWrites() {
+    return tracksWrites;
+  }
+
+  /** Returns the crash model of the data directory. */
+  public final CrashModel model() {
+    return model;
+  }
+
+  /** Returns the generator of latencies and of random faults. */
+  protected final RandomGenerator random() {
+    return random;
+  }
+
+  /** Returns the current sync latency and rates of random faults. */
+  protected final WorldSettings world() {
+    return world;
+  }
+
+  /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
+  public final void applySettings(WorldSettings settings) throws IOException {
+    world = settings;
+    model.syncAll();
+  }
+
+  // Planned faults.
+
+  /** Sets the faults that the fault plan injects, in addition to the random ones. */
+  public final void setFaults(DiskState state) {
+    faults = state;
+    List<Runnable> all = List.copyOf(faultListeners);
+    faultListeners.clear();
+    all.forEach(Runnable::run);
+  }
+
+  /** Returns the faults that the fault plan injects. */
+  public final DiskState faults() {
+    return faults;
+  }
+
+  /** Runs {@code listener} once, at the next call of {@link #setFaults}. */
+  public final void addFaultListener(Runnable listener) {
+    faultListeners.add(listener);
+  }
+
+  /** Cancels {@link #addFaultListener}. */
+  public final void removeFaultListener(Runnable listener) {
+    faultListeners.remove(listener);
+  }
+
+  /** Returns whether the disk is full. If so, the caller must fail or shorten the write. */
+  public final boolean rejectsWrite() {
+    hasReturnedError |= faults.full();
+    return faults.full();
+  }
+
+  // Random power losses.
+
+  /** Counts an unsynced write. Many of them may trigger a power loss, for nodes that never sync. */
+  public final void countWrite() {
+    writesSinceSync++;
+    if (writesSinceSync > MAX_UNSYNCED_WRITES) {
+      mayLosePower();
+    }
+  }
+
+  /** Restarts the count of {@link #countWrite}. */
+  protected final void countSync() {
+    writesSinceSync = 0;
+  }
+
+  /** Requests a power loss with the probability of the background fault. */
+  protected final void mayLosePower() {
+    if (world.brings(WorldFault.FLICKER, random)) {
+      requestPowerLoss();
+    }
+  }
+
+  /** Requests a power loss, which takes place in a later task of the event loop. */
+  protected final void requestPowerLoss() {
+    onPowerLoss.run();
+  }
+
+  // Syncs.
+
+  /** Returns what an fsync(2) covers. {@code link} is the descriptor's entry in {@code /proc}. */
+  public final CrashModel.Sync syncOfFile(Path link) throws IOException {
+    return tracksWrites
+        ? model.beginSync(Files.readSymbolicLink(link), CrashModel.inode(link))
+        : CrashModel.Sync.NONE;
+  }
+
+  /** Like {@link #syncOfFile}, for a write with O_DSYNC, which syncs only what it has written. */
+  public final CrashModel.Sync syncOfRange(Path link, long position, long length)
+      throws IOException {
+    return tracksWrites
+        ? model.beginRangeSync(
+            Files.readSymbolicLink(link), CrashModel.inode(link), position, length)
+        : CrashModel.Sync.NONE;
+  }
+
+  /** Returns the mappings of this disk's files in a range of memory; see {@link SharedMapping}. */
+  public final List<SharedMapping> mappings(Path maps, long address, long length)
+      throws IOException {
+    return SharedMapping.in(maps, address, length).stream()
+        .filter(mapping -> model.contains(mapping.file()))
+        .toList();
+  }
+
+  /** Returns what an msync(2) with MS_SYNC covers. */
+  public final CrashModel.Sync syncOfMappings(List<SharedMapping> mappings) throws IOException {
+    CrashModel.Sync sync = CrashModel.Sync.NONE;
+    for (SharedMapping each : mappings) {
+      sync =
+          sync.and(model.beginRangeSync(each.file(), each.inode(), each.position(), each.length()));
+    }
+    return sync;
+  }
+
+  /** Makes the changes that a sync covers durable. Returns false if an injected fault fails it. */
+  public final boolean finishSync(CrashModel.Sync sync) throws IOException {
+    if (faults.failing()) {
+      hasReturnedError = true;
+      model.fail(sync);
+    } else {
+      model.complete(sync);
+    }
+    return !faults.failing();
+  }
+
+  // Program exit and power loss.
+
+  /** Notes that a new incarnation of the program starts. */
+  public final void onProgramStart() {
+    hasReturnedError = false;
+  }
+
+  /** Returns whether a write or a sync has failed since the program started. */
+  public final boolean hasReturnedError() {
+    return hasReturnedError;
+  }
+
+  /** Applies a power loss if the fault plan asks for one after an exit. Returns whether it did. */
+  public final boolean onProgramExit() throws IOException {
+    faultListeners.clear();
+    if (faults.forgetful()) {
+      losePower();
+    }
+    return faults.forgetful();
+  }
+
+  /** Undoes a random part of the unsynced changes. Half of the planned power losses undo all. */
+  public void losePower() throws IOException {
+    model.losePower(random, /* losesAll= */ faults.forgetful() && random.nextBoolean());
+  }
+
+  /** Releases the disk's host resources. */
+  public void close() throws IOException {
+    model.close();
+  }
+}
