@@ -3,6 +3,7 @@ package dev.faultline.harness.hunt;
 import com.google.common.collect.Sets;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -169,7 +170,9 @@ public record ScenarioGenerator(
       }
     }
     workloads.put(scenario.workload(), WorkloadCatalog.optionsOf(scenario));
+    // Hunts of Java servers spend their runs on the optional simulator faults instead.
     if (!faults.isEmpty()
+        && RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR)
         && isPossible(asked, Scenario.resolve(simulated.with(FaultSettings.FAULTS, STALL)))) {
       faults.put(STALL, STALL);
     }
@@ -298,7 +301,7 @@ public record ScenarioGenerator(
         drawn.remove(key);
       }
     }
-    // Linux programs support disk stalls, but none of the optional simulator faults.
+    // Linux programs get disk stalls, but support none of the optional simulator faults.
     if (!faults.containsKey(STALL) && given.text(WorldOptions.WITH).isEmpty()) {
       drawn.put(WorldOptions.WITH, askedFor(seed.fork("asked for").random(), isLong));
     }

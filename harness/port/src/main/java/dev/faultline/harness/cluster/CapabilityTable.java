@@ -101,10 +101,10 @@ public record CapabilityTable(
               Requirement.MEMBERSHIP),
           row(List.of(MEMBERS), List.of(LINUX_SIMULATOR), Requirement.ETCD_SERVER),
           // Each SSH host's support for FUSE is checked when the cluster starts.
-          row(List.of(DISK), List.of(SSH, IN_PROCESS_SIMULATOR, LINUX_SIMULATOR)),
+          row(List.of(DISK), List.of(SSH, IN_PROCESS_SIMULATOR, JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(DISK), List.of(PROCESS), Requirement.FUSE),
           row(List.of(DISK), List.of(DOCKER), Requirement.FUSE, Requirement.DATA_DIRECTORY),
-          row(List.of(DISK_STALL), List.of(LINUX_SIMULATOR)),
+          row(List.of(DISK_STALL), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(CLOCK_RATE), SIMULATORS),
           row(List.of(CLOCK_RATE), List.of(PROCESS, DOCKER, SSH), Requirement.SERVED_CLOCK),
           row(List.of(CLOCK_SET), SIMULATORS, Requirement.WALL_CLOCK),

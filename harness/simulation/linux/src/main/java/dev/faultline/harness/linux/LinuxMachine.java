@@ -161,8 +161,8 @@ final class LinuxMachine implements NodeMachine {
     }
   }
 
-  /** Releases the machine's host resources. Its program must have exited. */
-  void close() throws IOException {
+  @Override
+  public void close() throws IOException {
     disk.close();
   }
 

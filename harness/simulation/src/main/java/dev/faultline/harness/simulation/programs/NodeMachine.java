@@ -71,15 +71,17 @@ public interface NodeMachine {
   /** Applies the background fault rates in {@code settings}. All earlier writes become durable. */
   void become(WorldSettings settings);
 
-  /**
-   * Applies a disk fault from the fault plan.
-   *
-   * @throws UnsupportedOperationException if this machine does not support planned disk faults
-   */
+  /** Applies a disk fault from the fault plan. */
   void setDisk(DiskState state);
 
   /** Returns the disk state that the fault plan has set. */
   DiskState disk();
+
+  /**
+   * Releases the host resources of the disk, so that no power loss can undo earlier changes. The
+   * program must not be running.
+   */
+  void close() throws IOException;
 
   /** Returns the number of fsyncs across all restarts, or 0 if it is unknown. */
   default long syncs() {

@@ -5,7 +5,7 @@ final class FilePatch {
 
   static final String ENTRIES =
       """
-      # What is written, and where.
+      # Writes and syncs.
       TELLS java.io.FileOutputStream.write(int) writingOne 0
       TELLS java.io.FileOutputStream.write(byte[]) writingAll 0 1
       TELLS java.io.FileOutputStream.write(byte[],int,int) writing 0 3
@@ -22,7 +22,7 @@ final class FilePatch {
       TELLS sun.nio.ch.FileDispatcherImpl.transferFrom(FileDescriptor,FileDescriptor,long,long,boolean) transferringTo 2 3 5
       TELLS sun.nio.fs.LinuxFileSystem.directCopy(int,int,long) filling 1
       TELLS sun.nio.fs.LinuxFileSystem.bufferedCopy(int,int,long,int,long) filling 1
-      # Some files are opened so that all that was written is durable.
+      # Completed writes, which are durable if the file was opened with O_DSYNC.
       THEN java.io.FileOutputStream.write(int) written 0
       THEN java.io.FileOutputStream.write(byte[]) written 0
       THEN java.io.FileOutputStream.write(byte[],int,int) written 0
@@ -35,19 +35,19 @@ final class FilePatch {
       THEN sun.nio.ch.UnixFileDispatcherImpl.truncate(FileDescriptor,long) written 1
       THEN sun.nio.ch.FileDispatcherImpl.transferTo(FileDescriptor,long,long,FileDescriptor,boolean) written 6
       THEN sun.nio.ch.FileDispatcherImpl.transferFrom(FileDescriptor,FileDescriptor,long,long,boolean) written 2
-      # What files are called.
+      # Completed removals and renames.
       THEN java.io.UnixFileSystem.delete(File) named 1
       THEN java.io.UnixFileSystem.rename(File,File) named 2
       THEN sun.nio.fs.UnixNativeDispatcher.unlink(UnixPath) named 0
       THEN sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) named 1
-      # What is locked, and which files are changed.
+      # Locks, creations, and the confinement of changes to the data directory.
       TELLS sun.nio.ch.FileChannelImpl.lock(long,long,boolean) locking 0
       TELLS sun.nio.ch.FileChannelImpl.tryLock(long,long,boolean) locking 0
-      TELLS java.io.FileOutputStream.open(String,boolean) changing 1
+      TELLS java.io.FileOutputStream.open(String,boolean) openingOutput 1 2
       TELLS java.io.RandomAccessFile.open(String,int) opening 1 2
-      TELLS java.io.UnixFileSystem.createFileExclusively(String) changing 1
+      TELLS java.io.UnixFileSystem.createFileExclusively(String) creating 1
       REPLACES java.io.UnixFileSystem.delete(File) isEntryBarred 1
-      REPLACES java.io.UnixFileSystem.createDirectory(File) isEntryBarred 1
+      REPLACES java.io.UnixFileSystem.createDirectory(File) isCreationBarred 1
       REPLACES java.io.UnixFileSystem.rename(File,File) isEntryBarred 1
       REPLACES java.io.UnixFileSystem.rename(File,File) isEntryBarred 2
       REPLACES java.io.UnixFileSystem.setPermission(File,int,boolean,boolean) isBarred 1
@@ -57,13 +57,13 @@ final class FilePatch {
       TELLS sun.nio.fs.UnixNativeDispatcher.unlink(UnixPath) changingEntry 0
       TELLS sun.nio.fs.UnixNativeDispatcher.chmod(UnixPath,int) changing 0
       TELLS sun.nio.fs.UnixNativeDispatcher.rmdir(UnixPath) changingEntry 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.mkdir(UnixPath,int) changingEntry 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) changingEntry 1
-      TELLS sun.nio.fs.UnixNativeDispatcher.symlink(byte[],UnixPath) changingEntry 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.mkdir(UnixPath,int) creating 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) creating 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.symlink(byte[],UnixPath) creating 1
       TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) changingEntry 0
       TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) changingEntry 1
-      TELLS sun.nio.fs.UnixNativeDispatcher.link(UnixPath,UnixPath) changingEntry 0
-      TELLS sun.nio.fs.UnixNativeDispatcher.mknod(UnixPath,int,long) changingEntry 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.mknod(UnixPath,int,long) creating 0
       TELLS sun.nio.fs.UnixNativeDispatcher.chown(UnixPath,int,int) changing 0
       TELLS sun.nio.fs.UnixNativeDispatcher.lchown(UnixPath,int,int) changingEntry 0
       TELLS sun.nio.fs.UnixNativeDispatcher.fchmodat(int,UnixPath,int,int) changingEntry 1
@@ -75,15 +75,26 @@ final class FilePatch {
       TELLS sun.nio.fs.UnixNativeDispatcher.unlinkat(int,byte[],int) changingEntryAt 0 1
       TELLS sun.nio.fs.UnixNativeDispatcher.renameat(int,byte[],int,byte[]) changingEntryAt 0 1
       TELLS sun.nio.fs.UnixNativeDispatcher.renameat(int,byte[],int,byte[]) changingEntryAt 2 3
+      # Removals and renames, once the lines above have allowed them.
+      TELLS java.io.UnixFileSystem.delete(File) removing 1
+      TELLS java.io.UnixFileSystem.rename(File,File) renaming 1 2
+      TELLS sun.nio.fs.UnixNativeDispatcher.unlink(UnixPath) removing 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.rmdir(UnixPath) removing 0
+      TELLS sun.nio.fs.UnixNativeDispatcher.unlinkat(int,byte[],int) removingAt 0 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.rename(UnixPath,UnixPath) renaming 0 1
+      TELLS sun.nio.fs.UnixNativeDispatcher.renameat(int,byte[],int,byte[]) renamingAt 0 1 2 3
+      # Memory-mapped files.
+      TELLS sun.nio.ch.UnixFileDispatcherImpl.map(FileDescriptor,int,long,long,boolean) mapping 1 2 3 5
+      REPLACES java.nio.MappedMemoryUtils.force(FileDescriptor,long,boolean,long,long) syncingMemory 1 4 6
       # The JDK remembers one folder for temporary files; each process has its own.
       ANSWERS java.io.File$TempDirectory.location() temporaryFolder
       CHANGES java.nio.file.TempFileHelper.create(Path,String,String,boolean,FileAttribute[]) temporaryFolderOr 0
-      # How much room there is, which differs with the machine.
+      # Disk space, which differs between hosts.
       SIMULATED java.io.UnixFileSystem.getSpace(File,int) room
       SIMULATED sun.nio.fs.UnixFileStore.getTotalSpace() room
       SIMULATED sun.nio.fs.UnixFileStore.getUsableSpace() room
       SIMULATED sun.nio.fs.UnixFileStore.getUnallocatedSpace() room
-      # What would wait in native code, where nothing else could run.
+      # Features that block in native code, which would halt the simulation.
       TELLS sun.nio.fs.LinuxFileSystem.newWatchService() refuseWatch
       TELLS sun.nio.fs.UnixFileSystemProvider.newAsynchronousFileChannel(Path,Set,ExecutorService,FileAttribute[]) refuseAsynchronous
       """;

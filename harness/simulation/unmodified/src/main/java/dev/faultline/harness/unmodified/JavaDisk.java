@@ -1,98 +1,84 @@
 package dev.faultline.harness.unmodified;
 
+import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
-import dev.faultline.harness.simulation.programs.UnsyncedWrite;
+import dev.faultline.harness.simulation.programs.ProgramDisk;
+import dev.faultline.harness.simulation.programs.SharedMapping;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import java.io.FileDescriptor;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.nio.channels.FileChannel;
+import java.io.SyncFailedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of a simulated Java node, backed by real files. It keeps an undo log of unsynced writes.
- * In a simulated power failure, each file loses a random number of its most recent unsynced writes,
- * and one write may be torn.
- *
- * <p>Directory changes and writes through memory-mapped files are durable immediately.
+ * The disk of a simulated Java node. It passes the file operations that the patched JDK reports on
+ * to the {@link CrashModel}, and makes the node's threads wait for their syncs.
  */
-final class JavaDisk {
+final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   private static final long LONGEST_STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The directory in which Linux lists this JVM's file descriptors. See proc(5). */
-  static final Path OPEN_FILES = Path.of("/proc/self/fd");
+  /** Where Linux describes this JVM. See proc(5). */
+  private static final Path PROC = Path.of("/proc/self");
 
-  static final boolean HAS_OPEN_FILES = Files.isDirectory(OPEN_FILES);
+  private static final String FLAGS = "flags:";
 
-  private static final String NUMBER = "unix:ino";
-
-  /** The directory in which Linux shows the flags of each file descriptor. */
-  private static final Path FLAGS = Path.of("/proc/self/fdinfo");
-
-  private static final String FLAG = "flags:";
-
-  /** O_DSYNC, whose bit is also set in O_SYNC. See open(2). */
-  private static final int SYNCHRONOUS = 0x1000;
-
-  /** After this many writes without an fsync, power may also fail during a write. */
-  private static final int MAX_UNSYNCED = 16;
+  /** This bit is also set in O_SYNC. See open(2). */
+  private static final int O_DSYNC = 0x1000;
 
   /**
    * How long a thread sleeps after it has triggered a power failure. The failure takes effect
    * within this time.
    */
-  private static final long MOMENT_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long POWER_FAILURE_NANOS = Duration.ofMillis(1).toNanos();
 
-  /**
-   * The number of changes to files of one kind after which the probability of a power failure is
-   * halved.
-   */
-  private static final double FEW = 10;
+  /** The number of changes to files of one kind that halves the probability of a power failure. */
+  private static final double HALVING_CHANGES = 10;
 
-  /**
-   * A file that the node has open, as shown by the /proc file system.
-   *
-   * @param name the file's path when it was opened
-   * @param reader a separate handle for reading the file, or null if it is not a regular file on
-   *     this disk
-   * @param isSynchronous whether each write is durable when it returns (O_DSYNC)
-   */
-  private record OpenFile(
-      FileDescriptor descriptor,
-      String name,
-      Object number,
-      @Nullable RandomAccessFile reader,
-      boolean isSynchronous) {
+  /** A descriptor that the node has written to or synced. */
+  private static final class OpenFile {
+    final FileDescriptor descriptor;
 
-    void close() throws IOException {
-      if (reader != null) {
-        reader.close();
-      }
+    /** Its entry in {@code /proc}, which leads to the file even after a rename. */
+    final Path link;
+
+    /** The file's path when the descriptor was first used. */
+    final Path name;
+
+    /** Whether it is a regular file in the data directory. Servers also open directories. */
+    final boolean isDataFile;
+
+    /** Whether each write is durable when it returns. */
+    final boolean isSynchronous;
+
+    // The range of the write in progress.
+    long position;
+    long length;
+
+    OpenFile(FileDescriptor descriptor, CrashModel model) throws IOException {
+      int number = Jdk.number(descriptor);
+      this.descriptor = descriptor;
+      this.link = link(number);
+      this.name = Files.readSymbolicLink(link);
+      this.isDataFile = model.contains(name) && Files.isRegularFile(link);
+      this.isSynchronous = isDataFile && (flags(number) & O_DSYNC) != 0;
     }
   }
 
-  private final Path folder;
-  private final RandomGenerator random;
-  private final RandomGenerator torn;
   private final RandomGenerator blackouts;
-  private final Runnable powerFails;
-  private final Map<Object, List<UnsyncedWrite>> unsynced = new LinkedHashMap<>();
   private final Map<Integer, OpenFile> open = new LinkedHashMap<>();
 
   /**
@@ -101,247 +87,305 @@ final class JavaDisk {
    */
   private final Map<String, Integer> changes = new LinkedHashMap<>();
 
-  private int writesSinceSync;
   private long syncs;
-  private WorldSettings world;
+
+  /** The thread that is running the model's code, whose file operations are not the node's. */
+  private @Nullable Thread inModel;
 
   /**
-   * Creates a disk for the files below {@code folder}.
+   * Creates a disk without faults. The other parameters are those of {@link ProgramDisk}.
    *
-   * @param torn decides how much of a torn write survives
    * @param blackouts decides after which file change the power fails
-   * @param powerFails called on one of the node's threads to trigger a power failure
    */
   JavaDisk(
-      Path folder,
+      Path directory,
       RandomGenerator random,
-      RandomGenerator torn,
       RandomGenerator blackouts,
       WorldSettings world,
-      Runnable powerFails) {
-    this.folder = folder;
-    this.random = random;
-    this.torn = torn;
+      boolean tracksWrites,
+      Runnable onPowerLoss)
+      throws IOException {
+    super(directory, DataFile::new, random, world, tracksWrites, onPowerLoss);
     this.blackouts = blackouts;
-    this.world = world;
-    this.powerFails = powerFails;
   }
 
-  /** Applies the disk fault rates in {@code settings}. All earlier writes become durable. */
-  void become(WorldSettings settings) {
-    world = settings;
-    unsynced.clear();
+  private static Path link(int descriptor) {
+    return PROC.resolve("fd").resolve(Integer.toString(descriptor));
   }
 
-  private boolean canForget() {
-    return HAS_OPEN_FILES && world.share(WorldFault.FLICKER) + world.share(WorldFault.BLACKOUT) > 0;
+  private static int flags(int descriptor) throws IOException {
+    Path info = PROC.resolve("fdinfo").resolve(Integer.toString(descriptor));
+    for (String line : Files.readAllLines(info)) {
+      if (line.startsWith(FLAGS)) {
+        return Integer.parseInt(line.substring(FLAGS.length()).strip(), 8);
+      }
+    }
+    return 0;
   }
 
   /**
-   * Returns the open file behind {@code descriptor}, or null if it is not a regular file on this
-   * disk.
+   * Returns the file behind {@code descriptor}, or null unless it is a regular file on this disk.
    */
-  private @Nullable OpenFile open(FileDescriptor descriptor) throws IOException {
+  private @Nullable OpenFile dataFile(FileDescriptor descriptor) throws IOException {
     int number = Jdk.number(descriptor);
-    if (number < 0 || !HAS_OPEN_FILES) { // The file is closed, which the JDK is about to report.
+    if (number < 0) { // The file is closed, which the JDK is about to report.
       return null;
     }
     OpenFile known = open.get(number);
     if (known == null || known.descriptor != descriptor) { // The kernel reuses descriptor numbers.
-      Path path = OPEN_FILES.resolve(Integer.toString(number));
-      // Servers also open directories, to fsync their entries.
-      boolean isMine =
-          Files.readSymbolicLink(path).startsWith(folder.toRealPath()) && Files.isRegularFile(path);
-      RandomAccessFile reader = isMine ? new RandomAccessFile(path.toFile(), "r") : null;
-      if (known != null) {
-        known.close();
-      }
-      known =
-          new OpenFile(
-              descriptor,
-              Files.readSymbolicLink(path).toString(),
-              Files.getAttribute(path, NUMBER),
-              reader,
-              isMine && isSynchronous(number));
+      known = new OpenFile(descriptor, model());
       open.put(number, known);
     }
-    return known.reader == null ? null : known;
+    return known.isDataFile ? known : null;
   }
 
-  private static boolean isSynchronous(int number) throws IOException {
-    for (String line : Files.readAllLines(FLAGS.resolve(Integer.toString(number)))) {
-      if (line.startsWith(FLAG)) {
-        return (Integer.parseInt(line.substring(FLAG.length()).strip(), 8) & SYNCHRONOUS) != 0;
-      }
-    }
-    return false;
-  }
-
-  /** Releases all tracked open files, after the node's process has ended. */
-  void closeAll() throws IOException {
-    for (OpenFile file : open.values()) {
-      file.close();
-    }
+  /** Forgets the descriptors of a process that has ended. */
+  void forgetDescriptors() {
     open.clear();
   }
 
-  /**
-   * Records the bytes that a write is about to overwrite. A negative position means the file's
-   * current position.
-   */
-  void writing(FileDescriptor descriptor, long position, long length) throws IOException {
-    OpenFile open = canForget() ? open(descriptor) : null;
-    if (open == null) {
+  /** Returns whether the current thread's file operations are the crash model's, not the node's. */
+  boolean isInModel() {
+    return Thread.currentThread().equals(inModel);
+  }
+
+  private interface ModelCall<T> {
+    T call() throws IOException;
+  }
+
+  private interface ModelChange {
+    void run() throws IOException;
+  }
+
+  private <T> T callModel(ModelCall<T> call) throws IOException {
+    inModel = Thread.currentThread();
+    try {
+      return call.call();
+    } finally {
+      inModel = null;
+    }
+  }
+
+  private void report(ModelChange change) throws IOException {
+    callModel(() -> {
+      change.run();
+      return true;
+    });
+  }
+
+  // Changes to the contents of files.
+
+  @Override
+  public void beforeWrite(FileDescriptor descriptor, long position, long length)
+      throws IOException {
+    OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
+    if (file == null) {
       return;
     }
-    RandomAccessFile file = Objects.requireNonNull(open.reader);
-    long size = file.length();
-    long from = position >= 0 ? position : FileHooks.position(descriptor, size);
-    byte[] before = new byte[(int) Math.max(0, Math.min(length, size - from))];
-    if (before.length > 0) {
-      file.seek(from);
-      file.readFully(before);
+    if (length > 0 && rejectsWrite()) {
+      throw new IOException(FileHooks.NO_SPACE);
     }
-    note(open.number, UnsyncedWrite.of(from, before, size));
+    file.position =
+        Jdk.appends(descriptor)
+            ? Files.size(file.link)
+            : position >= 0 ? position : Jdk.seek(descriptor, -1);
+    file.length = length;
+    report(() -> model().beforeWrite(file.link, file.position, length));
+  }
+
+  @Override
+  public void beforeResize(FileDescriptor descriptor, long size) throws IOException {
+    OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
+    if (file != null) {
+      file.length = 0;
+      report(() -> model().beforeResize(file.link, size));
+    }
+  }
+
+  @Override
+  public void beforeCopy(int descriptor) throws IOException {
+    Path link = link(descriptor);
+    if (tracksWrites() && model().contains(Files.readSymbolicLink(link))) {
+      if (rejectsWrite()) {
+        throw new IOException(FileHooks.NO_SPACE);
+      }
+      report(() -> model().beforeWrite(link, 0, Long.MAX_VALUE));
+    }
+  }
+
+  @Override
+  public void beforeMap(FileDescriptor descriptor, long position, long length) throws IOException {
+    OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
+    if (file != null) {
+      report(() -> model().beforeMap(file.link, position, length));
+    }
+  }
+
+  @Override
+  public void afterWrite(FileDescriptor descriptor) throws IOException {
+    OpenFile file = dataFile(descriptor);
+    if (file == null) {
+      return;
+    }
+    if (file.isSynchronous) {
+      awaitSync(callModel(() -> syncOfRange(file.link, file.position, file.length)), true);
+    } else {
+      countWrite();
+    }
+    afterChange(file.name.toString());
+  }
+
+  // Changes to directories.
+
+  @Override
+  public void beforeOpen(String path, boolean creates, boolean truncates) throws IOException {
+    Path real = resolve(path, /* followsLink= */ true);
+    if (real == null) {
+      return;
+    }
+    if (truncates && Files.isRegularFile(real, LinkOption.NOFOLLOW_LINKS)) {
+      report(() -> model().beforeResize(real, 0));
+    } else if (creates) {
+      beforeCreate(path, real);
+    }
+  }
+
+  @Override
+  public void beforeCreate(String path) throws IOException {
+    Path real = resolve(path, /* followsLink= */ false);
+    if (real != null) {
+      beforeCreate(path, real);
+    }
+  }
+
+  private void beforeCreate(String path, Path real) throws IOException {
+    if (!Files.exists(real, LinkOption.NOFOLLOW_LINKS) && rejectsWrite()) {
+      throw new FileSystemException(path, null, FileHooks.NO_SPACE);
+    }
+    report(() -> model().beforeCreate(real));
+  }
+
+  @Override
+  public void beforeRemove(String path) throws IOException {
+    Path real = resolve(path, /* followsLink= */ false);
+    if (real != null) {
+      report(() -> model().beforeRemove(real));
+    }
+  }
+
+  @Override
+  public void beforeRename(String from, String to) throws IOException {
+    Path source = resolve(from, /* followsLink= */ false);
+    Path target = resolve(to, /* followsLink= */ false);
+    if (source != null && target != null) {
+      report(() -> model().beforeRename(source, target));
+    } else if (source != null || target != null) {
+      report(model()::syncAll); // A move between disks cannot be undone.
+    }
+  }
+
+  /** Returns the real path, or null unless changes to it must be reported to the model. */
+  private @Nullable Path resolve(String path, boolean followsLink) {
+    if (!tracksWrites()) {
+      return null;
+    }
+    try {
+      Path real = JavaProcess.realPath(Path.of(path).toAbsolutePath(), followsLink);
+      return model().contains(real) ? real : null;
+    } catch (IOException unused) {
+      return null; // Such as /dev/stdout, if that is a pipe.
+    }
   }
 
   /**
-   * Records that native code is about to fill the empty file that is open as {@code descriptor}.
-   */
-  void filling(int descriptor) throws IOException {
-    Path path = OPEN_FILES.resolve(Integer.toString(descriptor));
-    if (canForget() && Files.readSymbolicLink(path).startsWith(folder.toRealPath())) {
-      note(Files.getAttribute(path, NUMBER), new UnsyncedWrite(0, new byte[0], 0, true));
-    }
-  }
-
-  private void note(Object file, UnsyncedWrite write) {
-    unsynced.computeIfAbsent(file, unused -> new ArrayList<>()).add(write);
-  }
-
-  /**
-   * Handles a completed write. If the file was opened with O_DSYNC, the whole file is synced,
-   * although Linux guarantees durability only for the written range.
+   * {@inheritDoc}
    *
-   * <p>Power failures are normally injected during an fsync. This method also injects them after
-   * many unsynced writes, so that nodes that never sync are affected too.
+   * <p>The power may fail now. The probability falls with the number of earlier changes to files of
+   * this kind, because servers write their logs constantly, but rarely write the files that
+   * recovery depends on.
    */
-  void written(FileDescriptor descriptor) throws IOException {
-    OpenFile open = open(descriptor);
-    if (open != null && open.isSynchronous) {
-      sync(descriptor);
-    } else if (open != null
-        && ++writesSinceSync > MAX_UNSYNCED
-        && world.brings(WorldFault.FLICKER, random)) {
-      powerFails.run();
-    }
-    if (open != null) {
-      changed(open.name);
-    }
-  }
-
-  /**
-   * Possibly injects a power failure immediately after a file was written, renamed or deleted. The
-   * probability falls with the number of earlier changes to files of this kind, because servers
-   * write their logs constantly, but rarely write the files that recovery depends on.
-   */
-  void changed(String path) {
-    double share = world.share(WorldFault.BLACKOUT);
+  @Override
+  public void afterChange(String path) {
+    double share = world().share(WorldFault.BLACKOUT);
     if (share == 0) {
       return;
     }
     String kind = Path.of(path).getFileName().toString().replaceAll("\\d+", "#");
     int before = changes.merge(kind, 1, Integer::sum) - 1;
-    if (blackouts.nextDouble() < share / (1 + before / FEW)) {
-      powerFails.run();
-      waitFor(MOMENT_NANOS);
+    if (blackouts.nextDouble() < share / (1 + before / HALVING_CHANGES)) {
+      requestPowerLoss();
+      sleepUntil(System.nanoTime() + POWER_FAILURE_NANOS);
     }
   }
 
-  private static void waitFor(long nanos) {
-    long endNanos = System.nanoTime() + nanos;
-    for (long left; (left = endNanos - System.nanoTime()) > 0; ) {
-      LockSupport.parkNanos(left);
-    }
-  }
+  // Syncs.
 
   /** Returns the number of fsyncs so far. */
   long syncs() {
     return syncs;
   }
 
-  /**
-   * Simulates an fsync, including its latency. Writes made before it began are durable when it
-   * returns.
-   */
-  void sync(FileDescriptor descriptor) throws IOException {
+  @Override
+  public void sync(FileDescriptor descriptor) throws IOException {
+    Path link = link(Jdk.number(descriptor));
+    boolean isDataFile = tracksWrites() && dataFile(descriptor) != null;
+    awaitSync(callModel(() -> syncOfFile(link)), isDataFile);
+  }
+
+  /** Waits for a random latency, during which the power may fail, and then finishes the sync. */
+  private void awaitSync(CrashModel.Sync sync, boolean canLosePower) throws IOException {
     syncs++;
-    writesSinceSync = 0;
+    countSync();
     long stallNanos =
-        world.brings(WorldFault.STALL, random) ? random.nextLong(LONGEST_STALL_NANOS) : 0;
-    long endNanos = System.nanoTime() + random.nextLong(world.syncNanos()) + 1 + stallNanos;
-    List<UnsyncedWrite> writes = new ArrayList<>();
-    OpenFile open = canForget() ? open(descriptor) : null;
-    if (open != null) {
-      writes = unsynced.getOrDefault(open.number, writes);
-      if (world.brings(WorldFault.FLICKER, random)) {
-        powerFails.run();
-      }
+        world().brings(WorldFault.STALL, random()) ? random().nextLong(LONGEST_STALL_NANOS) : 0;
+    long endNanos = System.nanoTime() + random().nextLong(world().syncNanos()) + 1 + stallNanos;
+    if (canLosePower) {
+      mayLosePower();
     }
-    int written = writes.size();
+    sleepUntil(endNanos);
+    finish(sync);
+  }
+
+  /** {@inheritDoc} It takes time only under a planned fault. */
+  @Override
+  public void syncMemory(long address, long length) throws IOException {
+    List<SharedMapping> mappings =
+        tracksWrites() ? mappings(PROC.resolve("maps"), address, length) : List.of();
+    if (!mappings.isEmpty()) {
+      finish(callModel(() -> syncOfMappings(mappings)));
+    }
+  }
+
+  private void finish(CrashModel.Sync sync) throws IOException {
+    if (!faults().syncDelay().isZero()) {
+      awaitSlowDisk();
+    }
+    if (!callModel(() -> finishSync(sync))) {
+      throw new SyncFailedException("Input/output error");
+    }
+  }
+
+  /** Waits for the delay of a planned fault, which may change or end in the meantime. */
+  private void awaitSlowDisk() {
+    Thread thread = Thread.currentThread();
+    Runnable wake = () -> LockSupport.unpark(thread);
+    long startNanos = System.nanoTime();
+    boolean isInterrupted = false;
+    for (long left;
+        (left = faults().syncDelay().toNanos() - (System.nanoTime() - startNanos)) > 0; ) {
+      isInterrupted |= Thread.interrupted(); // An interrupt does not end an fsync.
+      addFaultListener(wake);
+      LockSupport.parkNanos(left);
+      removeFaultListener(wake);
+    }
+    if (isInterrupted) {
+      thread.interrupt();
+    }
+  }
+
+  private static void sleepUntil(long endNanos) {
     for (long left; (left = endNanos - System.nanoTime()) > 0; ) {
       LockSupport.parkNanos(left);
-    }
-    writes.subList(0, Math.min(written, writes.size())).clear();
-  }
-
-  /**
-   * Releases a dead process's locks on a file. The JVM would otherwise keep each lock until its
-   * object is garbage collected.
-   */
-  static void releaseLocks(FileChannel file) {
-    try {
-      Field table = file.getClass().getDeclaredField("fileLockTable");
-      table.setAccessible(true);
-      Object locks = table.get(file);
-      if (locks != null) {
-        Method removeAll = locks.getClass().getDeclaredMethod("removeAll");
-        removeAll.setAccessible(true);
-        removeAll.invoke(locks);
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this JDK locks files in another way", e);
-    }
-  }
-
-  private List<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      return all.filter(Files::isRegularFile).sorted().toList();
-    }
-  }
-
-  /** Simulates a power failure by undoing a random suffix of each file's unsynced writes. */
-  void loseUnsynced() throws IOException {
-    for (Path file : files()) {
-      List<UnsyncedWrite> writes =
-          unsynced.getOrDefault(Files.getAttribute(file, NUMBER), List.of());
-      if (!writes.isEmpty()) {
-        int kept = random.nextBoolean() ? 0 : random.nextInt(writes.size() + 1);
-        if (kept < writes.size()) {
-          lose(file, writes.subList(kept, writes.size()));
-        }
-      }
-    }
-    unsynced.clear();
-  }
-
-  /** Undoes the writes, newest first. The oldest is torn, so part of it may survive. */
-  private void lose(Path path, List<UnsyncedWrite> writes) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-      for (UnsyncedWrite write : writes.subList(1, writes.size()).reversed()) {
-        write.takeBack(file);
-      }
-      writes.getFirst().tear(file, torn);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.WorldFault;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.nemeses.DiskState;
@@ -31,7 +32,7 @@ final class JavaMachine implements NodeMachine {
    * @throws EnvironmentException if the program cannot run inside this JVM
    */
   JavaMachine(Setup setup, Surroundings around, JavaFiles files, JavaWorld world)
-      throws EnvironmentException {
+      throws EnvironmentException, IOException {
     this.setup = setup;
     this.around = around;
     this.files = files;
@@ -41,9 +42,11 @@ final class JavaMachine implements NodeMachine {
         new JavaDisk(
             setup.folder(),
             around.seed().fork("disk of " + setup.node()).random(),
-            around.seed().fork("torn writes of " + setup.node()).random(),
             around.chance("blackouts of " + setup.node()),
             around.settings().calm(),
+            around.breaksDisks()
+                || around.settings().share(WorldFault.FLICKER) > 0
+                || around.settings().share(WorldFault.BLACKOUT) > 0,
             setup.powerFails());
   }
 
@@ -64,6 +67,7 @@ final class JavaMachine implements NodeMachine {
             setup.clock(),
             code -> around.scheduler().post(() -> exited(code)));
     process = begun;
+    disk.onProgramStart();
     world.start(begun, () -> begun.main(command));
   }
 
@@ -80,9 +84,10 @@ final class JavaMachine implements NodeMachine {
       last.kill();
       files.forget(last);
       world.forget(last);
-      disk.closeAll();
+      disk.forgetDescriptors();
       missed = last.missed();
       process = null;
+      disk.onProgramExit();
     }
   }
 
@@ -92,7 +97,7 @@ final class JavaMachine implements NodeMachine {
       files.losePower(process);
     }
     kill();
-    disk.loseUnsynced();
+    disk.losePower();
   }
 
   @Override
@@ -111,18 +116,33 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public void become(WorldSettings settings) {
-    disk.become(settings);
+    try {
+      disk.applySettings(settings);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
   public void setDisk(DiskState state) {
-    throw new UnsupportedOperationException(
-        "planned disk faults are not supported for simulated Java programs");
+    disk.setFaults(state);
+    if (process == null) { // The kill may come before the planned power loss.
+      try {
+        disk.onProgramExit();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   @Override
   public DiskState disk() {
-    return DiskState.GOOD;
+    return disk.faults();
+  }
+
+  @Override
+  public void close() throws IOException {
+    disk.close();
   }
 
   @Override
@@ -132,7 +152,7 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public boolean hasDiskRefused() {
-    return false;
+    return disk.hasReturnedError();
   }
 
   @Override

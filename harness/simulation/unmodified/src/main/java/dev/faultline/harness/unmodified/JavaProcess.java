@@ -4,17 +4,18 @@ import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.kernel.Owner;
 import dev.faultline.harness.system.ProgramOutput;
+import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Statics;
 import java.io.BufferedOutputStream;
 import java.io.File;
-import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.PlatformManagedObject;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
@@ -345,7 +346,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     if (!isForgotten) {
       isForgotten = true;
       held.clear();
-      locked.forEach(JavaDisk::releaseLocks);
+      locked.forEach(JavaProcess::releaseLocks);
       output.close();
       Statics.forget(place);
       PLACES.clear(place);
@@ -374,38 +375,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   // Files.
 
   @Override
-  public void writing(FileDescriptor file, long position, long length) throws IOException {
-    if (disk != null) {
-      disk.writing(file, position, length);
-    }
-  }
-
-  @Override
-  public void filling(int file) throws IOException {
-    if (disk != null) {
-      disk.filling(file);
-    }
-  }
-
-  @Override
-  public void written(FileDescriptor file) throws IOException {
-    if (disk != null) {
-      disk.written(file);
-    }
-  }
-
-  @Override
-  public void named(String path) {
-    if (disk != null) {
-      disk.changed(path);
-    }
-  }
-
-  @Override
-  public void syncing(FileDescriptor file) throws IOException {
-    if (disk != null) {
-      disk.sync(file);
-    }
+  public FileHooks.@Nullable Disk observingDisk() {
+    return disk == null || disk.isInModel() ? null : disk;
   }
 
   @Override
@@ -414,15 +385,36 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     locked.add(file);
   }
 
+  /**
+   * Releases a dead process's locks on a file. The JVM would otherwise keep each lock until its
+   * object is garbage collected.
+   */
+  private static void releaseLocks(FileChannel file) {
+    try {
+      Field table = file.getClass().getDeclaredField("fileLockTable");
+      table.setAccessible(true);
+      Object locks = table.get(file);
+      if (locks != null) {
+        Method removeAll = locks.getClass().getDeclaredMethod("removeAll");
+        removeAll.setAccessible(true);
+        removeAll.invoke(locks);
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this JDK locks files in another way", e);
+    }
+  }
+
   @Override
   public void changing(String path, boolean followsLink) throws IOException {
+    if (disk != null && disk.isInModel()) {
+      return; // The crash model keeps removed files next to the data directory.
+    }
     Path full = Path.of(path).toAbsolutePath();
     if (followsLink && DEVICES.contains(full.toString())) {
       return;
     }
-    Path real = resolved(full, followsLink, MAX_LINKS);
-    if (!real.startsWith(resolved(folder, true, MAX_LINKS))
-        && !real.startsWith(resolved(reports(), true, MAX_LINKS))) {
+    Path real = realPath(full, followsLink);
+    if (!real.startsWith(realPath(folder, true)) && !real.startsWith(realPath(reports(), true))) {
       lacks("permission to write to " + path);
       throw new AccessDeniedException(
           path, null, "a simulated process writes below " + folder + " only");
@@ -430,6 +422,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   /** Resolves symbolic links in {@code path}, whose last components need not exist. */
+  static Path realPath(Path path, boolean followsLink) throws IOException {
+    return resolved(path, followsLink, MAX_LINKS);
+  }
+
   private static Path resolved(Path path, boolean followsLink, int linksLeft) throws IOException {
     Path parent = path.getParent();
     if (followsLink && Files.exists(path)) {

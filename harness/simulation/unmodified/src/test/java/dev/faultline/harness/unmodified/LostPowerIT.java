@@ -8,7 +8,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileChannel.MapMode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -66,9 +68,16 @@ class LostPowerIT {
 
     public static void main(String[] arguments) throws IOException {
       List<String> found = new ArrayList<>();
+      boolean isRestarted = Files.exists(Path.of(arguments[0], "cut0"));
+      if (!isRestarted) {
+        for (int i = 0; i < 30; i++) {
+          Files.createFile(Path.of(arguments[0], "cut" + i));
+        }
+        syncNames(Path.of(arguments[0]));
+      }
       for (int i = 0; i < 30; i++) {
         Path file = Path.of(arguments[0]).resolve("cut" + i);
-        if (Files.exists(file)) {
+        if (isRestarted) {
           found.add(Files.readString(file));
           continue;
         }
@@ -80,7 +89,7 @@ class LostPowerIT {
           out.setLength(6);
         }
       }
-      if (found.isEmpty()) {
+      if (!isRestarted) {
         try (FileOutputStream other =
             new FileOutputStream(Path.of(arguments[0], "other").toFile())) {
           other.getFD().sync();
@@ -115,6 +124,7 @@ class LostPowerIT {
         }
       }
       if (left.isEmpty()) {
+        syncNames(Path.of(arguments[0]));
         try (FileOutputStream other = new FileOutputStream(new File(arguments[0], "other"))) {
           other.getFD().sync();
         }
@@ -300,7 +310,65 @@ class LostPowerIT {
     List<String> printed =
         SimulatedProgram.run(Renamer.class, 1, Map.of(WorldFault.BLACKOUT, 1.0), 1, directory);
 
-    assertThat(printed).containsExactly("written", "found 0 bytes", "[exit code 0]");
+    assertThat(printed).startsWith("written").doesNotContain("never said");
+    assertThat(printed.get(printed.size() - 2)).isIn("found 0 bytes", "found 10 bytes");
+  }
+
+  /** Changes names and mapped pages in every way. Its power fails when it syncs another file. */
+  static final class Changer {
+
+    private static final int PAGE = 4096;
+    private static final int ROUNDS = 60;
+
+    public static void main(String[] arguments) throws IOException {
+      Path data = Path.of(arguments[0]);
+      Path rounds = data.resolve("rounds");
+      Files.write(rounds, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      try (RandomAccessFile pages = new RandomAccessFile(data.resolve("pages").toFile(), "rw");
+          RandomAccessFile trigger = new RandomAccessFile(rounds.toFile(), "rw")) {
+        MappedByteBuffer memory = pages.getChannel().map(MapMode.READ_WRITE, 0, 2 * PAGE);
+        int round = memory.get(PAGE);
+        if (round > 0) {
+          System.out.println(
+              "names: " + new TreeSet<>(List.of(data.resolve("d" + round).toFile().list())));
+          System.out.println("unforced page: " + (memory.get(0) == round ? "kept" : "lost"));
+        }
+        if (++round > ROUNDS) {
+          return;
+        }
+        Path directory = Files.createDirectory(data.resolve("d" + round));
+        for (String name : List.of("a", "b", "c")) {
+          Files.createFile(directory.resolve(name));
+        }
+        syncNames(directory);
+        memory.put(0, (byte) round).put(PAGE, (byte) round);
+        memory.force(PAGE, 1);
+        Files.move(directory.resolve("a"), directory.resolve("b"), StandardCopyOption.ATOMIC_MOVE);
+        assertThat(directory.resolve("c").toFile().renameTo(directory.resolve("d").toFile()))
+            .isTrue();
+        assertThat(directory.resolve("d").toFile().delete()).isTrue();
+        assertThat(directory.resolve("e").toFile().mkdir()).isTrue();
+        trigger.getFD().sync();
+      }
+    }
+  }
+
+  @Test
+  void namesAndMappedPagesAreLostUnlessTheyWereForced() throws Exception {
+    List<String> printed =
+        SimulatedProgram.run(Changer.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory);
+
+    assertThat(printed).hasSize(2 * Changer.ROUNDS + 1);
+    assertThat(new TreeSet<>(printed))
+        .containsExactlyInAnyOrder(
+            "names: [a, b, c]",
+            "names: [b, c]",
+            "names: [b, d]",
+            "names: [b]",
+            "names: [b, e]",
+            "unforced page: kept",
+            "unforced page: lost",
+            "[exit code 0]");
   }
 
   /** The first node writes, the others only wait. */

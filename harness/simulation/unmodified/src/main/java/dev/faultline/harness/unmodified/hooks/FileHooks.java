@@ -3,11 +3,14 @@ package dev.faultline.harness.unmodified.hooks;
 import dev.faultline.harness.unmodified.hooks.Hooks.SimulatedProcess;
 import java.io.File;
 import java.io.FileDescriptor;
+import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,66 @@ public final class FileHooks {
 
   private static final long ROOM_BYTES = 1L << 37;
 
+  /** The text of ENOSPC; see errno(3). */
+  public static final String NO_SPACE = "No space left on device";
+
+  // Flags of open(2).
+  private static final int O_ACCMODE = 3;
+  private static final int O_CREAT = 0x40;
+  private static final int O_TRUNC = 0x200;
+
+  /** FileChannelImpl's number for {@code MapMode.READ_WRITE}. */
+  private static final int MAP_RW = 1;
+
+  /**
+   * The disk of a simulated process. Its methods run on the thread that performs the operation.
+   * Those that come before an operation throw an exception if the disk is full.
+   */
+  public interface Disk {
+
+    /** Called before a write. A negative position means the file's current position. */
+    void beforeWrite(FileDescriptor file, long position, long length) throws IOException;
+
+    /** Called before a file is truncated or extended. */
+    void beforeResize(FileDescriptor file, long size) throws IOException;
+
+    /** Called before native code fills the new file that is open as {@code file}. */
+    void beforeCopy(int file) throws IOException;
+
+    /** Called before a range of a file is mapped for writing. */
+    void beforeMap(FileDescriptor file, long position, long length) throws IOException;
+
+    /** Called after a write or a resize has succeeded. */
+    void afterWrite(FileDescriptor file) throws IOException;
+
+    /** Called before a file is opened for writing. */
+    void beforeOpen(String path, boolean creates, boolean truncates) throws IOException;
+
+    /** Called before a file, directory or link is created. */
+    void beforeCreate(String path) throws IOException;
+
+    /** Called before a file or directory is removed. */
+    void beforeRemove(String path) throws IOException;
+
+    /** Called before a file or directory is renamed. */
+    void beforeRename(String from, String to) throws IOException;
+
+    /** Called after a file was renamed to {@code path}, or {@code path} was deleted. */
+    void afterChange(String path);
+
+    /** Simulates an fsync(2) of a file or directory. */
+    void sync(FileDescriptor file) throws IOException;
+
+    /** Simulates an msync(2) with MS_SYNC. */
+    void syncMemory(long address, long length) throws IOException;
+  }
+
   private FileHooks() {}
+
+  private static @Nullable Disk disk() {
+    SimulatedProcess process = Hooks.process();
+    return process == null ? null : process.observingDisk();
+  }
 
   public static void writing(Object file, int length) throws IOException {
     writingAt(file, -1, length);
@@ -41,9 +103,9 @@ public final class FileHooks {
   }
 
   public static void writingAt(Object file, long position, int length) throws IOException {
-    SimulatedProcess process = Hooks.process();
-    if (process != null) {
-      process.writing(descriptor(file), position, length);
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeWrite(descriptor(file), position, length);
     }
   }
 
@@ -52,19 +114,22 @@ public final class FileHooks {
    * writev(2).
    */
   public static void gathering(FileDescriptor file, long address, int count) throws IOException {
-    SimulatedProcess process = Hooks.process();
-    if (process != null) {
+    Disk disk = disk();
+    if (disk != null) {
       long sum = 0;
       for (int i = 0; i < count; i++) {
         sum += Jdk.word(address + 16L * i + 8);
       }
-      process.writing(file, -1, sum);
+      disk.beforeWrite(file, -1, sum);
     }
   }
 
-  /** Reports a truncation, which is treated as overwriting everything from {@code size} onwards. */
+  /** Reports that a file is about to be truncated or extended. */
   public static void truncating(Object file, long size) throws IOException {
-    writingAt(file, size, Integer.MAX_VALUE);
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeResize(descriptor(file), size);
+    }
   }
 
   /** Reports a transfer from another file to the current position of {@code to}. */
@@ -75,33 +140,88 @@ public final class FileHooks {
   /** Reports a transfer from another file to the given position of {@code to}. */
   public static void transferringTo(FileDescriptor to, long position, long length)
       throws IOException {
-    SimulatedProcess process = Hooks.process();
-    if (process != null) {
-      process.writing(to, position, length);
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeWrite(to, position, length);
     }
   }
 
   /** Reports that a new file is being filled with a copy of another file. */
   public static void filling(int file) throws IOException {
-    SimulatedProcess process = Hooks.process();
-    if (process != null) {
-      process.filling(file);
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeCopy(file);
+    }
+  }
+
+  /** Reports a {@code FileChannel.map} if it can change the file. */
+  public static void mapping(FileDescriptor file, int mode, long position, long length)
+      throws IOException {
+    Disk disk = disk();
+    if (disk != null && mode == MAP_RW) {
+      disk.beforeMap(file, position, length);
     }
   }
 
   public static void written(Object file) throws IOException {
-    SimulatedProcess process = Hooks.process();
-    if (process != null) {
-      process.written(descriptor(file));
+    Disk disk = disk();
+    if (disk != null) {
+      disk.afterWrite(descriptor(file));
     }
   }
 
   /** Reports that the directory entry {@code path} has been added or removed. */
   public static void named(Object path) {
-    SimulatedProcess process = Hooks.process();
-    if (process != null) {
-      process.named(path.toString());
+    Disk disk = disk();
+    if (disk != null) {
+      disk.afterChange(path.toString());
     }
+  }
+
+  /** Reports the creation of a directory entry, and throws unless it is allowed. */
+  public static void creating(Object path) throws IOException {
+    changingEntry(path);
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeCreate(path.toString());
+    }
+  }
+
+  /** Like {@link #creating}, but returns true instead of throwing, for {@code File.mkdir}. */
+  public static boolean isCreationBarred(Object path) {
+    try {
+      creating(path);
+      return false;
+    } catch (IOException unused) {
+      return true;
+    }
+  }
+
+  /** Reports the removal of a directory entry. */
+  public static void removing(Object path) throws IOException {
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeRemove(path.toString());
+    }
+  }
+
+  /** Like {@link #removing}, for unlinkat(2). */
+  public static void removingAt(int directory, byte[] name) throws IOException {
+    removing(at(directory, name));
+  }
+
+  /** Reports a rename. */
+  public static void renaming(Object from, Object to) throws IOException {
+    Disk disk = disk();
+    if (disk != null) {
+      disk.beforeRename(from.toString(), to.toString());
+    }
+  }
+
+  /** Like {@link #renaming}, for renameat(2). */
+  public static void renamingAt(int fromDirectory, byte[] from, int toDirectory, byte[] to)
+      throws IOException {
+    renaming(at(fromDirectory, from), at(toDirectory, to));
   }
 
   /**
@@ -109,12 +229,27 @@ public final class FileHooks {
    * skipped.
    */
   public static boolean syncing(FileDescriptor file) throws IOException {
-    SimulatedProcess process = Hooks.process();
-    if (process == null || !file.valid()) {
+    if (Hooks.process() == null || !file.valid()) {
       return false;
     }
-    process.syncing(file);
+    Disk disk = disk();
+    if (disk != null) {
+      disk.sync(file);
+    }
     return true;
+  }
+
+  /** Like {@link #syncing}, for {@code MappedByteBuffer.force} and {@code MemorySegment.force}. */
+  public static boolean syncingMemory(long address, long index, long length) {
+    Disk disk = disk();
+    if (disk != null) {
+      try {
+        disk.syncMemory(address + index, length);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return disk != null;
   }
 
   public static void locking(FileChannel file) {
@@ -214,28 +349,34 @@ public final class FileHooks {
     }
   }
 
-  /**
-   * Calls {@link #changing} unless a RandomAccessFile is opened read-only, which is bit 0 of {@code
-   * mode}.
-   */
+  /** Checks and reports the opening of a RandomAccessFile. Bit 0 of the mode means read-only. */
   public static void opening(Object path, int mode) throws IOException {
     if ((mode & 1) == 0) {
-      changing(path);
+      openingOutput(path, /* keepsContents= */ true);
     }
   }
 
-  /** Calls {@link #changing} unless the access mode in {@code flags} is O_RDONLY. See open(2). */
+  /** Checks and reports the opening of a FileOutputStream. */
+  public static void openingOutput(Object path, boolean keepsContents) throws IOException {
+    changing(path);
+    Disk disk = disk();
+    if (disk != null) {
+      try {
+        disk.beforeOpen(path.toString(), /* creates= */ true, !keepsContents);
+      } catch (FileSystemException e) { // These classes report all errors of open(2) in this way.
+        throw new FileNotFoundException(String.format("%s (%s)", path, e.getReason()));
+      }
+    }
+  }
+
+  /** Checks and reports an open(2), unless its access mode is O_RDONLY. */
   public static void openingWith(Object path, int flags) throws IOException {
-    if ((flags & 3) != 0) {
+    if ((flags & O_ACCMODE) != 0) {
       changing(path);
+      Disk disk = disk();
+      if (disk != null) {
+        disk.beforeOpen(path.toString(), (flags & O_CREAT) != 0, (flags & O_TRUNC) != 0);
+      }
     }
-  }
-
-  /**
-   * Returns the position of the next write to a file of {@code size} bytes, allowing for append
-   * mode.
-   */
-  public static long position(FileDescriptor file, long size) {
-    return Jdk.appends(file) ? size : Jdk.seek(file, -1);
   }
 }

@@ -1,6 +1,5 @@
 package dev.faultline.harness.unmodified.hooks;
 
-import java.io.FileDescriptor;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.lang.ref.Cleaner;
@@ -170,20 +169,8 @@ public final class Hooks {
     /** Returns the process's MBeanServer. */
     Object beans();
 
-    /** Called before a write. A negative position means the file's current position. */
-    void writing(FileDescriptor file, long position, long length) throws IOException;
-
-    /** Called before native code fills the new file that is open as {@code file}. */
-    void filling(int file) throws IOException;
-
-    /** Called after a write has completed. */
-    void written(FileDescriptor file) throws IOException;
-
-    /** Called after a file was renamed to {@code path}, or {@code path} was deleted. */
-    void named(String path);
-
-    /** Simulates an fsync, and returns when the writes to {@code file} are durable. */
-    void syncing(FileDescriptor file) throws IOException;
+    /** Returns the disk to which the current thread must report file operations, if any. */
+    FileHooks.@Nullable Disk observingDisk();
 
     /** Called when the process locks a file. */
     void locking(FileChannel file);
