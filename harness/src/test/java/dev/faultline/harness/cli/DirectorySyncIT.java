@@ -42,7 +42,10 @@ class DirectorySyncIT {
       boolean syncsDirectory = Boolean.parseBoolean(arguments[2]);
       sync(data); // The previous process may have died between a rename and its sync.
       HttpServer server =
-          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])), 0);
+          HttpServer.create(
+              new InetSocketAddress(
+                  InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])),
+              0);
       server.createContext("/", exchange -> answer(exchange, data, syncsDirectory));
       server.start();
     }
