@@ -1,6 +1,8 @@
 package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.PlanException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,7 +13,13 @@ import java.util.regex.Pattern;
  */
 public final class HumanDuration {
 
-  private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ns|us|ms|s|m|h)");
+  private static final Pattern FORM =
+      Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?)(ns|us|ms|s|m|h)");
+
+  /** Longer numbers are hard to read, so they are formatted as fractional seconds. */
+  private static final long MAX_WHOLE_UNITS = 999_999_999;
+
+  private static final BigDecimal MAX_NANOS = BigDecimal.valueOf(Long.MAX_VALUE);
 
   private HumanDuration() {}
 
@@ -35,13 +43,13 @@ public final class HumanDuration {
           case "m" -> 60_000_000_000L;
           default -> 3_600_000_000_000L;
         };
-    double nanos = Double.parseDouble(matcher.group(1)) * unitNanos;
-    return Duration.ofNanos(Math.round(nanos));
+    BigDecimal nanos = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unitNanos));
+    return Duration.ofNanos(nanos.min(MAX_NANOS).setScale(0, RoundingMode.HALF_UP).longValue());
   }
 
   /**
-   * Formats a duration in the largest unit, up to seconds, that needs no fraction. {@link #parse}
-   * reads it back.
+   * Formats a duration in the largest unit, up to seconds, that needs no fraction. If that takes
+   * more than nine digits, uses fractional seconds. {@link #parse} reads the result back exactly.
    */
   public static String format(Duration duration) {
     long nanos = duration.toNanos();
@@ -51,12 +59,10 @@ public final class HumanDuration {
     if (nanos % 1_000_000_000L == 0) {
       return nanos / 1_000_000_000L + "s";
     }
-    if (nanos % 1_000_000L == 0) {
-      return nanos / 1_000_000L + "ms";
+    long unitNanos = nanos % 1_000_000L == 0 ? 1_000_000L : nanos % 1_000L == 0 ? 1_000L : 1;
+    if (nanos / unitNanos > MAX_WHOLE_UNITS) {
+      return BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString() + "s";
     }
-    if (nanos % 1_000L == 0) {
-      return nanos / 1_000L + "us";
-    }
-    return nanos + "ns";
+    return nanos / unitNanos + (unitNanos == 1 ? "ns" : unitNanos == 1_000L ? "us" : "ms");
   }
 }
