@@ -13,6 +13,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.results.text.ControlCharacters;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.nio.charset.StandardCharsets;
@@ -182,7 +183,8 @@ public final class JsonFiles {
    */
   public static void write(Path file, Object value) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + ".tmp");
-    Files.writeString(fresh, text(value), StandardCharsets.UTF_8);
+    // Text from the system under test may contain lone surrogates, which UTF-8 cannot encode.
+    Files.writeString(fresh, ControlCharacters.escape(text(value)), StandardCharsets.UTF_8);
     Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
