@@ -6,10 +6,12 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,7 +69,7 @@ public final class FindingEvidence {
    * operations that do not fit on a screen.
    */
   public List<String> lines(Finding finding, String elsewhere, int width) {
-    List<Integer> shown = invocations(finding).stream().limit(MAX_OPERATIONS).toList();
+    List<Integer> shown = shown(finding);
     List<String> aligned = ScreenText.align("  ", shown.stream().map(this::row).toList());
     List<String> lines = new ArrayList<>();
     Set<FaultWindow> told = new LinkedHashSet<>();
@@ -78,7 +80,8 @@ public final class FindingEvidence {
       for (FaultWindow fault : active(shown.get(i))) {
         (strikes(fault, node) ? here : others).add(fault);
       }
-      lines.addAll(ScreenText.withRemark(aligned.get(i), describe(here), width));
+      lines.addAll(
+          ScreenText.withRemark(aligned.get(i), remarks(finding, shown.get(i), here), width));
       told.addAll(here);
     }
     others.removeAll(told);
@@ -111,6 +114,46 @@ public final class FindingEvidence {
       lines.addAll(ScreenText.wrap("  leader: ", leaders, width));
     }
     return lines;
+  }
+
+  /**
+   * Returns the invocations that fit on a screen, always including the one with the impossible
+   * result. For a rule, the possible causes stand between its two queries, most suspicious first.
+   */
+  private List<Integer> shown(Finding finding) {
+    List<Integer> shown = new ArrayList<>(invocations(finding));
+    if (finding.is(RulesChecker.Breach.WRONG_ANSWER)) {
+      shown.sort(
+          Comparator.<Integer>comparingInt(i -> isImpossible(finding, i) ? 2 : isQuery(i) ? 0 : 1)
+              .thenComparing(RulesChecker.mostSuspiciousFirst(history)));
+    }
+    for (int i = shown.size() - 1; shown.size() > MAX_OPERATIONS; i--) {
+      if (!isImpossible(finding, shown.get(i))) {
+        shown.remove(i);
+      }
+    }
+    return shown;
+  }
+
+  private boolean isQuery(int invocation) {
+    return history.f(invocation).equals(RulesChecker.EXPECT);
+  }
+
+  private boolean isImpossible(Finding finding, int invocation) {
+    Integer place = finding.impossibleEvent();
+    int event = place == null ? -1 : history.indexOf(place);
+    return event >= 0 && (event == invocation || event == history.counterpart(invocation));
+  }
+
+  /** Returns the faults on an operation's node, followed by its role in {@code finding}. */
+  private String remarks(Finding finding, int invocation, List<FaultWindow> faultsHere) {
+    String role = "";
+    if (finding.is(RulesChecker.Breach.WRONG_ANSWER) && isQuery(invocation)) {
+      role = isImpossible(finding, invocation) ? "<- first failed" : "<- last held";
+    } else if (isImpossible(finding, invocation)) {
+      role = "<- impossible result";
+    }
+    return (describe(faultsHere) + " " + ScreenText.unbroken(role)).strip();
   }
 
   /**

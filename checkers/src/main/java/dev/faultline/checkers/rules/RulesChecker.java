@@ -15,9 +15,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that every result of a rule's query satisfies the rule's condition. For each violated
- * rule, the finding shows the first wrong result and the operations that ran concurrently or just
- * before it.
+ * rule, the finding shows the last correct result, the first wrong one, and the operations that
+ * were open in between.
  */
 public final class RulesChecker implements Checker {
 
@@ -57,10 +55,55 @@ public final class RulesChecker implements Checker {
   }
 
   /**
-   * The number of preceding operations shown with a wrong result. The last one is usually the
-   * cause.
+   * Orders invocations by how likely their operations are to have violated a rule. Those with an
+   * unknown outcome come first, then successful ones, then failed ones. Within each group the
+   * slowest come first, because they are the ones that retried or waited during a fault.
    */
-  private static final int CHANGES_SHOWN = 5;
+  public static Comparator<Integer> mostSuspiciousFirst(History history) {
+    Comparator<Integer> byOutcome =
+        Comparator.comparingInt(invocation -> {
+          int end = history.counterpart(invocation);
+          return switch (end < 0 ? EventType.INFO : history.type(end)) {
+            case INFO, INVOKE -> 0;
+            case OK -> 1;
+            case FAIL -> 2;
+          };
+        });
+    return byOutcome
+        .thenComparingLong(invocation -> -duration(history, invocation))
+        .thenComparing(Comparator.reverseOrder());
+  }
+
+  /** Returns an operation's duration in nanoseconds or, without timestamps, in events. */
+  private static long duration(History history, int invocation) {
+    int end = history.counterpart(invocation);
+    if (end < 0) {
+      return Long.MAX_VALUE;
+    }
+    return history.hasTimes()
+        ? history.timeNanos(end) - history.timeNanos(invocation)
+        : end - invocation;
+  }
+
+  /**
+   * Describes the result of a successful query, given its completion, as in {@code GET /audit
+   * returned duplicates=1, expected 0}.
+   */
+  public static String describe(History history, int completion) {
+    Json meta = Objects.requireNonNullElse(history.meta(completion), Json.NULL);
+    String request = Members.text(meta, REQUEST);
+    String field = Members.text(meta, FIELD);
+    return "%s returned %s%s, expected %s"
+        .formatted(
+            request.isEmpty() ? "the query" : request,
+            field.isEmpty() ? "" : field + "=",
+            Condition.told(history.value(completion)),
+            condition(history, completion));
+  }
+
+  private static Condition condition(History history, int completion) {
+    return new Condition(Condition.told(history.value(history.counterpart(completion))));
+  }
 
   /**
    * Returns the {@code meta} with which a driver records how it got an answer, so that a finding
@@ -130,9 +173,6 @@ public final class RulesChecker implements Checker {
     /** The error message for an invalid condition, or null if all are valid. */
     private @Nullable String unreadable;
 
-    /** The invocation indexes of the most recent other operations that did not fail. */
-    private final Deque<Integer> changes = new ArrayDeque<>();
-
     Reading(History history) {
       this.history = history;
       this.witness = new Witness(history);
@@ -144,14 +184,7 @@ public final class RulesChecker implements Checker {
     }
 
     private void see(int event) {
-      boolean isInvocation = history.type(event) == EventType.INVOKE;
       if (!history.f(event).equals(EXPECT)) {
-        if (isInvocation && mayHappen(event)) {
-          changes.addLast(event);
-          if (changes.size() > CHANGES_SHOWN) {
-            changes.removeFirst();
-          }
-        }
         return;
       }
       String rule = witness.key(event);
@@ -162,7 +195,7 @@ public final class RulesChecker implements Checker {
       }
       if (history.type(event) == EventType.OK && !broken.containsKey(rule)) {
         try {
-          Condition condition = condition(event);
+          Condition condition = condition(history, event);
           if (!condition.holdsFor(history.value(event))) {
             broken.put(rule, finding(rule, condition, event));
           }
@@ -172,35 +205,16 @@ public final class RulesChecker implements Checker {
       }
     }
 
-    private boolean mayHappen(int invocation) {
-      int end = history.counterpart(invocation);
-      return end < 0 || history.type(end) != EventType.FAIL;
-    }
-
-    private Condition condition(int answer) {
-      int invocation = history.counterpart(answer);
-      return new Condition(Condition.told(history.value(invocation < 0 ? answer : invocation)));
-    }
-
     private Finding finding(String rule, Condition condition, int answer) {
-      Json meta = Objects.requireNonNullElse(history.meta(answer), Json.NULL);
-      String request = Members.text(meta, REQUEST);
-      String field = Members.text(meta, FIELD);
       String sentence =
-          "%s returned %s%s, expected %s (rule %s, %s at %s)"
+          "%s (rule %s, %s at %s)"
               .formatted(
-                  request.isEmpty() ? "the query" : request,
-                  field.isEmpty() ? "" : field + "=",
-                  Condition.told(history.value(answer)),
-                  condition,
-                  rule,
-                  witness.client(answer),
-                  witness.at(answer));
-      List<Integer> shown = new ArrayList<>(changes);
-      shown.add(answer);
-      int[] events = shown.stream().mapToInt(Integer::intValue).toArray();
+                  describe(history, answer), rule, witness.client(answer), witness.at(answer));
+      ViolationWindow window = new ViolationWindow(history, answer);
       return witness
-          .finding(Breach.WRONG_ANSWER, rule, Breach.WRONG_ANSWER.headline(sentence), events)
+          .finding(
+              Breach.WRONG_ANSWER, rule, Breach.WRONG_ANSWER.headline(sentence), window.events())
+          .withLines(window.lines())
           .with(About.NOTHING.withWhich(condition + " (" + rule + ")"));
     }
   }

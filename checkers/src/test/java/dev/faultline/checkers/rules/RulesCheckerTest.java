@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
@@ -30,7 +31,35 @@ class RulesCheckerTest {
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     assertThat(result.findings()).hasSize(1);
     Sentences.check(RulesChecker.Breach.WRONG_ANSWER, result);
-    assertThat(result.findings().getFirst().events()).containsExactly(2, 5, 6);
+    assertThat(result.findings().getFirst().events()).containsExactly(2, 3, 4, 5, 6);
+  }
+
+  @Test
+  void evidenceIsWhatWasOpenSinceTheRuleLastHeld() {
+    script.at(500).did(1, "order", "1").invoke(5, "order", "2").info(5);
+    script.at(1_000).invoke(2, "order", "3");
+    asked(2_000, "0", "0");
+    for (int i = 0; i < 20; i++) {
+      script.did(3, "order", "4");
+    }
+    script.at(3_000).ok(2).invoke(4, "order", "5").info(4);
+    asked(4_000, "0", "1");
+
+    Finding finding = result().findings().getFirst();
+    assertThat(finding.events()).hasSize(32).startsWith(4, 5, 6).contains(47, 48, 49);
+    assertThat(finding.impossibleEvent()).isEqualTo(51);
+    assertThat(finding.lines().getFirst()).matches(".* last held at 2.* first failed at 4.*");
+    assertThat(String.join(" ", finding.lines()))
+        .contains("22 operations were open in between", "1 earlier operation", "#2");
+  }
+
+  @Test
+  void aQueryThatOverlapsTheViolationDoesNotBoundIt() {
+    script.did(1, "order", "1").key("debts").invoke(2, "expect", "\"0\"");
+    script.did(3, "expect", "\"0\"", "0").ok(2, "1");
+    Finding finding = result().findings().getFirst();
+    assertThat(finding.events()).containsExactly(0, 1, 2, 5);
+    assertThat(finding.lines().getFirst()).contains("no earlier query");
   }
 
   @Test

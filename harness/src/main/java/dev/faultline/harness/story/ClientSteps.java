@@ -4,6 +4,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.harness.story.Story.StoryStep.Weight;
 import dev.faultline.results.OperationText;
@@ -12,9 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Produces the client steps of a story (an annotated trace): the operations that prove the finding.
- */
+/** Produces the client steps of a story (an annotated trace): the operations of the finding. */
 record ClientSteps(History history, Subject subject, ShownLists lists) {
 
   /** The number of ranges of consecutive revisions shown on each side of a watch's anomaly. */
@@ -71,6 +70,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
     }
     return switch (history.f(invocation)) {
       case "read" -> "read " + key;
+      case RulesChecker.EXPECT -> "check the rule " + key;
       case "write" ->
           "write " + Subject.text(asked) + (history.key(invocation) == null ? "" : " to " + key);
       case "watch" -> "watch from revision " + Subject.text(asked);
@@ -92,9 +92,19 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
     String place = Subject.place(history, invocation);
     return switch (history.f(invocation)) {
       case "read", "txn" -> lists.text(history.value(completion));
+      case RulesChecker.EXPECT ->
+          RulesChecker.describe(history, completion) + roleOfQuery(completion);
       case "watch" -> followed(history.value(completion));
       default -> "done" + (place == null ? "" : ", with " + place + ofLease(Subject.lease(place)));
     };
+  }
+
+  private String roleOfQuery(int completion) {
+    Integer violation = subject.finding().impossibleEvent();
+    if (violation == null) {
+      return "";
+    }
+    return violation == completion ? " (the rule first fails)" : " (the rule last holds)";
   }
 
   private static String ofLease(String lease) {

@@ -18,7 +18,7 @@ class Proof {
       violation.cycles.map(svg => $("figure", { class: "cycle wide" }, $("img", { src: `data:image/svg+xml;base64,${svg}`, alt: `The cycle: ${violation.claim}` }),
         $("figcaption", {}, "Each arrow shows why one transaction must precede the next. The arrows form a cycle, so no valid order exists."))),
       this.rows.length > 0 && this.picture(),
-      violation.lines.length > 0 && (this.rows.length || violation.cycles.length
+      violation.lines.length > 0 && violation.checker !== "rules" && (this.rows.length || violation.cycles.length
         ? $("details", {}, $("summary", {}, "Explanation from the checker"), $("pre", {}, violation.lines.join("\n")))
         : $("pre", {}, violation.lines.join("\n"))));
     choice.follow(row => this.mark(row));
@@ -33,6 +33,7 @@ class Proof {
   note() {
     const { proof, proofLeftOut, key } = this.violation, all = proof.length + proofLeftOut;
     if (!all) return `Reported by the ${this.violation.checker} checker.`;
+    if (this.violation.checker === "rules" && this.violation.lines.length) return this.violation.lines.join(" ");
     return `${plural(all, "operation")}${key ? ` on ${key}` : ""}.${proofLeftOut ? ` Only ${proof.length} are drawn.` : ""}`;
   }
 

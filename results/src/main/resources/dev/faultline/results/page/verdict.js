@@ -12,7 +12,7 @@ function verdictHead() {
     $("div", { class: "commands" }, run.again.map((line, i) => command(i ? "or" : "Reproduce", line)), command("Recheck", run.recheck)));
 }
 
-/** Describes when a violation occurred, which faults were active, and how many operations prove it. */
+/** Describes when a violation occurred, which faults were active, and how many operations the evidence has. */
 function whereAndWhen(violation) {
   const rows = violation.proof;
   if (!rows.length || !ops.last) return `Reported by the ${violation.checker} checker.`;
@@ -22,6 +22,7 @@ function whereAndWhen(violation) {
   return [
     $("b", {}, `${seconds(from)} to ${seconds(to)}`), zeroMicros === null ? "" : ` (${clock(from)} to ${clock(to)} UTC)`,
     what.length ? [". Faults in that period: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : " (no effect was observed)"] : ". No planned fault was active",
+    violation.checker === "rules" && violation.lines.length ? `. ${violation.lines.slice(0, 2).join(" ")}` :
     `. The evidence is ${count(rows.length + violation.proofLeftOut)} of ${plural(ops.count, "operation")}.`];
 }
 
