@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:Every run was VALID, and no limit was exceeded.",
       "1:A run was INVALID.",
-      "2:A run was UNKNOWN, or a system exceeded --fail-if-slower by an amount that is not statistically significant.",
+      "2:A run was UNKNOWN, or a system exceeded --fail-if-slower by an amount that is not statistically significant, or --strict could not establish a limit.",
       "3:Every run was VALID, but a system exceeded --fail-if-slower.",
       "4:The environment is not ready; see 'faultline doctor'.",
       "130:Interrupted.",
@@ -97,6 +97,12 @@ final class CompareCommand extends FaultlineCommand {
       description =
           "Exit with 3 if a system's median latency or throughput is more than FACTOR times worse than the baseline's. Write 1.5, or per operation: write=1.5,read=3.")
   @Nullable String failIfSlower;
+
+  @Option(
+      names = "--strict",
+      description =
+          "With --fail-if-slower, exit with 2 if the runs vary so much that they could hide a slowdown beyond the limit.")
+  boolean strict;
 
   @Mixin RunOptions options = new RunOptions();
 
@@ -148,7 +154,9 @@ final class CompareCommand extends FaultlineCommand {
           "the simulator does not model CPU or write time, so a slower version would pass; use another --cluster");
     }
     List<String> functions = RunSetup.askWorkload(Scenario.resolve(given), Workload::functions);
-    return read("--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
+    SlowdownLimits limits =
+        read("--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
+    return new SlowdownLimits(limits.most(), strict);
   }
 
   private void check() {
@@ -158,6 +166,9 @@ final class CompareCommand extends FaultlineCommand {
     int rounds = rounds();
     if (AUTO.equals(runs) && failIfSlower == null) {
       throw mistake("--runs auto requires --fail-if-slower, which determines when to stop");
+    }
+    if (strict && failIfSlower == null) {
+      throw mistake("--strict requires --fail-if-slower");
     }
     if (failIfSlower != null && rounds == 1) {
       throw mistake(

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -66,6 +67,13 @@ record Conclusion(
             || (verdict == ExitCode.UNKNOWN
                 && systems.stream().allMatch(system -> system.runsWith("UNKNOWN") == 0));
     sentences.addAll(limitsDecide ? 0 : sentences.size(), limits(limits));
+    notEstablished(limits)
+        .ifPresent(sentence ->
+            sentences.add(
+                verdict == ExitCode.VALID || (verdict == ExitCode.UNKNOWN && limitsDecide)
+                    ? 0
+                    : sentences.size(),
+                sentence));
     punctual.sentence().ifPresent(sentences::add);
     sentences.addAll(hidden());
     String different =
@@ -272,15 +280,44 @@ record Conclusion(
     if (!missed.isEmpty()) {
       sentences.add("Slower than the limit allows: " + told(missed) + ".");
     }
-    List<SlowdownLimits.Row> undecided = with(LimitOutcome.UNDECIDED, limits);
+    List<SlowdownLimits.Row> undecided =
+        with(LimitOutcome.UNDECIDED, limits).stream().filter(row -> !row.notEstablished()).toList();
     if (!undecided.isEmpty()) {
       sentences.add(
           "Cannot tell whether the limit was met: " + told(undecided) + ". " + remedy(undecided));
     }
-    if (sentences.isEmpty() && !limits.isEmpty()) {
+    if (sentences.isEmpty() && !limits.isEmpty() && notEstablished(limits).isEmpty()) {
       sentences.add("The average slowdown is within every limit.");
     }
     return sentences;
+  }
+
+  /** Returns a warning about the limits that the rounds are too noisy to confirm, if any. */
+  private Optional<String> notEstablished(List<SlowdownLimits.Row> limits) {
+    List<SlowdownLimits.Row> open =
+        limits.stream().filter(SlowdownLimits.Row::notEstablished).toList();
+    if (open.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> bounds = new ArrayList<>();
+    for (SlowdownLimits.Row limit : open) {
+      Slowdown one = slowdowns.stream().filter(limit::limits).findFirst().orElseThrow();
+      String size =
+          one.showsNothing()
+              ? "by any factor"
+              : "up to " + NumberText.rounded(Objects.requireNonNull(one.most())) + " times";
+      bounds.add(
+          "%s %s, %s (limit: %s)"
+              .formatted(limit.system(), at(limit.of()), size, NumberText.rounded(limit.most())));
+    }
+    return Optional.of(
+        "Limit not established: the average is within it, but these rounds could hide a larger slowdown: %s. %s%s"
+            .formatted(
+                String.join("; ", bounds),
+                remedy(open),
+                open.getFirst().outcome() == LimitOutcome.KEPT
+                    ? " Use --strict to treat this as UNKNOWN."
+                    : ""));
   }
 
   /**
@@ -288,7 +325,7 @@ record Conclusion(
    * estimated.
    */
   private String remedy(List<SlowdownLimits.Row> undecided) {
-    int rounds = SlowdownLimits.roundsToSettle(undecided, slowdowns).orElse(0);
+    int rounds = SlowdownLimits.roundsToDecide(undecided, slowdowns).orElse(0);
     return rounds == 0
         ? "Use more --runs or an idle machine."
         : rounds > MAX_ROUNDS

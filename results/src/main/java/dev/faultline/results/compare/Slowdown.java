@@ -241,14 +241,14 @@ public record Slowdown(
   }
 
   /**
-   * Estimates how many rounds are needed for the observed difference to become significant. The
+   * Estimates how many rounds are needed for the confidence interval to exclude {@code bound}. The
    * estimate is at least one more than the current number, up to a limit of 1,000.
    */
-  int roundsToSettle() {
-    if (factor == null || most == null || factor == 1) {
+  int roundsToExclude(double bound) {
+    if (factor == null || most == null || factor == bound) {
       return rounds + 1;
     }
-    double reach = Math.log(most / factor) / Math.abs(Math.log(factor));
+    double reach = Math.log(most / factor) / Math.abs(Math.log(factor / bound));
     return (int) Math.min(1_000, Math.max(rounds + 1, Math.ceil(rounds * reach * reach)));
   }
 

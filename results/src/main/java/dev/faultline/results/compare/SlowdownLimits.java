@@ -1,5 +1,9 @@
 package dev.faultline.results.compare;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,21 +19,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param most the maximum slowdown factor, by function or {@link Slowdown#THROUGHPUT}; anything
  *     else is unlimited
+ * @param strict whether a limit counts as kept only if the whole confidence interval is within it
  */
-public record SlowdownLimits(Map<String, Double> most) {
+public record SlowdownLimits(Map<String, Double> most, boolean strict) {
 
   /** No limits. */
   public static final SlowdownLimits NONE = new SlowdownLimits(Map.of());
 
   /** The result of checking a limit. */
   public enum LimitOutcome {
-    /** The slowdown was within the limit. */
+    /** The average slowdown was within the limit. */
     KEPT,
     /** The slowdown exceeded the limit, and is statistically significant. */
     MISSED,
     /**
      * The slowdown exceeded the limit but is not significant, fewer than two rounds were measured,
-     * or the machine was too busy to confirm that the limit was met.
+     * the machine was too busy to confirm that the limit was met, or a strict limit is {@linkplain
+     * Row#notEstablished not established}.
      */
     UNDECIDED
   }
@@ -40,12 +46,31 @@ public record SlowdownLimits(Map<String, Double> most) {
    * @param of a function's name, or {@link Slowdown#THROUGHPUT}
    * @param most the maximum allowed slowdown factor
    * @param factor the measured slowdown factor; null if no round measured it
+   * @param notEstablished whether the average is within the limit, but the confidence interval
+   *     extends beyond it; false in files of older releases
    */
   public record Row(
-      String system, String of, double most, @Nullable Double factor, LimitOutcome outcome) {}
+      String system,
+      String of,
+      double most,
+      @Nullable Double factor,
+      LimitOutcome outcome,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          boolean notEstablished) {
+
+    /** Returns whether {@code slowdown} is the measurement that this limit applies to. */
+    boolean limits(Slowdown slowdown) {
+      return system.equals(slowdown.system()) && of.equals(slowdown.of());
+    }
+  }
 
   public SlowdownLimits {
     most = Collections.unmodifiableMap(new LinkedHashMap<>(most));
+  }
+
+  /** Creates limits on the average slowdown. */
+  public SlowdownLimits(Map<String, Double> most) {
+    this(most, false);
   }
 
   /**
@@ -117,7 +142,8 @@ public record SlowdownLimits(Map<String, Double> most) {
                   .filter(one -> one.system().equals(system) && one.of().equals(of))
                   .map(one -> judge(one, limit, busy))
                   .findFirst()
-                  .orElseGet(() -> new Row(system, of, limit, null, LimitOutcome.UNDECIDED))));
+                  .orElseGet(
+                      () -> new Row(system, of, limit, null, LimitOutcome.UNDECIDED, false))));
     }
     return rows;
   }
@@ -134,32 +160,44 @@ public record SlowdownLimits(Map<String, Double> most) {
   }
 
   /**
-   * Estimates how many rounds would decide the limits that are exceeded without statistical
-   * significance. Returns empty if there are none, or if more rounds cannot decide some limit.
+   * Estimates how many rounds would decide the undecided limits. Returns empty if there are none,
+   * or if more rounds cannot decide some limit.
    */
   static OptionalInt roundsToSettle(Collection<Row> limits, List<Slowdown> slowdowns) {
-    List<Row> open =
-        limits.stream().filter(limit -> limit.outcome() == LimitOutcome.UNDECIDED).toList();
-    if (open.stream().anyMatch(limit -> limit.factor() == null || limit.factor() <= limit.most())) {
+    return roundsToDecide(
+        limits.stream().filter(limit -> limit.outcome() == LimitOutcome.UNDECIDED).toList(),
+        slowdowns);
+  }
+
+  /** Estimates how many rounds would establish or refute all of {@code open}, if any would. */
+  static OptionalInt roundsToDecide(List<Row> open, List<Slowdown> slowdowns) {
+    if (open.stream()
+        .anyMatch(limit ->
+            limit.factor() == null
+                || (limit.factor() <= limit.most() && !limit.notEstablished()))) {
       return OptionalInt.empty();
     }
-    return slowdowns.stream()
-        .filter(one ->
-            open.stream()
-                .anyMatch(
-                    limit -> limit.system().equals(one.system()) && limit.of().equals(one.of())))
-        .mapToInt(Slowdown::roundsToSettle)
+    return open.stream()
+        .flatMapToInt(limit ->
+            slowdowns.stream()
+                .filter(limit::limits)
+                .mapToInt(one -> one.roundsToExclude(limit.notEstablished() ? limit.most() : 1)))
         .max();
   }
 
-  private static Row judge(Slowdown slowdown, double most, boolean busy) {
+  private Row judge(Slowdown slowdown, double limit, boolean busy) {
     Double factor = slowdown.factor();
-    LimitOutcome outcome =
-        factor == null || slowdown.least() == null
-            ? LimitOutcome.UNDECIDED
-            : factor <= most
-                ? busy ? LimitOutcome.UNDECIDED : LimitOutcome.KEPT
-                : slowdown.wasSlower() ? LimitOutcome.MISSED : LimitOutcome.UNDECIDED;
-    return new Row(slowdown.system(), slowdown.of(), most, factor, outcome);
+    Double upperBound = slowdown.most();
+    LimitOutcome outcome = LimitOutcome.UNDECIDED;
+    boolean notEstablished = false;
+    if (factor != null && upperBound != null) {
+      if (factor > limit) {
+        outcome = slowdown.wasSlower() ? LimitOutcome.MISSED : LimitOutcome.UNDECIDED;
+      } else if (!busy) {
+        notEstablished = upperBound > limit;
+        outcome = strict && notEstablished ? LimitOutcome.UNDECIDED : LimitOutcome.KEPT;
+      }
+    }
+    return new Row(slowdown.system(), slowdown.of(), limit, factor, outcome, notEstablished);
   }
 }

@@ -102,10 +102,30 @@ class SlowdownLimitsTest {
         .containsExactly(tuple("b", LimitOutcome.UNDECIDED), tuple("c", LimitOutcome.UNDECIDED));
   }
 
+  @Test
+  void aLimitWithinTheConfidenceIntervalIsNotEstablished() {
+    List<Slowdown> noisy =
+        List.of(new Question("b", "a", "write", List.of(0.7, 1.0, 1.5)).answer(0.05, 0));
+    List<Slowdown> steady =
+        List.of(new Question("b", "a", "write", List.of(1.0, 1.01, 1.02)).answer(0.05, 0));
+    SlowdownLimits lenient = SlowdownLimits.parse("write=1.5", FUNCTIONS);
+    SlowdownLimits strict = new SlowdownLimits(lenient.most(), true);
+    List<String> b = List.of("b");
+
+    assertThat(lenient.judge(b, noisy, false)).allMatch(SlowdownLimits.Row::notEstablished);
+    assertThat(SlowdownLimits.exitCode(lenient.judge(b, noisy, false))).isEqualTo(ExitCode.VALID);
+    assertThat(SlowdownLimits.roundsToSettle(lenient.judge(b, noisy, false), noisy)).isEmpty();
+    assertThat(SlowdownLimits.exitCode(strict.judge(b, noisy, false))).isEqualTo(ExitCode.UNKNOWN);
+    assertThat(SlowdownLimits.roundsToSettle(strict.judge(b, noisy, false), noisy).orElseThrow())
+        .isBetween(4, 24);
+    assertThat(strict.judge(b, steady, false)).noneMatch(SlowdownLimits.Row::notEstablished);
+    assertThat(SlowdownLimits.exitCode(strict.judge(b, steady, false))).isEqualTo(ExitCode.VALID);
+  }
+
   private static ExitCode exitCode(LimitOutcome... outcomes) {
     return SlowdownLimits.exitCode(
         Stream.of(outcomes)
-            .map(outcome -> new SlowdownLimits.Row("b", "write", 1.5, 2.0, outcome))
+            .map(outcome -> new SlowdownLimits.Row("b", "write", 1.5, 2.0, outcome, false))
             .toList());
   }
 
