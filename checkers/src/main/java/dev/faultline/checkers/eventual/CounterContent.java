@@ -4,6 +4,7 @@ import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.eventual.EventualChecker.Content;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import java.math.BigInteger;
@@ -143,7 +144,7 @@ final class CounterContent extends Content {
 
   /** Returns the result of a read. Null, which an untouched counter may return, counts as 0. */
   private long value(int event) {
-    return switch (history.value(event)) {
+    return switch (StructuredValues.unwrapped(history.value(event))) {
       case Json.Int(long value) -> value;
       case Json.Null unused -> 0;
       default -> {

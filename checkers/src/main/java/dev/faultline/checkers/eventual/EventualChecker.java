@@ -87,7 +87,10 @@ public record EventualChecker(String name, Duration settling) implements Checker
                 counts ? "is the sum of" : "contains all",
                 Counted.of(content.acknowledged(), noun));
     return new Judgement(
-            content.findings, claim, content.unsuitable == null ? nothing : content.unsuitable)
+            // Findings may stem from operations or results that the model misread.
+            content.unsuitable == null ? content.findings : List.of(),
+            claim,
+            content.unsuitable == null ? nothing : content.unsuitable)
         .with(noun + "s", content.acknowledged())
         .with("finalReads", reads.size())
         .by(name, startNanos);

@@ -4,6 +4,7 @@ import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.eventual.EventualChecker.Content;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.HashSet;
@@ -83,7 +84,7 @@ final class SetContent extends Content {
   }
 
   private List<Json> elements(int event) {
-    return switch (history.value(event)) {
+    return switch (StructuredValues.unwrapped(history.value(event))) {
       case Json.Array(List<Json> values) -> values;
       case Json.Null unused -> List.of();
       default -> {

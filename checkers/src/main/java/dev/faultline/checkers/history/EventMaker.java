@@ -63,6 +63,9 @@ final class EventMaker {
    */
   private final Map<Integer, Map<Json, Integer>> lanes = new HashMap<>();
 
+  /** Whether objects were written, so that one which a read returns may be the stored value. */
+  private boolean writesObjects;
+
   private boolean someHaveTimes;
   private boolean someLackTimes;
   private boolean fractions;
@@ -129,6 +132,9 @@ final class EventMaker {
     String f = function(members.get("f"), process, type, told, invocation);
     if (!own) {
       value = value(f, value, members, invocation);
+    }
+    if (process != Event.NEMESIS && (!own || hasObject(value))) {
+      value = plain(Synonyms.usual(f), type, value, own);
     }
     Json toldError = members.getOrDefault("error", Json.NULL);
     OperationError error = isError(toldError) ? error(toldError, type) : null;
@@ -323,6 +329,29 @@ final class EventMaker {
                 && isAcknowledgement(answer)
                 && members.containsKey(VALUE));
     return tells ? EventWords.withWholeReads(answer) : whole;
+  }
+
+  private static boolean hasObject(Json value) {
+    return value instanceof Json.Obj
+        || (value instanceof Json.Array(List<Json> pair)
+            && pair.size() == 2
+            && pair.getLast() instanceof Json.Obj);
+  }
+
+  /** Converts a {@linkplain StructuredValues structured value} of the function {@code f}. */
+  private Json plain(String f, EventType type, Json value, boolean hasOnlyOwnMembers) {
+    writesObjects |= f.equals("write") && type == EventType.INVOKE && hasObject(value);
+    if (f.equals("cas")) {
+      return StructuredValues.casArgument(value);
+    }
+    if (!f.equals("read")) {
+      return value;
+    }
+    String flag = hasOnlyOwnMembers ? null : StructuredValues.presenceFlag(names.unread());
+    if (flag != null && Json.of(false).equals(names.unread().remove(flag))) {
+      return Json.NULL;
+    }
+    return type == EventType.OK && !writesObjects ? StructuredValues.readResult(value) : value;
   }
 
   private static boolean isAcknowledgement(Json answer) {

@@ -74,12 +74,17 @@ public final class HistoryInput extends FilterInputStream {
           DbcopSessions::in,
           PorcupinePage::in,
           EventsMember::in,
+          LoggedEvents::in,
           OperationTable::in);
 
   private final @Nullable Unzipped unzipped;
 
-  private HistoryInput(InputStream text, @Nullable Unzipped unzipped) {
+  /** The file that is being read, for error messages. */
+  final Path file;
+
+  private HistoryInput(Path file, InputStream text, @Nullable Unzipped unzipped) {
     super(text);
+    this.file = file;
     this.unzipped = unzipped;
   }
 
@@ -121,11 +126,11 @@ public final class HistoryInput extends FilterInputStream {
     BufferedInputStream in = new BufferedInputStream(content);
     try {
       if (firstTwo(in) != GZIP_MAGIC) {
-        return new HistoryInput(translated(file, text(file, in)), null);
+        return new HistoryInput(file, translated(file, text(file, in)), null);
       }
       Unzipped unzipped = Unzipped.of(file, in);
       InputStream text = text(file, new BufferedInputStream(unzipped));
-      return new HistoryInput(translated(file, text), unzipped);
+      return new HistoryInput(file, translated(file, text), unzipped);
     } catch (IOException | RuntimeException e) {
       in.close();
       throw e;

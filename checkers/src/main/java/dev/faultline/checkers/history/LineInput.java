@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a stream into lines or into JSON objects. Objects may be concatenated or in one array, and
@@ -17,9 +18,13 @@ import java.util.Arrays;
 public final class LineInput {
 
   private static final int END = -1;
-  private static final int LONGEST_BYTES = 1 << 28;
 
+  /** The limit for one event, which leaves room to parse it in a heap of 512 MB. */
+  private static final int MAX_EVENT_MEGABYTES = 64;
+
+  private final @Nullable Path source;
   private final InputStream in;
+  private final int maxMegabytes;
   private final byte[] buffer = new byte[1 << 16];
   private int filled;
   private int position;
@@ -40,7 +45,19 @@ public final class LineInput {
 
   /** Creates a splitter for {@code in}. The caller must close the stream. */
   public LineInput(InputStream in) {
+    this(in instanceof HistoryInput input ? input.file : null, in);
+  }
+
+  /** Creates a splitter whose errors name {@code source}. */
+  LineInput(@Nullable Path source, InputStream in) {
+    this(source, in, MAX_EVENT_MEGABYTES);
+  }
+
+  /** Creates a splitter that rejects pieces larger than {@code maxMegabytes}. */
+  LineInput(@Nullable Path source, InputStream in, int maxMegabytes) {
+    this.source = source;
     this.in = in;
+    this.maxMegabytes = maxMegabytes;
   }
 
   /** Advances to the next line. Returns false at the end of the input. */
@@ -225,11 +242,16 @@ public final class LineInput {
   }
 
   private void makeRoom(int bytes) throws IOException {
-    if (length + bytes > LONGEST_BYTES) {
-      throw new IOException("an event is longer than " + LONGEST_BYTES + " bytes");
+    if (length + bytes > maxMegabytes << 20) {
+      String problem = "the line or event exceeds the limit of " + maxMegabytes + " MB";
+      throw source == null
+          ? new IOException("line " + startLine + ": " + problem)
+          : new HistoryFormatException(
+              source, startLine, startColumn, problem, "look for a missing quote or line break");
     }
     if (length + bytes > piece.length) {
-      piece = Arrays.copyOf(piece, Math.max(2 * piece.length, length + bytes));
+      piece =
+          Arrays.copyOf(piece, Math.clamp(2L * piece.length, length + bytes, maxMegabytes << 20));
     }
   }
 }

@@ -22,7 +22,7 @@ final class MarkdownFences extends MadeText {
   private MarkdownFences(Path file, InputStream text) {
     super(text);
     this.file = file;
-    this.lines = new LineInput(text);
+    this.lines = new LineInput(file, text);
   }
 
   static @Nullable InputStream in(Path file, String beginning, InputStream text) {

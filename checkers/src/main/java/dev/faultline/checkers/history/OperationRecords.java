@@ -27,8 +27,8 @@ import java.util.PriorityQueue;
  * <p>Only the timestamps determine the order, and member names are case-insensitive. Porcupine
  * leaves the input and output types to its user. This class supports those of {@linkplain
  * EtcdRecord etcd's robustness tests}, and objects with a function, a key and a value. An operation
- * whose return time is missing or {@code Long.MAX_VALUE} never returned. Overlapping operations of
- * one client are assigned separate processes.
+ * whose return time is missing, -1, 0 (Go's zero value) or {@code Long.MAX_VALUE} never returned.
+ * Overlapping operations of one client are assigned separate processes.
  */
 final class OperationRecords {
 
@@ -162,8 +162,12 @@ final class OperationRecords {
 
   private Timed timed(Operation operation) {
     long call = nanos("Call", operation.call());
-    long end =
-        operation.end() instanceof Json.Null ? Long.MAX_VALUE : nanos("Return", operation.end());
+    Json returned = operation.end();
+    boolean isPending =
+        returned instanceof Json.Null
+            || (returned.equals(Json.of(-1)) && call >= 0)
+            || (returned.equals(Json.of(0)) && call > 0);
+    long end = isPending ? Long.MAX_VALUE : nanos("Return", returned);
     if (end < call) {
       throw malformed(
           "the operation returned at " + end + ", before its call at " + call,

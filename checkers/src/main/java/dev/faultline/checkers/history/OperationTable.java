@@ -1,12 +1,10 @@
 package dev.faultline.checkers.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.SyntaxException;
-import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -32,6 +30,10 @@ final class OperationTable extends MadeText {
    */
   private static final int LINES_TO_HEADER = 10;
 
+  private static final int MAX_ROW_MEGABYTES = 16;
+  private static final int MAX_ROW_LINES = 1_000;
+  private static final int MAX_COLUMNS = 10_000;
+
   private static final int FEWEST_COLUMNS = 3;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w .()/:-]*");
 
@@ -56,11 +58,10 @@ final class OperationTable extends MadeText {
   private OperationTable(Path file, InputStream text) {
     super(text);
     this.file = file;
-    this.lines = new LineInput(text);
+    this.lines = new LineInput(file, text, MAX_ROW_MEGABYTES);
   }
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text)
-      throws IOException {
+  static @Nullable InputStream in(Path file, String beginning, InputStream text) {
     boolean isOfMac = beginning.indexOf('\n') < 0 && beginning.indexOf('\r') >= 0;
     if (!isAt(isOfMac ? beginning.replace('\r', '\n') : beginning)) {
       return null;
@@ -68,10 +69,19 @@ final class OperationTable extends MadeText {
     if (!isOfMac) {
       return new OperationTable(file, text);
     }
-    try (text) { // Spreadsheets on macOS still end lines with a carriage return.
-      byte[] lines = new String(text.readAllBytes(), UTF_8).replace('\r', '\n').getBytes(UTF_8);
-      return new OperationTable(file, new ByteArrayInputStream(lines));
-    }
+    // Spreadsheets on macOS still end lines with a carriage return.
+    return new OperationTable(
+        file,
+        new FilterInputStream(text) {
+          @Override
+          public int read(byte[] into, int start, int length) throws IOException {
+            int count = super.read(into, start, length);
+            for (int i = start; i < start + count; i++) {
+              into[i] = into[i] == '\r' ? (byte) '\n' : into[i];
+            }
+            return count;
+          }
+        });
   }
 
   /** Returns whether one of the first lines of {@code beginning} is the header of such a table. */
@@ -115,12 +125,32 @@ final class OperationTable extends MadeText {
       return "\n";
     }
     List<Cell> cells = cells(line.stripTrailing(), known.delimiter());
+    StringBuilder row = new StringBuilder(cells == null ? line : "");
     while (cells == null) {
       if (!lines.next()) {
         throw malformed(first, 1, "unterminated quoted field", "add the closing quote");
       }
-      line += "\n" + lines.text();
-      cells = cells(line.stripTrailing(), known.delimiter());
+      if (lines.line() - first >= MAX_ROW_LINES
+          || row.length() + lines.length() > MAX_ROW_MEGABYTES << 20) {
+        throw malformed(
+            first,
+            1,
+            "the row exceeds the limit of %d lines or %d MB"
+                .formatted(MAX_ROW_LINES, MAX_ROW_MEGABYTES),
+            "look for a missing closing quote");
+      }
+      String more = lines.text();
+      row.append('\n').append(more);
+      if (more.indexOf('"') >= 0) {
+        cells = cells(row.toString().stripTrailing(), known.delimiter());
+      }
+    }
+    if (cells.size() > MAX_COLUMNS) {
+      throw malformed(
+          first,
+          1,
+          "the row exceeds the limit of " + MAX_COLUMNS + " columns",
+          "look for a missing quote or line break");
     }
     String blanks = "\n".repeat((int) (lines.line() - first));
     boolean isTorn = !lines.isTerminated() && cells.size() < known.names().size();
@@ -188,14 +218,14 @@ final class OperationTable extends MadeText {
 
   /**
    * Splits a row into cells. Returns null if it ends inside quotes, and so continues on the next
-   * line.
+   * line. Stops after more than {@link #MAX_COLUMNS} cells.
    */
   private static @Nullable List<Cell> cells(String row, char delimiter) {
     List<Cell> cells = new ArrayList<>();
     StringBuilder cell = new StringBuilder();
     int start = 0;
     boolean isQuoted = false;
-    for (int i = 0; i <= row.length(); i++) {
+    for (int i = 0; i <= row.length() && cells.size() <= MAX_COLUMNS; i++) {
       char c = i == row.length() ? delimiter : row.charAt(i);
       if (isQuoted) {
         if (i == row.length()) {
@@ -209,7 +239,7 @@ final class OperationTable extends MadeText {
         } else {
           cell.append(c);
         }
-      } else if (c == '"' && cell.toString().isBlank()) {
+      } else if (c == '"' && cell.chars().allMatch(Character::isWhitespace)) {
         isQuoted = true;
       } else if (c == delimiter) {
         cells.add(new Cell(cell.toString(), start + 1));

@@ -2,8 +2,10 @@ package dev.faultline.checkers.kafka;
 
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,11 @@ record LogOperation(
   static final String SUBSCRIBE = "subscribe";
   private static final String TRANSACTION = "txn";
 
+  private static final String OFFSET = "offset";
+
+  /** Other names for a send. They imply a log only if their results have offsets. */
+  private static final Set<String> SENDS = Set.of("append", "produce", "publish");
+
   /** The functions that send or poll messages. A transaction can do both. */
   private static final Set<String> MOVING = Set.of(SEND, POLL, TRANSACTION);
 
@@ -78,7 +85,7 @@ record LogOperation(
     boolean isOpen = history.type(last) == EventType.INVOKE;
     int invocation = isOpen ? last : history.counterpart(last);
     EventType outcome = isOpen ? EventType.INFO : history.type(last);
-    String f = history.f(invocation);
+    String f = canonical(history.f(invocation));
     String key = Objects.requireNonNullElse(history.key(invocation), "");
     List<Json> asked = steps(f, key, history.value(invocation));
     List<Json> told = isOpen ? List.of() : steps(f, key, history.value(last));
@@ -142,7 +149,14 @@ record LogOperation(
   }
 
   static boolean isKnown(String f) {
-    return moves(f) || BESIDE.contains(f);
+    return moves(canonical(f)) || BESIDE.contains(f);
+  }
+
+  private static String canonical(String f) {
+    if (SENDS.contains(f)) {
+      return SEND;
+    }
+    return !MOVING.contains(f) && Synonyms.usual(f).equals(POLL) ? POLL : f;
   }
 
   /**
@@ -150,7 +164,10 @@ record LogOperation(
    * value.
    */
   static boolean sendsOrPolls(String f, Json value) {
-    return f.equals(SEND) || f.equals(POLL) || hasSteps(value);
+    return f.equals(SEND)
+        || f.equals(POLL)
+        || hasSteps(value)
+        || (SENDS.contains(f) && Members.member(value, OFFSET) instanceof Json.Int);
   }
 
   /** Returns the steps in an event's value, wrapping a bare send or poll in a list. */
@@ -191,10 +208,11 @@ record LogOperation(
     return tells ? offset(told) : UNKNOWN;
   }
 
-  /** Extracts the offset from {@code [offset, value]} or from a bare integer. */
+  /** Extracts the offset from {@code [offset, value]}, {@code {"offset": n}} or a bare integer. */
   private static long offset(Json told) {
     List<Json> pair = parts(told);
     Json offset = pair.size() == 2 ? pair.getFirst() : told;
+    offset = offset instanceof Json.Obj ? Members.member(offset, OFFSET) : offset;
     return offset instanceof Json.Int(long number) ? number : UNKNOWN;
   }
 

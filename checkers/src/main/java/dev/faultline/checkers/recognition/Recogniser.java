@@ -20,6 +20,7 @@ import dev.faultline.checkers.eventual.EventualChecker;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -87,6 +89,9 @@ public final class Recogniser {
   /** The shapes of the values written to registers. */
   private final Set<ValueForm> written = EnumSet.noneOf(ValueForm.class);
 
+  /** The shapes of the results of reads, after removing an object with a single member. */
+  private final Set<ValueForm> unwrappedReads = EnumSet.noneOf(ValueForm.class);
+
   private boolean sendsOrPolls;
   private final MicroOperationNames words = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
@@ -97,6 +102,23 @@ public final class Recogniser {
     if (!history.hasRealTimeOrder()) {
       return Recognition.of(new Transactional(Workload.WR, "sessions of register transactions"));
     }
+    return of(history).recognition();
+  }
+
+  /** Returns the kind of transactions in {@code history}, or empty if it has other operations. */
+  public static Optional<Workload> workloadOf(History history) {
+    Recogniser recogniser = of(history);
+    MicroOperationNames words = recogniser.words;
+    if (!recogniser.shapes.values().stream().allMatch(Recogniser::isTransaction)) {
+      return Optional.empty();
+    }
+    if (words.areAmong("r", "append") && !words.readValues()) {
+      return Optional.of(Workload.APPEND);
+    }
+    return words.areAmong("r", "w") ? Optional.of(Workload.WR) : Optional.empty();
+  }
+
+  private static Recogniser of(History history) {
     Recogniser recogniser = new Recogniser();
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {
@@ -105,7 +127,7 @@ public final class Recogniser {
         recogniser.see(history.type(i), history.f(i), history.key(invocation), history.value(i));
       }
     }
-    return recogniser.recognition();
+    return recogniser;
   }
 
   /**
@@ -144,6 +166,7 @@ public final class Recogniser {
       balances.transfers(value);
     } else if (answers && f.equals("read")) {
       initial.read(key == null ? "" : key, value);
+      unwrappedReads.add(form == MAP ? ValueForm.of(StructuredValues.unwrapped(value)) : form);
       if (form == MAP) {
         balances.read(value);
       }
@@ -189,6 +212,11 @@ public final class Recogniser {
     if (Set.of("get", "put", "append").containsAll(functions)
         && !functions.equals(Set.of("get"))
         && !shape("write").takesAny(EnumSet.complementOf(EnumSet.of(TEXT)))) {
+      // The model ignores the results of appends, so they must not be all that there is to check.
+      if (shape("read").answers.isEmpty()
+          && shape("append").answersAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
+        return List.of();
+      }
       return one("append-kv", "get, put and append of strings");
     }
     if (calls("read", "write", "cas", "delete")) {
@@ -204,7 +232,9 @@ public final class Recogniser {
         && !shape("add").takesAny(EnumSet.of(NOTHING))) {
       return collections();
     }
-    if (calls("enqueue", "dequeue", "drain")) {
+    if (calls("enqueue", "dequeue", "drain", "read")
+        && EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST, NOTHING)
+            .containsAll(shape("read").answers)) {
       return queues();
     }
     if (calls("acquire", "release")) {
@@ -357,10 +387,12 @@ public final class Recogniser {
   }
 
   private List<Candidate> collections() {
-    ValueForm.FunctionSignature read = shape("read");
+    if (unwrappedReads.contains(MAP)) {
+      return List.of();
+    }
     boolean tellsMembers =
         shapes.keySet().stream().anyMatch(Set.of("remove", "delete", "contains")::contains)
-            || read.answersAny(LISTS);
+            || unwrappedReads.stream().anyMatch(LISTS::contains);
     if (tellsMembers) {
       return shapes.containsKey("add-and-get")
           ? List.of()

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability.objects;
 
+import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
@@ -49,6 +50,12 @@ public record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgori
   @Override
   public Long initial() {
     return 0L;
+  }
+
+  @Override
+  public Json observed(Json value, Json.@Nullable Obj meta) {
+    Json content = StructuredValues.unwrapped(value);
+    return content instanceof Json.Int ? content : value;
   }
 
   @Override
@@ -105,7 +112,11 @@ public record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgori
   @Override
   public @Nullable String problem(Call call) {
     return switch (call.f()) {
-      case READ -> null;
+      case READ ->
+          call.result() instanceof Json.Obj || call.result() instanceof Json.Array
+              ? "a read of a counter must return a number, not "
+                  + JsonWriter.toString(call.result())
+              : null;
       case ADD, ADD_AND_GET ->
           call.argument() instanceof Json.Int
               ? null

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.linearizability.objects;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A model of an initially empty sequence: a FIFO queue ({@code enqueue x}, {@code dequeue}) or a
- * stack ({@code push x}, {@code pop}). Removing from an empty sequence returns null.
+ * stack ({@code push x}, {@code pop}). Removing from an empty sequence returns null. A queue also
+ * has {@code read}, which returns its contents from front to back without removing them.
  *
  * @param name the model's name
  * @param put the function that appends a value
@@ -49,6 +51,9 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
       row.addLast(call.argument());
       return true;
     }
+    if (isReadOnly(call)) {
+      return Members.elements(call.result()).equals(List.copyOf(row));
+    }
     Json taken = fromTheFront ? row.pollFirst() : row.pollLast();
     return call.answer() != Call.Answer.OK
         || call.result().equals(taken == null ? Json.NULL : taken);
@@ -61,6 +66,10 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
    */
   @Override
   public Conclusion decide(Operations operations) {
+    int[] updates = UnorderedQueue.withoutReads(operations);
+    if (updates.length < operations.size()) {
+      return UnorderedQueue.contradictionAmong(updates, operations, this::decide);
+    }
     Conclusion inAnyOrder = new UnorderedQueueOrder(put, false).decide(operations);
     if (inAnyOrder instanceof Contradiction || !fromTheFront) {
       return inAnyOrder instanceof Contradiction ? inAnyOrder : UNDECIDED;
@@ -72,15 +81,13 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
       return conclusion;
     }
     // Removing all operations on one value from a linearization leaves a linearization of the rest.
-    return new FifoOrder(operations.only(once), this).decide()
-            instanceof Contradiction(var witness, var words)
-        ? new Contradiction(witness.stream().map(i -> once[i]).toList(), words)
-        : UNDECIDED;
+    return UnorderedQueue.contradictionAmong(
+        once, operations, some -> new FifoOrder(some, this).decide());
   }
 
   @Override
   public boolean isReadOnly(Call call) {
-    return false;
+    return fromTheFront && UnorderedQueue.isRead(call);
   }
 
   @Override
@@ -90,6 +97,9 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
 
   @Override
   public @Nullable String problem(Call call) {
+    if (isReadOnly(call)) {
+      return UnorderedQueue.problemOfList(call);
+    }
     return call.f().equals(put) || call.f().equals(take)
         ? null
         : UnsuitableCallException.unknownFunction(name, call);

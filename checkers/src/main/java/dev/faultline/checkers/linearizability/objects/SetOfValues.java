@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability.objects;
 
+import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
@@ -44,6 +45,12 @@ public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm 
   @Override
   public Set<Json> initial() {
     return Set.of();
+  }
+
+  @Override
+  public Json observed(Json value, Json.@Nullable Obj meta) {
+    Json content = StructuredValues.unwrapped(value);
+    return content instanceof Json.Array ? content : value;
   }
 
   @Override

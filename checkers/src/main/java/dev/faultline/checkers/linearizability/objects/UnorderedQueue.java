@@ -3,6 +3,7 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
@@ -17,12 +18,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A model of a queue that may deliver values in any order, with the operations {@code enqueue x},
  * {@code dequeue} and {@code drain}, which dequeues until the queue is empty and returns a list.
- * {@code push} and {@code pop} are synonyms for the first two.
+ * {@code push} and {@code pop} are synonyms for the first two. {@code read} lists values without
+ * removing them; it may omit values that are in transit.
  *
  * <p>A value may not be dequeued more often than it was enqueued. A {@code dequeue} that returns
  * nothing imposes no constraint, because a message may be in transit to another client. A value
@@ -37,6 +41,7 @@ public record UnorderedQueue(boolean redelivers)
   private static final String ENQUEUE = "enqueue";
   private static final String DEQUEUE = "dequeue";
   private static final String DRAIN = "drain";
+  private static final String READ = "read";
 
   @Override
   public String name() {
@@ -69,7 +74,7 @@ public record UnorderedQueue(boolean redelivers)
       after.merge(call.argument(), 1, redelivers ? Math::max : Integer::sum);
       return Collections.unmodifiableMap(after);
     }
-    for (Json value : taken(call)) {
+    for (Json value : isRead(call) ? Members.elements(call.result()) : taken(call)) {
       if (!after.containsKey(value)) {
         return null;
       }
@@ -77,12 +82,41 @@ public record UnorderedQueue(boolean redelivers)
         after.computeIfPresent(value, (unused, count) -> count == 1 ? null : count - 1);
       }
     }
-    return Collections.unmodifiableMap(after);
+    return isRead(call) ? state : Collections.unmodifiableMap(after);
+  }
+
+  static boolean isRead(Call call) {
+    return call.f().equals(READ);
+  }
+
+  /** Returns the indexes of the operations other than reads. */
+  static int[] withoutReads(Operations operations) {
+    return IntStream.range(0, operations.size())
+        .filter(i -> !isRead(operations.callOf(i)))
+        .toArray();
+  }
+
+  /**
+   * Returns the contradiction that {@code algorithm} finds among the operations with the indexes
+   * {@code subset}, or else leaves the history to the general search.
+   */
+  static Conclusion contradictionAmong(
+      int[] subset, Operations operations, Function<Operations, Conclusion> algorithm) {
+    return algorithm.apply(operations.only(subset)) instanceof Contradiction(var witness, var words)
+        ? new Contradiction(witness.stream().map(i -> subset[i]).toList(), words)
+        : UNDECIDED;
+  }
+
+  /** Returns an error message unless {@code call} returned a list or nothing. */
+  static @Nullable String problemOfList(Call call) {
+    return call.result() instanceof Json.Array || call.result() instanceof Json.Null
+        ? null
+        : call.f() + " must return a list, not " + JsonWriter.toString(call.result());
   }
 
   /** Returns the values that {@code call} is known to have dequeued. */
   static List<Json> taken(Call call) {
-    if (call.f().equals(ENQUEUE) || call.answer() != Call.Answer.OK) {
+    if (call.f().equals(ENQUEUE) || isRead(call) || call.answer() != Call.Answer.OK) {
       return List.of();
     }
     return switch (call.result()) {
@@ -103,25 +137,24 @@ public record UnorderedQueue(boolean redelivers)
 
   @Override
   public boolean isBlind(Call call) {
-    return taken(call).isEmpty();
+    return taken(call).isEmpty() && !isRead(call);
   }
 
   @Override
   public @Nullable String problem(Call call) {
     return switch (call.f()) {
       case ENQUEUE, DEQUEUE -> null;
-      case DRAIN ->
-          call.answer() != Call.Answer.OK
-                  || call.result() instanceof Json.Array
-                  || call.result() instanceof Json.Null
-              ? null
-              : "drain must return a list, not " + JsonWriter.toString(call.result());
+      case DRAIN, READ -> problemOfList(call);
       default -> UnsuitableCallException.unknownFunction(name(), call);
     };
   }
 
   @Override
   public Conclusion decide(Operations operations) {
+    int[] updates = withoutReads(operations);
+    if (updates.length < operations.size()) {
+      return contradictionAmong(updates, operations, this::decide);
+    }
     return new UnorderedQueueOrder(ENQUEUE, redelivers).decide(operations);
   }
 
@@ -146,7 +179,7 @@ public record UnorderedQueue(boolean redelivers)
       boolean drains = isDrain(operation.call().f());
       if (drains && !operation.isIndeterminate()) {
         drain = operation;
-      } else if (operation.isIndeterminate() && !puts(operation)) {
+      } else if (operation.isIndeterminate() && !puts(operation) && !isRead(operation.call())) {
         unanswered += drains ? Integer.MAX_VALUE : 1;
       }
     }

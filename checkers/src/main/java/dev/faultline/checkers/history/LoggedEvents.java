@@ -1,0 +1,96 @@
+package dev.faultline.checkers.history;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extracts JSON or EDN events from an application's log, where each follows the prefix of a logging
+ * framework. Lines without an event are replaced by blank lines.
+ *
+ * <pre>{@code
+ * 2026-03-04 05:06:07 INFO history: {"process":1,"type":"invoke","f":"write","value":1}
+ * }</pre>
+ */
+final class LoggedEvents extends MadeText {
+
+  private static final Pattern OBJECT = Pattern.compile("\\{\\s*[\":]");
+
+  /** Matches the start of EDN that begins with a comment or a tag. */
+  private static final Pattern EDN = Pattern.compile("\\s*[;#(]");
+
+  private final LineInput lines;
+
+  private LoggedEvents(Path file, InputStream text) {
+    super(text);
+    this.lines = new LineInput(file, text);
+  }
+
+  static @Nullable InputStream in(Path file, String beginning, InputStream text) {
+    // Jepsen's log has its own format, and quotes events in its analysis.
+    boolean isLog =
+        !HistoryFormat.DATA.matcher(beginning).lookingAt()
+            && !EDN.matcher(beginning).lookingAt()
+            && !beginning.contains("jepsen.")
+            && !beginning.contains("\t:invoke\t")
+            && beginning.lines().anyMatch(LoggedEvents::hasPrefixedEvent)
+            && !OperationTable.isAt(beginning);
+    return isLog ? new LoggedEvents(file, text) : null;
+  }
+
+  private static boolean hasPrefixedEvent(String line) {
+    int start = eventStart(line);
+    return start > 0 && !line.substring(0, start).isBlank();
+  }
+
+  /** Returns the position of the event in {@code line}, or -1 if it has none. */
+  private static int eventStart(String line) {
+    Matcher object = OBJECT.matcher(line);
+    while (object.find()) {
+      if (HistoryFormat.isTold(line.substring(object.start(), objectEnd(line, object.start())))) {
+        return object.start();
+      }
+      object.region(objectEnd(line, object.start()), line.length());
+    }
+    return -1;
+  }
+
+  /** Returns the position after the brace that closes the object, or else the end of the line. */
+  private static int objectEnd(String line, int start) {
+    int depth = 0;
+    boolean inString = false;
+    boolean escaped = false;
+    for (int i = start; i < line.length(); i++) {
+      char c = line.charAt(i);
+      if (inString) {
+        inString = escaped || c != '"';
+        escaped = !escaped && c == '\\';
+      } else if (c == '"') {
+        inString = true;
+      } else if (c == '{') {
+        depth++;
+      } else if (c == '}' && --depth == 0) {
+        return i + 1;
+      }
+    }
+    return line.length();
+  }
+
+  @Override
+  @Nullable String next() throws IOException {
+    if (!lines.next()) {
+      return null;
+    }
+    String line = lines.text();
+    int start = eventStart(line);
+    if (start < 0) {
+      return "\n";
+    }
+    String event = line.substring(start, objectEnd(line, start));
+    // The padding preserves columns. A truncated event is recognized only at the start of a line.
+    return lines.isTerminated() ? " ".repeat(start) + event + "\n" : event;
+  }
+}

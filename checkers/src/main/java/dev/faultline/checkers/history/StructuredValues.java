@@ -1,0 +1,93 @@
+package dev.faultline.checkers.history;
+
+import dev.faultline.checkers.json.Json;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Converts arguments and results that other programs write as objects to their plain forms. */
+public final class StructuredValues {
+
+  /** Names of a flag that is true if a read found its key. */
+  private static final List<String> PRESENT = List.of("exists", "exist", "found", "present");
+
+  private StructuredValues() {}
+
+  /**
+   * Returns the content of a result that is wrapped in an object with one member, such as {@code
+   * {"messages": [1, 2]}}. Any other value is returned unchanged. Only models whose values are
+   * never objects may use this.
+   */
+  public static Json unwrapped(Json result) {
+    return result instanceof Json.Obj(Map<String, Json> members) && members.size() == 1
+        ? members.values().iterator().next()
+        : result;
+  }
+
+  /**
+   * Converts the argument {@code {"old": 1, "new": 2}} of a compare-and-set to {@code [1, 2]}, also
+   * within a key-value pair. Any other value is returned unchanged.
+   */
+  static Json casArgument(Json value) {
+    if (value instanceof Json.Array(List<Json> pair)
+        && pair.size() == 2
+        && !(pair.getFirst() instanceof Json.Obj)
+        && pair.getLast() instanceof Json.Obj) {
+      return Json.array(pair.getFirst(), casArgument(pair.getLast()));
+    }
+    if (!(value instanceof Json.Obj(Map<String, Json> members))) {
+      return value;
+    }
+    Json key = members.get("key");
+    Json old = member(members, Member.OLD);
+    Json next = member(members, Member.NEW);
+    next = next == null ? members.get("value") : next;
+    if (old == null || next == null || members.size() != (key == null ? 2 : 3)) {
+      return value;
+    }
+    Json pair = Json.array(old, next);
+    return key == null ? pair : new Json.Obj(Map.of("key", key)).with("value", pair);
+  }
+
+  /**
+   * Converts the result {@code {"value": v, "exists": b}} of a read to {@code v}, or to null if the
+   * key does not exist. Any other value is returned unchanged.
+   */
+  static Json readResult(Json result) {
+    if (!(result instanceof Json.Obj(Map<String, Json> members))) {
+      return result;
+    }
+    String flag = presenceFlag(members);
+    Json value = member(members, Member.VALUE);
+    long annotations =
+        members.keySet().stream()
+            .filter(name -> Member.remarks(name) || Member.describes(name))
+            .count();
+    if (flag == null || members.size() != annotations + (value == null ? 1 : 2)) {
+      return result;
+    }
+    if (Json.of(false).equals(members.get(flag))) {
+      return Json.NULL;
+    }
+    return value == null ? result : value;
+  }
+
+  /** Returns the name of the member that states whether a read found its key, or null. */
+  static @Nullable String presenceFlag(Map<String, Json> members) {
+    for (Map.Entry<String, Json> member : members.entrySet()) {
+      if (member.getValue() instanceof Json.Bool
+          && PRESENT.stream().anyMatch(member.getKey()::equalsIgnoreCase)) {
+        return member.getKey();
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Json member(Map<String, Json> members, Member meaning) {
+    return members.entrySet().stream()
+        .filter(member -> meaning.rank(member.getKey()) >= 0)
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(null);
+  }
+}
