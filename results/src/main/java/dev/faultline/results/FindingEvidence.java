@@ -129,7 +129,7 @@ public final class FindingEvidence {
     }
     for (int i = shown.size() - 1; shown.size() > MAX_OPERATIONS; i--) {
       if (!isImpossible(finding, shown.get(i))) {
-        shown.remove(i);
+        shown.remove(/* index */ i);
       }
     }
     return shown;
@@ -150,7 +150,7 @@ public final class FindingEvidence {
     String role = "";
     if (finding.is(RulesChecker.Breach.WRONG_ANSWER) && isQuery(invocation)) {
       role = isImpossible(finding, invocation) ? "<- first failed" : "<- last held";
-    } else if (isImpossible(finding, invocation)) {
+    } else if (isImpossible(finding, invocation) && operations(finding) > 1) {
       role = "<- impossible result";
     }
     return (describe(faultsHere) + " " + ScreenText.unbroken(role)).strip();
