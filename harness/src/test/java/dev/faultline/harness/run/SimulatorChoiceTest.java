@@ -59,7 +59,7 @@ class SimulatorChoiceTest {
   void linuxProgramsNeedAPatchedJvmOnlyForClientsWithThreads() throws Exception {
     assumeLinuxSimulator();
 
-    for (String api : List.of("api: etcd-v3", "api: none")) {
+    for (String api : List.of("api: etcd-v3", "api: none", "http: {read: GET /, write: PUT /}")) {
       assertThat(simulator("sh\n" + api).needsPatchedJvm()).as(api).isFalse();
     }
     assertThat(simulator("sh\nclient: " + BlockingDriver.class.getName()).needsPatchedJvm())

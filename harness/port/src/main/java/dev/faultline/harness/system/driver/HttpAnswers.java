@@ -8,7 +8,6 @@ import dev.faultline.harness.system.blocking.Texts;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -78,7 +77,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
    * Returns the outcome of {@code operation} for a response. A non-numeric value is read as a
    * string.
    */
-  Outcome outcome(Operation operation, HttpResponse<String> answer) {
+  Outcome outcome(Operation operation, HttpAnswer answer) {
     int status = answer.statusCode();
     if (status / 100 == 2 && !OPEN.contains(status)) {
       return operation.isReadOnly() ? valueRead(answer) : new Outcome.Ok(operation.value(), null);
@@ -104,7 +103,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
    * Extracts the value from a successful read. The read fails if the response lacks the value or
    * may be truncated.
    */
-  private Outcome valueRead(HttpResponse<String> answer) {
+  private Outcome valueRead(HttpAnswer answer) {
     String text = answer.body().strip();
     if (answer.statusCode() == NO_CONTENT) {
       return new Outcome.Ok(Json.NULL, null);

@@ -1,8 +1,6 @@
 package dev.faultline.harness.system.driver;
 
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.Keyspace;
@@ -13,7 +11,7 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
-import dev.faultline.workloads.rules.NamedOperation;
+import dev.faultline.workloads.grpc.ClientLoop;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -28,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
@@ -73,7 +70,6 @@ public record HttpDriver(
   private static final Pattern REQUEST = Pattern.compile("([A-Z]+)\\s+(/\\S*)(?:\\s+(.+))?");
   private static final Pattern VARIABLE = Pattern.compile("\\{([a-z][\\w-]*)}");
   private static final String CONTENT_TYPE = "Content-Type";
-  private static final int MAX_REDIRECTS = 5;
 
   /**
    * A request template from the system file. Variables such as {@code {key}} are replaced with the
@@ -183,7 +179,7 @@ public record HttpDriver(
           HttpRequest.newBuilder(
                   URI.create(sender.connect(node) + request.path().replace("{prefix}", prefix)))
               .timeout(timeout);
-      addHeaders(asked, request);
+      headersOf(request).forEach(asked::header);
       String body = request.body().replace("{prefix}", prefix);
       return sender.send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)));
     } catch (InterruptedException e) {
@@ -195,6 +191,18 @@ public record HttpDriver(
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    return new BlockingClients<>(
+        this, new Requests(endpoints, timeout), operations(), endpoints, timeout);
+  }
+
+  /** Returns clients that run on {@code loop} instead of threads. They do not support TLS. */
+  public ClientFactory clients(
+      ClientLoop loop, Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    return new EventLoopHttpClients(this, loop, endpoints, timeout);
+  }
+
+  /** Returns the operations for which the system file has requests. */
+  Set<Class<? extends Operation>> operations() {
     Set<Class<? extends Operation>> known = new LinkedHashSet<>();
     if (!FUNCTIONS.containsAll(requests.keySet())) {
       known.addAll(FileRules.OPERATIONS);
@@ -204,7 +212,7 @@ public record HttpDriver(
         known.add(each.getClass());
       }
     }
-    return new BlockingClients<>(this, new Requests(endpoints, timeout), known, endpoints, timeout);
+    return known;
   }
 
   /** Sends one request per operation, over the pooled connections of the JDK's HTTP client. */
@@ -219,11 +227,7 @@ public record HttpDriver(
      */
     private @Nullable HttpClient http;
 
-    /**
-     * Whether any read has returned a number. Until then, a non-numeric value may be due to a
-     * mistake in the system file, and is not treated as data.
-     */
-    private volatile boolean findsValues;
+    private final AtomicBoolean findsValues = new AtomicBoolean();
 
     Requests(Map<String, InetSocketAddress> endpoints, Duration timeout) {
       this.endpoints = endpoints;
@@ -251,57 +255,30 @@ public record HttpDriver(
     @Override
     public Outcome perform(String origin, Operation operation, BlockingClients.Gate gate)
         throws IOException, InterruptedException {
-      String command = FileRules.commandOf(operation);
-      Request request = Objects.requireNonNull(requests.get(command), command);
-      String body = filledIn(request.body(), operation);
+      HttpOperation call = new HttpOperation(HttpDriver.this, origin, operation, findsValues);
+      String method = call.request().method();
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
-      URI uri = URI.create(origin + filledIn(request.path(), operation));
       gate.pass();
-      boolean mayHaveApplied = false;
-      for (int redirects = 0; ; redirects++) {
-        HttpRequest.Builder asked =
-            HttpRequest.newBuilder(uri)
+      while (true) {
+        HttpRequest.Builder request =
+            HttpRequest.newBuilder(call.uri())
                 .timeout(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-        addHeaders(asked, request);
-        HttpResponse<String> answer;
+        headersOf(call.request()).forEach(request::header);
+        HttpResponse<String> response;
         try {
-          answer =
+          response =
               operation.isReadOnly()
-                  ? send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)))
-                  : sendOnce(asked, request.method(), body);
-        } catch (ConnectException | HttpConnectTimeoutException e) {
-          if (mayHaveApplied) {
-            throw new IOException("redirected to " + uri.getAuthority() + ", then " + e, e);
-          }
-          throw e;
+                  ? send(request.method(method, HttpRequest.BodyPublishers.ofString(call.body())))
+                  : sendOnce(request, method, call.body());
+        } catch (IOException e) {
+          throw call.failed(e);
         }
-        Optional<String> location = answer.headers().firstValue("Location");
-        if (!HttpAnswers.isRedirect(answer.statusCode())
-            || location.isEmpty()
-            || redirects == MAX_REDIRECTS) {
-          Outcome outcome =
-              operation instanceof NamedOperation
-                  ? customOutcome(request, operation, answer)
-                  : outcome(operation, answer);
-          return mayHaveApplied ? indeterminateIfFailed(outcome) : outcome;
+        Optional<Outcome> outcome = call.answered(HttpAnswer.of(response));
+        if (outcome.isPresent()) {
+          return outcome.get();
         }
-        mayHaveApplied |=
-            !operation.isReadOnly() && !answers.failed().contains(answer.statusCode());
-        uri = uri.resolve(location.get());
-        gate.redirect(RedirectTargets.nodeAt(uri, endpoints));
+        gate.redirect(RedirectTargets.nodeAt(call.uri(), endpoints));
       }
-    }
-
-    /**
-     * Turns an error status into an unknown outcome. A failed comparison is kept, because like a
-     * success it is the result of executing the request.
-     */
-    private static Outcome indeterminateIfFailed(Outcome outcome) {
-      return outcome instanceof Outcome.Fail(OperationError error)
-              && !error.code().equals(OperationError.COMPARE_FAILED)
-          ? new Outcome.Info(
-              new OperationError(error.code(), error.message() + " (after a redirect)", false))
-          : outcome;
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request)
@@ -322,42 +299,14 @@ public record HttpDriver(
       }
     }
 
-    /** A rule's result carries its request, so that a finding can quote it. */
-    private Outcome customOutcome(
-        Request request, Operation operation, HttpResponse<String> answer) {
-      Outcome outcome = request.value().map(answers::at).orElse(answers).outcome(operation, answer);
-      return operation instanceof NamedOperation.Question && outcome instanceof Outcome.Ok ok
-          ? new Outcome.Ok(
-              ok.value(),
-              RulesChecker.meta(
-                  request.method() + " " + request.path(), request.value().orElse("")))
-          : outcome;
-    }
-
-    private Outcome outcome(Operation operation, HttpResponse<String> answer) {
-      Outcome outcome = answers.outcome(operation, answer);
-      if (!operation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
-        return outcome;
-      }
-      findsValues |= seen instanceof Json.Int;
-      return seen instanceof Json.Text(String text) && !findsValues
-          ? HttpAnswers.unreadable(text)
-          : outcome;
-    }
-
     @Override
     public boolean dependsOnNode() {
       return true;
     }
 
-    /** Classifies a failure to connect as definite, since no request was sent. */
     @Override
     public OperationError error(Exception error, boolean passed) {
-      boolean unsent =
-          error instanceof ConnectException || error instanceof HttpConnectTimeoutException;
-      String code =
-          unsent ? "not-connected" : error instanceof IOException ? "no-answer" : "client";
-      return new OperationError(code, error.toString(), unsent || !passed);
+      return HttpOperation.error(error, passed);
     }
 
     @Override
@@ -405,14 +354,17 @@ public record HttpDriver(
     }
   }
 
-  private void addHeaders(HttpRequest.Builder builder, Request request) {
-    headers.forEach(builder::header);
+  /** Returns the headers to send with {@code request}. */
+  Map<String, String> headersOf(Request request) {
+    Map<String, String> all = new LinkedHashMap<>(headers);
     if (request.isJson() && headers.keySet().stream().noneMatch(CONTENT_TYPE::equalsIgnoreCase)) {
-      builder.header(CONTENT_TYPE, "application/json");
+      all.put(CONTENT_TYPE, "application/json");
     }
+    return all;
   }
 
-  private String filledIn(String template, Operation operation) {
+  /** Replaces the variables in {@code template} with the arguments of {@code operation}. */
+  String filledIn(String template, Operation operation) {
     Map<String, String> arguments = FileRules.argumentsOf(operation);
     if (!prefix.isEmpty()) {
       arguments.computeIfPresent("key", (unused, key) -> HttpKeyspace.prefixed(prefix, key));

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HttpDriverTest {
 
-  private static final String FILE =
+  static final String FILE =
       """
       name: kv
       program: ./kv
@@ -101,14 +101,18 @@ class HttpDriverTest {
   }
 
   private ClientFactory clients() throws Exception {
-    return system(file).clients(Map.of("n1", server.getAddress()), Duration.ofSeconds(20));
+    return clients(system(file), Map.of("n1", server.getAddress()));
   }
 
-  private static Outcome invoke(Client client, Operation operation) {
+  ClientFactory clients(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
+    return system.clients(nodes, Duration.ofSeconds(20));
+  }
+
+  Outcome invoke(Client client, Operation operation) {
     return client.invoke(operation).toCompletableFuture().join();
   }
 
-  private SystemUnderTest system(String text) throws Exception {
+  SystemUnderTest system(String text) throws Exception {
     return SystemFile.read(
         Files.writeString(directory.resolve("kv.yaml"), text), getClass().getClassLoader());
   }
@@ -148,6 +152,32 @@ class HttpDriverTest {
     assertThat(heard)
         .containsExactly(
             "GET /kv/x", "GET /kv/x", "PUT /kv/x {\"value\": 8}", "POST /kv/x?expected=8 9");
+  }
+
+  @Test
+  void aChunkedResponseIsReadWhole() throws Exception {
+    server.createContext(
+        "/kv/chunked",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          for (String chunk : List.of("{\"data\": {\"näme\": 0, ", "\"value\": 4", "2}}")) {
+            exchange.getResponseBody().write(chunk.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
+          }
+          exchange.close();
+        });
+    assertThat(perform(new Operation.Read("chunked"))).isEqualTo(new Outcome.Ok(Json.of(42), null));
+  }
+
+  @Test
+  void aTruncatedResponseIsNoValue() throws Exception {
+    for (String rest :
+        List.of("Content-Length: 3\r\n\r\n12", "Transfer-Encoding: chunked\r\n\r\n2\r\n12\r\n")) {
+      try (RawServer server = new RawServer("HTTP/1.1 200 OK\r\n" + rest)) {
+        assertThat(performAt(server, "PUT /kv", new Operation.Read("x")))
+            .isInstanceOf(Outcome.Fail.class);
+      }
+    }
   }
 
   @Test
@@ -219,7 +249,7 @@ class HttpDriverTest {
     follower.start();
     Map<String, InetSocketAddress> nodes =
         Map.of("n1", server.getAddress(), "n2", follower.getAddress());
-    try (ClientFactory clients = system(file).clients(nodes, Duration.ofSeconds(20))) {
+    try (ClientFactory clients = clients(system(file), nodes)) {
       Client client = clients.open("n2").toCompletableFuture().get();
       assertThat(invoke(client, new Operation.Write("moved", 8))).isInstanceOf(Outcome.Ok.class);
       assertThat(client.redirectedTo()).contains("n1");
@@ -323,8 +353,7 @@ class HttpDriverTest {
           write: %s
         """
             .formatted(request);
-    try (ClientFactory clients =
-        system(text).clients(Map.of("n1", server.address()), Duration.ofSeconds(20))) {
+    try (ClientFactory clients = clients(system(text), Map.of("n1", server.address()))) {
       return invoke(clients.open("n1").toCompletableFuture().get(), operation);
     }
   }

@@ -12,6 +12,7 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.driver.HttpAnswer;
+import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.harness.system.driver.NoDriver;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.system.etcd.EtcdMembership;
@@ -91,15 +92,16 @@ public final class EventLoopClientHost extends ClientHost {
   public static boolean supports(SystemUnderTest system) {
     return system instanceof EtcdSystem
         || (system instanceof DeclaredSystem declared
-            && (declared.driver() instanceof EtcdDriver || declared.driver() instanceof NoDriver));
+            && (declared.driver() instanceof EtcdDriver
+                || declared.driver() instanceof HttpDriver
+                || declared.driver() instanceof NoDriver));
   }
 
   @Override
   public void start(Setup setup) {
     clients = setup.clients();
     metrics = setup.metrics();
-    // A task limits the first turn of the nodes, so this one stands in for the other host's
-    // startup.
+    // A due task ends the turn of a node, and a host with threads has one at this time.
     scheduler.after(PROBE_START_NANOS, () -> {});
     if (driver instanceof EtcdDriver etcd) {
       statusProbe = etcd.statusProbe(new DirectClients.Calls(loop, clients));
@@ -110,6 +112,7 @@ public final class EventLoopClientHost extends ClientHost {
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
       case EtcdDriver unused -> new DirectClients(loop, clients, timeout);
+      case HttpDriver requests -> requests.clients(loop, clients, timeout);
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
     };

@@ -1,0 +1,166 @@
+package dev.faultline.harness.system.driver;
+
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.blocking.BlockingClients;
+import dev.faultline.workloads.client.Client;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.grpc.ClientLoop;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The clients of an {@link HttpDriver} that run on an event loop, and need no threads. */
+final class EventLoopHttpClients implements ClientFactory {
+
+  private static final OperationError TIMEOUT =
+      new OperationError("timeout", "no answer in time", false);
+
+  private final HttpDriver driver;
+  private final ClientLoop loop;
+  private final Map<String, InetSocketAddress> endpoints;
+  private final Duration timeout;
+  private final EventLoopHttp http;
+  private final AtomicBoolean findsValues = new AtomicBoolean();
+
+  EventLoopHttpClients(
+      HttpDriver driver,
+      ClientLoop loop,
+      Map<String, InetSocketAddress> endpoints,
+      Duration timeout) {
+    this.driver = driver;
+    this.loop = loop;
+    this.endpoints = endpoints;
+    this.timeout = timeout;
+    this.http = new EventLoopHttp(loop);
+  }
+
+  @Override
+  public Set<Class<? extends Operation>> supports() {
+    return driver.operations();
+  }
+
+  @Override
+  public CompletionStage<Client> open(String node) {
+    InetSocketAddress address = Objects.requireNonNull(endpoints.get(node), node);
+    return CompletableFuture.completedStage(
+        new NodeClient("http://" + NodeAddresses.text(address)));
+  }
+
+  @Override
+  public void close() {
+    http.close();
+  }
+
+  /** Sends the operations of one process to one node, one after the other. */
+  private final class NodeClient implements Client {
+
+    private final String origin;
+    private @Nullable Attempt latest;
+
+    NodeClient(String origin) {
+      this.origin = origin;
+    }
+
+    @Override
+    public CompletionStage<Outcome> invoke(Operation operation) {
+      latest = null;
+      try {
+        latest = new Attempt(operation, new HttpOperation(driver, origin, operation, findsValues));
+      } catch (IllegalArgumentException e) { // The arguments make an invalid URI.
+        return CompletableFuture.completedStage(new Outcome.Fail(HttpOperation.error(e, false)));
+      } catch (RuntimeException e) {
+        return CompletableFuture.completedStage(
+            new Outcome.Fail(new OperationError(Defects.CODE, "the driver threw " + e, true)));
+      }
+      return latest.start();
+    }
+
+    @Override
+    public Optional<String> redirectedTo() {
+      return Optional.ofNullable(latest).map(attempt -> attempt.redirectedTo);
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+      return CompletableFuture.completedStage(null);
+    }
+  }
+
+  /** The execution of one operation. */
+  private final class Attempt {
+
+    private final Operation operation;
+    private final HttpOperation call;
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<HttpAnswer> pending = new CompletableFuture<>();
+    private @Nullable String redirectedTo;
+
+    Attempt(Operation operation, HttpOperation call) {
+      this.operation = operation;
+      this.call = call;
+    }
+
+    CompletionStage<Outcome> start() {
+      // The first request's timer expires before this one, and knows whether the request was sent.
+      send();
+      Runnable cancelTimer = loop.after(timeout, () -> end(TIMEOUT));
+      return outcome.whenComplete((unused, failure) -> {
+        cancelTimer.run();
+        pending.cancel(false);
+      });
+    }
+
+    private void send() {
+      pending =
+          http.send(
+              call.request().method(),
+              call.uri(),
+              driver.headersOf(call.request()),
+              call.body(),
+              timeout);
+      var unused =
+          pending.whenComplete((answer, failure) -> {
+            if (failure == null) {
+              answered(answer);
+            } else if (failure instanceof HttpTimeoutException) {
+              end(TIMEOUT);
+            } else if (failure instanceof IOException e) {
+              end(HttpOperation.error(call.failed(e), true));
+            }
+          });
+    }
+
+    private void answered(HttpAnswer answer) {
+      try {
+        Optional<Outcome> result = call.answered(answer);
+        if (result.isPresent()) {
+          outcome.complete(result.get());
+        } else {
+          redirectedTo = RedirectTargets.nodeAt(call.uri(), endpoints);
+          send();
+        }
+      } catch (IllegalArgumentException e) { // The redirect's location is invalid.
+        end(HttpOperation.error(e, true));
+      } catch (RuntimeException e) {
+        end(new OperationError(Defects.CODE, "the driver threw " + e, false));
+      }
+    }
+
+    private void end(OperationError error) {
+      outcome.complete(BlockingClients.ended(operation, error));
+    }
+  }
+}
