@@ -2,6 +2,7 @@ package dev.faultline.nemeses;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -74,6 +75,15 @@ public interface Cluster {
    */
   default Set<Link> probePath(Link link) {
     return Set.of(link);
+  }
+
+  /**
+   * Returns how many of the system's messages on {@code link} have suffered {@code effect} from a
+   * fault so far, not counting probes. Empty if the cluster does not see the messages, as only a
+   * simulator does.
+   */
+  default OptionalLong affectedMessages(Link link, LinkEffect effect) {
+    return OptionalLong.empty();
   }
 
   /**

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,17 @@ import org.jspecify.annotations.Nullable;
  * with the same effect must not confirm each other. A fault is <em>ineffective</em> if an
  * observation contradicts it. It is <em>skipped</em> if it was masked or observable for too short a
  * time.
+ *
+ * <p>A simulator {@linkplain AffectedMessages counts the messages} that a network fault hits, and
+ * that count decides if the probes have not confirmed the fault. The probes are sent nonetheless,
+ * because they draw random numbers, and so are part of the run that a seed reproduces.
  */
 final class Evidence {
 
   private final ActiveFault fault;
   private final PlanRunner runner;
   private final EffectProbes effects;
+  private final AffectedMessages messages;
   private final Duration gap;
   private final Consumer<Evidence> found;
 
@@ -41,6 +47,9 @@ final class Evidence {
 
   /** The latest observation that contradicts the fault; empty if there is none. */
   private String last = "";
+
+  /** The number of messages that an unconfirmed fault hit; empty if that is unknown. */
+  private OptionalLong affected = OptionalLong.empty();
 
   private Scheduler.@Nullable Timer nextRound;
 
@@ -54,6 +63,7 @@ final class Evidence {
     this.fault = fault;
     this.runner = runner;
     this.found = found;
+    this.messages = new AffectedMessages(fault, runner.cluster);
     this.gap = Comparators.min(duration.dividedBy(10), PlanRunner.LOOK_EVERY);
     this.effects = new EffectProbes(fault, duration, gap, runner);
   }
@@ -125,6 +135,7 @@ final class Evidence {
   void stop() {
     seen = !over && (enough() || (!proven.isEmpty() && last.isEmpty()));
     over = true;
+    affected = seen ? OptionalLong.empty() : messages.count();
     if (nextRound != null) {
       nextRound.cancel();
     }
@@ -140,6 +151,11 @@ final class Evidence {
     return !over && proven.isEmpty();
   }
 
+  /** Returns whether probes, rather than the simulator's count, have confirmed the fault. */
+  boolean isSeenByProbes() {
+    return seen;
+  }
+
   Effect effect() {
     if (seen) {
       return Effect.EFFECTIVE;
@@ -147,10 +163,18 @@ final class Evidence {
     if (!over) {
       return Effect.PENDING;
     }
+    if (affected.isPresent()) {
+      return affected.getAsLong() > 0 ? Effect.EFFECTIVE : Effect.SKIPPED;
+    }
     return last.isEmpty() ? Effect.SKIPPED : Effect.INEFFECTIVE;
   }
 
   String detail() {
+    if (affected.isPresent() && (affected.getAsLong() > 0 || !last.isEmpty())) {
+      long count = affected.getAsLong();
+      return "it hit "
+          + (count == 0 ? "no message" : count == 1 ? "1 message" : count + " messages");
+    }
     return switch (effect()) {
       case EFFECTIVE -> effects.told().isEmpty() ? "seen by " + asked + " probes" : effects.told();
       case PENDING -> "";

@@ -147,7 +147,11 @@ final class StepRun {
           "it was not in place before its time was up");
     } else if (looked.effect() == Effect.PENDING) {
       looked.stop();
-      conclude(looked.effect(), looked.detail());
+      if (looked.isSeenByProbes()) {
+        conclude(looked.effect(), looked.detail());
+      } else { // The schedule of later faults depends on probes only, in simulation too.
+        note(looked.effect(), looked.detail());
+      }
     }
     note(record.effect(), why);
     runner.log.removing(step.id());

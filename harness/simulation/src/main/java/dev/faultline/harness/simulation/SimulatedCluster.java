@@ -79,7 +79,6 @@ public final class SimulatedCluster extends VirtualCluster {
 
   private final SimulatedSystem system;
   private final SystemOptions options;
-  private final ClusterEvents events;
   private final NodeWatch watch;
   private WorldSettings world;
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
@@ -121,12 +120,11 @@ public final class SimulatedCluster extends VirtualCluster {
       WorldSettings world,
       ClusterEvents events,
       NodeWatch watch) {
-    super(scheduler, new SimulatedNetwork(scheduler, random, world.calm()));
+    super(scheduler, new SimulatedNetwork(scheduler, random, world.calm()), events);
     this.system = system;
     this.options = options;
     this.random = random;
     this.world = world;
-    this.events = events;
     this.watch = watch;
     this.ambush = new Ambush(this, options.electionTimeout());
     this.blackouts = new Blackouts(this);
@@ -379,15 +377,17 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> start(String node) {
-    return perform(() -> members.start(node));
+    return perform("start " + node, () -> members.start(node));
   }
 
   @Override
   public CompletionStage<Void> resume(String node) {
-    return perform(() -> {
-      goesOn(host(node));
-      host(node).resume();
-    });
+    return perform(
+        "resume " + node,
+        () -> {
+          goesOn(host(node));
+          host(node).resume();
+        });
   }
 
   /**

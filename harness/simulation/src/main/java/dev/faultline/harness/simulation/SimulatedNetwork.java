@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.LinkEffect;
 import dev.faultline.nemeses.LinkState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -62,6 +63,11 @@ public final class SimulatedNetwork {
 
   private long sent;
 
+  private record Hit(Link link, LinkEffect effect) {}
+
+  /** The number of messages that planned faults have affected. Never iterated. */
+  private final Map<Hit, Long> affected = new HashMap<>();
+
   /** The pending delayed duplicate, or null. */
   private @Nullable LateCopy lateCopy;
 
@@ -105,6 +111,23 @@ public final class SimulatedNetwork {
     return sent;
   }
 
+  /** Returns how many messages on {@code link} have suffered {@code effect} from planned faults. */
+  public long affectedMessages(Link link, LinkEffect effect) {
+    return affected.getOrDefault(new Hit(link, effect), 0L);
+  }
+
+  /**
+   * Counts a message on {@code link} if it {@code isAffected}, and returns that argument.
+   *
+   * @param link the link, or null if the message is not to be counted
+   */
+  private boolean count(@Nullable Link link, LinkEffect effect, boolean isAffected) {
+    if (isAffected && link != null) {
+      affected.merge(new Hit(link, effect), 1L, Long::sum);
+    }
+    return isAffected;
+  }
+
   /** Returns whether no planned fault affects {@code link}. Background faults may still do so. */
   boolean isHealthy(Link link) {
     return state(link).equals(LinkState.HEALTHY);
@@ -122,15 +145,18 @@ public final class SimulatedNetwork {
    */
   public void send(String from, String to, Class<?> kind, int sizeBytes, Runnable arrival) {
     sent++;
-    LinkState state = states.isEmpty() ? LinkState.HEALTHY : state(new Link(from, to));
-    if (state.cut() || isLost(from, to) || hits(WorldFault.LOSS, kind)) {
+    Link link = states.isEmpty() ? null : new Link(from, to); // Most messages need none.
+    LinkState state = link == null ? LinkState.HEALTHY : state(link);
+    if (count(link, LinkEffect.DROP, state.cut())
+        || isLost(from, to)
+        || hits(WorldFault.LOSS, kind)) {
       return;
     }
-    long delayNanos = hopNanos() + heldUpNanos(state, sizeBytes);
+    long delayNanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
     if (hits(WorldFault.DELAY, kind)) {
       delayNanos += random.nextLong(world.longestDelayNanos());
     }
-    if (breaks(state, delayNanos)) {
+    if (count(link, LinkEffect.RESET, breaks(state, delayNanos))) {
       return;
     }
     if (lateCopy != null && lateCopy.kind == kind) {
@@ -179,10 +205,10 @@ public final class SimulatedNetwork {
   public OptionalLong pieceNanos(Link link, int sizeBytes) {
     sent++;
     LinkState state = state(link);
-    if (state.cut() || isLost(link.from(), link.to())) {
+    if (count(link, LinkEffect.DROP, state.cut()) || isLost(link.from(), link.to())) {
       return OptionalLong.empty();
     }
-    long nanos = hopNanos() + heldUpNanos(state, sizeBytes);
+    long nanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
     if (world.brings(WorldFault.LOSS, random)) {
       nanos += SENT_AGAIN_AFTER_NANOS;
     }
@@ -197,7 +223,7 @@ public final class SimulatedNetwork {
    * retransmitted.
    */
   public boolean loses(Link link) {
-    return happens(state(link).stallProbability());
+    return count(link, LinkEffect.LOSS, happens(state(link).stallProbability()));
   }
 
   /**
@@ -205,7 +231,7 @@ public final class SimulatedNetwork {
    * nanos}.
    */
   public boolean resets(Link link, long nanos) {
-    return breaks(state(link), nanos);
+    return count(link, LinkEffect.RESET, breaks(state(link), nanos));
   }
 
   /**
@@ -218,7 +244,7 @@ public final class SimulatedNetwork {
   public CompletionStage<Long> probe(Link link, int payloadBytes, BooleanSupplier answers) {
     CompletableFuture<Long> roundTrip = new CompletableFuture<>();
     LinkState state = state(link);
-    long nanos = 2 * hopNanos() + heldUpNanos(state, payloadBytes);
+    long nanos = 2 * hopNanos() + heldUpNanos(null, state, payloadBytes);
     if (!state.cut() && !breaks(state, nanos)) {
       scheduler.after(
           nanos,
@@ -240,7 +266,7 @@ public final class SimulatedNetwork {
     return random.nextLong(world.hopNanos()) + 1;
   }
 
-  private long heldUpNanos(LinkState state, int sizeBytes) {
+  private long heldUpNanos(@Nullable Link link, LinkState state, int sizeBytes) {
     if (state.equals(LinkState.HEALTHY)) {
       return 0; // The common case.
     }
@@ -249,16 +275,18 @@ public final class SimulatedNetwork {
     if (jitterNanos > 0) {
       nanos += random.nextLong(-jitterNanos, jitterNanos + 1);
     }
-    if (happens(state.stallProbability())) {
-      nanos += state.stall().toNanos();
-    }
+    long stallNanos =
+        count(link, LinkEffect.LOSS, happens(state.stallProbability()))
+            ? state.stall().toNanos()
+            : 0;
     if (state.bytesPerSecond() > 0) {
       nanos += sizeBytes * Duration.ofSeconds(1).toNanos() / state.bytesPerSecond();
     }
     if (state.pieceBytes() > 0) {
       nanos += state.pieceDelay().toNanos() * Math.ceilDiv(sizeBytes, state.pieceBytes());
     }
-    return Math.max(nanos, 0);
+    count(link, LinkEffect.DELAY, nanos > 0);
+    return Math.max(nanos + stallNanos, 0);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
@@ -9,15 +10,18 @@ import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.LinkEffect;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster in virtual time, as created by a {@link Simulator}. This class applies planned faults
@@ -68,7 +72,13 @@ public abstract class VirtualCluster implements ManagedCluster {
   protected final Scheduler scheduler;
   protected final SimulatedNetwork network;
 
-  protected VirtualCluster(Scheduler scheduler, SimulatedNetwork network) {
+  protected final ClusterEvents events;
+
+  /** The first failure of the simulator itself, or null if there was none. */
+  private @Nullable IOException failure;
+
+  protected VirtualCluster(Scheduler scheduler, SimulatedNetwork network, ClusterEvents events) {
+    this.events = events;
     this.scheduler = scheduler;
     this.network = network;
   }
@@ -133,58 +143,74 @@ public abstract class VirtualCluster implements ManagedCluster {
     return Optional.empty();
   }
 
-  /** Runs {@code action}, and returns its outcome as a completed stage. */
-  protected final CompletionStage<Void> perform(Action action) {
-    try {
-      action.run();
-      return CompletableFuture.completedFuture(null);
-    } catch (IOException e) {
-      return CompletableFuture.failedFuture(e);
+  /**
+   * Runs {@code action}, and returns its outcome as a completed stage.
+   *
+   * <p>An exception is a failure of the simulator, never of the system, so it aborts the run. The
+   * node's data may be in a state that no real crash produces. All later actions therefore fail
+   * too, so that no node restarts with such data.
+   *
+   * @param what describes the action, such as "kill n1"
+   */
+  protected final CompletionStage<Void> perform(String what, Action action) {
+    if (failure == null) {
+      try {
+        action.run();
+        return CompletableFuture.completedFuture(null);
+      } catch (IOException | RuntimeException e) {
+        String message = "the simulator failed to " + what + ": " + e;
+        failure = new IOException(message, e);
+        events.lost(message);
+      }
     }
+    return CompletableFuture.failedFuture(failure);
   }
 
   @Override
   public final CompletionStage<Void> startAll() {
-    return perform(() -> {
-      for (String name : nodes()) {
-        node(name).start();
-      }
-    });
+    return perform(
+        "start the nodes",
+        () -> {
+          for (String name : nodes()) {
+            node(name).start();
+          }
+        });
   }
 
   @Override
   public CompletionStage<Void> start(String name) {
-    return perform(node(name)::start);
+    return perform("start " + name, node(name)::start);
   }
 
   @Override
   public final CompletionStage<Void> kill(String name) {
-    return perform(node(name)::kill);
+    return perform("kill " + name, node(name)::kill);
   }
 
   @Override
   public final CompletionStage<Void> pause(String name) {
-    return perform(node(name)::pause);
+    return perform("pause " + name, node(name)::pause);
   }
 
   @Override
   public CompletionStage<Void> resume(String name) {
-    return perform(node(name)::resume);
+    return perform("resume " + name, node(name)::resume);
   }
 
   @Override
   public final CompletionStage<Void> unplug(String name) {
-    return perform(() -> node(name).unplug(true));
+    return perform("disconnect " + name, () -> node(name).unplug(true));
   }
 
   @Override
   public final CompletionStage<Void> plugIn(String name) {
-    return perform(() -> node(name).unplug(false));
+    return perform("reconnect " + name, () -> node(name).unplug(false));
   }
 
   @Override
   public final CompletionStage<Void> setClock(String name, ClockState state) {
-    return perform(() -> node(name).clock().become(state, scheduler.nowNanos()));
+    return perform(
+        "set the clock of " + name, () -> node(name).clock().become(state, scheduler.nowNanos()));
   }
 
   @Override
@@ -194,7 +220,7 @@ public abstract class VirtualCluster implements ManagedCluster {
 
   @Override
   public final CompletionStage<Void> setDisk(String name, DiskState state) {
-    return perform(() -> node(name).setDisk(state));
+    return perform("change the disk of " + name, () -> node(name).setDisk(state));
   }
 
   @Override
@@ -216,6 +242,11 @@ public abstract class VirtualCluster implements ManagedCluster {
   public final CompletionStage<Long> probe(Link link, int payloadBytes) {
     return network.probe(
         link, payloadBytes, () -> isReachable(link.to()) && isReachable(link.from()));
+  }
+
+  @Override
+  public final OptionalLong affectedMessages(Link link, LinkEffect effect) {
+    return OptionalLong.of(network.affectedMessages(link, effect));
   }
 
   private boolean isReachable(String name) {

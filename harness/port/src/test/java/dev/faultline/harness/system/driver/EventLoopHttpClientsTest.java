@@ -1,9 +1,9 @@
 package dev.faultline.harness.system.driver;
 
-import dev.faultline.harness.Loopback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.SystemUnderTest;

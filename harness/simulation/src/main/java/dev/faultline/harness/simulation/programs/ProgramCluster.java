@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.CapabilityTable;
@@ -28,7 +29,6 @@ import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -196,7 +196,7 @@ public final class ProgramCluster extends VirtualCluster {
       Surroundings around,
       ClientHost clientHost,
       ScratchFolder scratch) {
-    super(around.scheduler(), clientHost.links());
+    super(around.scheduler(), clientHost.links(), around.events());
     this.system = system;
     this.options = options;
     this.platform = platform;
@@ -222,7 +222,7 @@ public final class ProgramCluster extends VirtualCluster {
       addNodes(names, clients, metrics, factory);
       Set<String> remarks = new LinkedHashSet<>(List.of(remark));
       nodes.values().forEach(node -> remarks.addAll(node.machine.differences()));
-      remarks.forEach(around.events()::progress);
+      remarks.forEach(events::progress);
       clientHost.start(
           new ClientHost.Setup(
               clients,
@@ -363,10 +363,6 @@ public final class ProgramCluster extends VirtualCluster {
     return Objects.requireNonNull(nodes.get(name), name);
   }
 
-  private static CompletionStage<Void> done() {
-    return CompletableFuture.completedFuture(null);
-  }
-
   // Node lifecycle.
 
   private final class Hosts implements MemberChanges.Hosts {
@@ -379,14 +375,13 @@ public final class ProgramCluster extends VirtualCluster {
     @Override
     public CompletionStage<Void> erase(String name) {
       ProgramNode node = node(name);
-      end(node, NodeCondition.DOWN);
-      node.isReplaced = true;
-      try {
-        FileTree.empty(Path.of(node.addresses.dataDirectory()));
-        return done();
-      } catch (IOException e) {
-        return CompletableFuture.failedFuture(e);
-      }
+      return perform(
+          "erase " + name,
+          () -> {
+            node.kill();
+            node.isReplaced = true;
+            FileTree.empty(Path.of(node.addresses.dataDirectory()));
+          });
     }
 
     /**
@@ -427,39 +422,36 @@ public final class ProgramCluster extends VirtualCluster {
    */
   private void exited(String name, int code) {
     ProgramNode node = node(name);
-    if (node.machine.hasDiskRefused() || !node.excuses.isEmpty()) {
-      // The node is restarted when the disk recovers or the fault ends.
-      end(node, NodeCondition.DOWN);
-      return;
-    }
-    end(node, NodeCondition.EXITED);
-    String missed = node.machine.missed();
-    if (missed == null) {
-      around
-          .events()
-          .exited(new NodeExit(name, code, node.hadNoPower ? "it had lost its power before" : ""));
-    } else {
-      around
-          .events()
-          .lost(
-              "%s exited with code %d, possibly because the simulator does not provide %s"
-                  .formatted(name, code, missed));
-    }
+    // Such a node is restarted when the disk recovers or the fault ends.
+    boolean isExcused = node.machine.hasDiskRefused() || !node.excuses.isEmpty();
+    perform(
+        "handle the exit of " + name,
+        () -> {
+          node.kill();
+          if (!isExcused) {
+            node.condition = NodeCondition.EXITED;
+            reportExit(name, code);
+          }
+        });
   }
 
-  private static void end(ProgramNode node, NodeCondition after) {
-    try {
-      node.machine.kill();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private void reportExit(String name, int code) {
+    ProgramNode node = node(name);
+    String missed = node.machine.missed();
+    if (missed == null) {
+      events.exited(
+          new NodeExit(name, code, node.hadNoPower ? "it had lost its power before" : ""));
+    } else {
+      events.lost(
+          "%s exited with code %d, possibly because the simulator does not provide %s"
+              .formatted(name, code, missed));
     }
-    node.condition = after;
   }
 
   @Override
   public CompletionStage<Void> mayEnd(String name, String fault, boolean may) {
     var unused = may ? node(name).excuses.add(fault) : node(name).excuses.remove(fault);
-    return done();
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override
@@ -500,20 +492,16 @@ public final class ProgramCluster extends VirtualCluster {
             .filter(each -> each.equals(name) || power.nextDouble() < othersToo)
             .filter(each -> node(each).condition == NodeCondition.RUNNING)
             .toList();
-    around.events().powerFailed(hit);
+    events.powerFailed(hit);
     hit.forEach(this::losePower);
     hit.forEach(this::start);
   }
 
   private void losePower(String name) {
     ProgramNode node = node(name);
-    try {
-      node.machine.losePower();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
     node.condition = NodeCondition.DOWN;
     node.hadNoPower = true;
+    perform("cut the power of " + name, node.machine::losePower);
   }
 
   @Override
@@ -600,11 +588,13 @@ public final class ProgramCluster extends VirtualCluster {
     if (members != null) {
       members.close();
     }
-    nodes.values().forEach(node -> end(node, NodeCondition.DOWN));
-    clientHost.close();
-    if (linuxMachines != null) {
-      linuxMachines.close();
+    try (Closer closer = Closer.create()) { // It closes everything, in reverse order.
+      closer.register(scratch::close);
+      if (linuxMachines != null) {
+        closer.register(linuxMachines::close);
+      }
+      closer.register(clientHost::close);
+      List.copyOf(nodes.values()).reversed().forEach(node -> closer.register(node::kill));
     }
-    scratch.close();
   }
 }

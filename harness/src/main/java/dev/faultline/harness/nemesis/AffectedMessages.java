@@ -1,0 +1,49 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.nemeses.Cluster;
+import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.LinkEffect;
+import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.Fault.Symptom;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Counts the messages that one network fault affects, if the cluster is able to see them. */
+final class AffectedMessages {
+
+  private final ActiveFault fault;
+  private final Cluster cluster;
+  private final List<LinkEffect> effects;
+  private final OptionalLong before;
+
+  /** Starts counting. */
+  AffectedMessages(ActiveFault fault, Cluster cluster) {
+    this.fault = fault;
+    this.cluster = cluster;
+    this.effects =
+        switch (fault.fault().symptom()) {
+          case Symptom.Silence unused -> List.of(LinkEffect.DROP);
+          case Symptom.Delay unused -> List.of(LinkEffect.DELAY);
+          case Symptom.Disturbance(Duration stall) ->
+              stall.isPositive()
+                  ? List.of(LinkEffect.LOSS, LinkEffect.RESET)
+                  : List.of(LinkEffect.RESET);
+          default -> List.of();
+        };
+    this.before = total();
+  }
+
+  /** Returns the count so far; empty for other kinds of fault, and in real clusters. */
+  OptionalLong count() {
+    return before.isEmpty() ? before : OptionalLong.of(total().orElseThrow() - before.getAsLong());
+  }
+
+  private OptionalLong total() {
+    return fault.links().keySet().stream()
+        .flatMapToLong((Link link) ->
+            effects.stream()
+                .flatMapToLong(effect -> cluster.affectedMessages(link, effect).stream()))
+        .reduce(Long::sum);
+  }
+}
