@@ -30,7 +30,7 @@ public record Assertion(
   public static final String FUNCTION = "assertion";
 
   /** The JSON member that holds an assertion report. */
-  private static final String TOLD = "antithesis_assert";
+  private static final String ASSERT = "antithesis_assert";
 
   /**
    * The JSON member that holds guidance: a measure of how close the program came to a condition.
@@ -76,7 +76,7 @@ public record Assertion(
    * if the assertion was not reached and is not required to be.
    */
   public static Optional<Assertion> parse(String node, String line) {
-    if (!line.contains(TOLD) && !line.contains(GUIDANCE)) {
+    if (!line.contains(ASSERT) && !line.contains(GUIDANCE)) {
       return Optional.empty();
     }
     Json all;
@@ -87,7 +87,7 @@ public record Assertion(
     }
     Json guidance = member(all, GUIDANCE);
     return guidance.equals(Json.NULL)
-        ? asserted(node, member(all, TOLD))
+        ? asserted(node, member(all, ASSERT))
         : Nearness.of(guidance)
             .filter(unused -> isHit(guidance) && !message(guidance).isEmpty())
             .map(nearness ->
@@ -95,44 +95,44 @@ public record Assertion(
                     node, Type.GUIDANCE, message(guidance), Outcome.NEARER, "", nearness.json()));
   }
 
-  private static String message(Json told) {
-    return text(told, "message").isEmpty() ? text(told, "id") : text(told, "message");
+  private static String message(Json report) {
+    return text(report, "message").isEmpty() ? text(report, "id") : text(report, "message");
   }
 
-  private static boolean isHit(Json told) {
-    return !member(told, "hit").equals(Json.of(false));
+  private static boolean isHit(Json report) {
+    return !member(report, "hit").equals(Json.of(false));
   }
 
-  private static Optional<Assertion> asserted(String node, Json told) {
-    Type type = type(told).orElse(null);
-    String message = message(told);
+  private static Optional<Assertion> asserted(String node, Json report) {
+    Type type = type(report).orElse(null);
+    String message = message(report);
     if (type == null || message.isEmpty()) {
       return Optional.empty();
     }
-    return outcome(told, type)
+    return outcome(report, type)
         .map(outcome ->
             new Assertion(
                 node,
                 type,
                 message,
                 outcome,
-                place(member(told, "location")),
-                member(told, "details")));
+                place(member(report, "location")),
+                member(report, "details")));
   }
 
-  private static Optional<Type> type(Json told) {
-    String word = text(told, "assert_type").toLowerCase(Locale.ROOT);
+  private static Optional<Type> type(Json report) {
+    String word = text(report, "assert_type").toLowerCase(Locale.ROOT);
     String shown =
-        word.equals("reachability") ? text(told, "display_type").toLowerCase(Locale.ROOT) : word;
+        word.equals("reachability") ? text(report, "display_type").toLowerCase(Locale.ROOT) : word;
     return named(Type.values(), shown);
   }
 
-  private static Optional<Outcome> outcome(Json told, Type type) {
-    boolean holds = member(told, "condition").equals(Json.of(true));
+  private static Optional<Outcome> outcome(Json report, Type type) {
+    boolean holds = member(report, "condition").equals(Json.of(true));
     boolean isExpected =
-        type != Type.UNREACHABLE && !member(told, "must_hit").equals(Json.of(false));
+        type != Type.UNREACHABLE && !member(report, "must_hit").equals(Json.of(false));
     Optional<Outcome> notYet = isExpected ? Optional.of(Outcome.EXPECTED) : Optional.empty();
-    if (!isHit(told)) {
+    if (!isHit(report)) {
       return notYet;
     }
     return switch (type) {

@@ -40,16 +40,16 @@ public final class AssertionReader {
   private final Map<String, Nearness> nearest = new HashMap<>();
 
   /** Records a report and returns whether it adds new information. */
-  public boolean add(Assertion told) {
-    String name = told.type() + " " + told.message();
-    return switch (told.outcome()) {
-      case BROKEN -> known.add("broken at " + told.node() + " " + name);
+  public boolean add(Assertion report) {
+    String name = report.type() + " " + report.message();
+    return switch (report.outcome()) {
+      case BROKEN -> known.add("broken at " + report.node() + " " + name);
       case REACHED -> known.size() < MAX_HELD && known.add("reached " + name);
       case EXPECTED ->
           known.size() < MAX_HELD
               && !known.contains("reached " + name)
               && known.add("expected " + name);
-      case NEARER -> told.nearness().filter(now -> isNearer(told.message(), now)).isPresent();
+      case NEARER -> report.nearness().filter(now -> isNearer(report.message(), now)).isPresent();
     };
   }
 
@@ -69,18 +69,18 @@ public final class AssertionReader {
    * @param files each program's assertion file, by program name; the files need not exist yet
    */
   public List<Assertion> next(Map<String, Path> files) throws IOException {
-    List<Assertion> told = new ArrayList<>();
+    List<Assertion> report = new ArrayList<>();
     for (Map.Entry<String, Path> file : files.entrySet()) {
       if (Files.isRegularFile(file.getValue())) {
-        read(file.getKey(), file.getValue(), told);
+        read(file.getKey(), file.getValue(), report);
       }
     }
-    told.removeIf(
+    report.removeIf(
         one -> one.nearness().filter(then -> !then.equals(nearest.get(one.message()))).isPresent());
-    return told;
+    return report;
   }
 
-  private void read(String node, Path path, List<Assertion> told) throws IOException {
+  private void read(String node, Path path, List<Assertion> report) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
       long from = read.getOrDefault(path, 0L);
       if (from > file.length()) {
@@ -99,7 +99,7 @@ public final class AssertionReader {
             .lines()
             .flatMap(line -> Assertion.parse(node, line).stream())
             .filter(this::add)
-            .forEach(told::add);
+            .forEach(report::add);
         from += taken;
         bytes = new byte[(int) Math.min(MAX_BYTES, file.length() - from)];
       }

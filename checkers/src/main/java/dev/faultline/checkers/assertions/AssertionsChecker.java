@@ -61,7 +61,7 @@ public final class AssertionsChecker implements Checker {
    * An assertion report and the index of the event that records it, or -1 if it is not in the
    * history.
    */
-  private record Told(Assertion assertion, int event) {}
+  private record Report(Assertion assertion, int event) {}
 
   @Override
   public String name() {
@@ -72,32 +72,32 @@ public final class AssertionsChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    List<Told> all = new ArrayList<>();
+    List<Report> all = new ArrayList<>();
     AssertionReader reader = new AssertionReader();
     for (int i = 0; i < history.size(); i++) {
       int event = i;
-      told(history, i)
+      reportAt(history, i)
           .ifPresent(assertion -> {
             reader.add(assertion);
-            all.add(new Told(assertion, event));
+            all.add(new Report(assertion, event));
           });
     }
     try {
       reader
           .next(files(recording.logDirectory()))
-          .forEach(assertion -> all.add(new Told(assertion, -1)));
+          .forEach(assertion -> all.add(new Report(assertion, -1)));
     } catch (IOException e) {
       return new Judgement(List.of(), "", "the nodes' assertion output cannot be read: " + e)
           .by(NAME, startNanos);
     }
-    all.removeIf(told -> told.assertion.outcome() == Outcome.NEARER);
-    Map<String, List<Told>> broken = new LinkedHashMap<>();
+    all.removeIf(report -> report.assertion.outcome() == Outcome.NEARER);
+    Map<String, List<Report>> broken = new LinkedHashMap<>();
     SortedMap<String, Json> reached = new TreeMap<>();
-    for (Told told : all) {
-      String message = told.assertion.message();
-      if (told.assertion.outcome() == Outcome.BROKEN) {
-        broken.computeIfAbsent(message, unused -> new ArrayList<>()).add(told);
-      } else if (told.assertion.outcome() == Outcome.REACHED) {
+    for (Report report : all) {
+      String message = report.assertion.message();
+      if (report.assertion.outcome() == Outcome.BROKEN) {
+        broken.computeIfAbsent(message, unused -> new ArrayList<>()).add(report);
+      } else if (report.assertion.outcome() == Outcome.REACHED) {
         reached.put(message, Json.of(true));
       } else {
         reached.putIfAbsent(message, Json.of(false));
@@ -105,14 +105,14 @@ public final class AssertionsChecker implements Checker {
     }
     FaultWindows faults = FaultWindows.of(history);
     return new Judgement(
-            broken.values().stream().map(told -> finding(told, history, faults)).toList(),
-            praise(reached),
+            broken.values().stream().map(report -> finding(report, history, faults)).toList(),
+            summary(reached),
             all.isEmpty() ? "no node reported any assertion" : null)
         .with(REACHED, new Json.Obj(reached))
         .by(NAME, startNanos);
   }
 
-  private static Optional<Assertion> told(History history, int event) {
+  private static Optional<Assertion> reportAt(History history, int event) {
     return history.process(event) < 0 && history.f(event).equals(Assertion.FUNCTION)
         ? Assertion.of(history.value(event))
         : Optional.empty();
@@ -132,8 +132,8 @@ public final class AssertionsChecker implements Checker {
   public static SortedMap<String, Boolean> reached(CheckResult result) {
     SortedMap<String, Boolean> reached = new TreeMap<>();
     if (result.checker().equals(NAME)
-        && result.details().members().get(REACHED) instanceof Json.Obj(Map<String, Json> told)) {
-      told.forEach((message, was) -> reached.put(message, was.equals(Json.of(true))));
+        && result.details().members().get(REACHED) instanceof Json.Obj(Map<String, Json> report)) {
+      report.forEach((message, was) -> reached.put(message, was.equals(Json.of(true))));
     }
     return reached;
   }
@@ -146,7 +146,7 @@ public final class AssertionsChecker implements Checker {
     SortedMap<String, Long> first = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
       long timeNanos = history.timeNanos(i);
-      told(history, i)
+      reportAt(history, i)
           .filter(assertion -> assertion.outcome() == Outcome.REACHED)
           .ifPresent(assertion -> first.putIfAbsent(assertion.message(), timeNanos));
     }
@@ -165,7 +165,7 @@ public final class AssertionsChecker implements Checker {
     SortedMap<String, Nearest> nearest = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
       long timeNanos = history.timeNanos(i);
-      told(history, i)
+      reportAt(history, i)
           .ifPresent(assertion ->
               assertion
                   .nearness()
@@ -187,15 +187,15 @@ public final class AssertionsChecker implements Checker {
     return files;
   }
 
-  private static String praise(Map<String, Json> reached) {
+  private static String summary(Map<String, Json> reached) {
     long never = reached.values().stream().filter(was -> was.equals(Json.of(false))).count();
     return "no assertion failed; %d of %d were reached"
         .formatted(reached.size() - never, reached.size());
   }
 
   /** Builds the finding for an assertion that failed on one or more nodes. */
-  private static Finding finding(List<Told> all, History history, FaultWindows faults) {
-    Told first = all.getFirst();
+  private static Finding finding(List<Report> all, History history, FaultWindows faults) {
+    Report first = all.getFirst();
     Assertion assertion = first.assertion;
     boolean isReached = assertion.type() == Assertion.Type.UNREACHABLE;
     String when =
@@ -219,7 +219,7 @@ public final class AssertionsChecker implements Checker {
       lines.add(
           all.stream()
               .skip(1)
-              .map(told -> told.assertion.node())
+              .map(report -> report.assertion.node())
               .collect(Collectors.joining(", ", "later also on: ", "")));
     }
     return new Finding(
@@ -227,12 +227,13 @@ public final class AssertionsChecker implements Checker {
             kind,
             claim,
             null,
-            all.stream().map(Told::event).filter(event -> event >= 0).toList(),
+            all.stream().map(Report::event).filter(event -> event >= 0).toList(),
             lines)
         .with(
             About.NOTHING
                 .withWhich(assertion.message())
-                .withNodes(all.stream().map(told -> told.assertion.node()).toArray(String[]::new)))
+                .withNodes(
+                    all.stream().map(report -> report.assertion.node()).toArray(String[]::new)))
         .withImpossibleEvent(first.event < 0 ? null : first.event);
   }
 

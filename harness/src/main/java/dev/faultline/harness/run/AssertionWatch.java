@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class AssertionWatch {
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Map<String, Path> files;
   private final Scheduler scheduler;
@@ -50,8 +50,9 @@ final class AssertionWatch {
   /** Reads the files now, and then periodically until {@link #end} is called. */
   void begin() {
     if (!files.isEmpty() && !isOver) {
-      latest = look();
-      latest.whenComplete((unused, unused2) -> scheduler.after(LOOK_EVERY.toNanos(), this::begin));
+      latest = poll();
+      latest.whenComplete(
+          (unused, unused2) -> scheduler.after(POLL_INTERVAL.toNanos(), this::begin));
     }
   }
 
@@ -64,17 +65,17 @@ final class AssertionWatch {
     return files.isEmpty()
         ? latest
         : latest
-            .handle((unused, unused2) -> look())
+            .handle((unused, unused2) -> poll())
             .thenCompose(last -> last)
             .exceptionally(unused -> null);
   }
 
-  private CompletionStage<Void> look() {
-    return blocking.call(() -> reader.next(files)).thenAccept(this::note);
+  private CompletionStage<Void> poll() {
+    return blocking.call(() -> reader.next(files)).thenAccept(this::record);
   }
 
-  private void note(List<Assertion> told) {
-    for (Assertion assertion : told) {
+  private void record(List<Assertion> reports) {
+    for (Assertion assertion : reports) {
       recorder.record(NemesisEvents.assertion(scheduler.nowNanos(), assertion));
       if (assertion.outcome() == Assertion.Outcome.BROKEN) {
         listener.event(

@@ -32,7 +32,7 @@ final class CommandLoad implements Composer.Log {
 
   private final Scheduler scheduler;
   private final Recorder recorder;
-  private final Consumer<String> people;
+  private final Consumer<String> messages;
   private final CompletionStage<Composer> composer;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
@@ -45,17 +45,17 @@ final class CommandLoad implements Composer.Log {
   /**
    * Creates the load and starts discovering the commands in {@code places}.
    *
-   * @param people receives error messages for the user
+   * @param messages receives error messages for the user
    */
   CommandLoad(
       List<CommandRunner> places,
       Scheduler scheduler,
       RandomGenerator random,
       Recorder recorder,
-      Consumer<String> people) {
+      Consumer<String> messages) {
     this.scheduler = scheduler;
     this.recorder = recorder;
-    this.people = people;
+    this.messages = messages;
     this.composer = Composer.of(places, scheduler, random, this);
   }
 
@@ -110,7 +110,7 @@ final class CommandLoad implements Composer.Log {
     } else if (end.exitCode() == 0) {
       record(process, EventType.OK, command, null, null);
     } else {
-      people.accept(command + " exited with code " + end.exitCode());
+      messages.accept(command + " exited with code " + end.exitCode());
       record(
           process,
           EventType.FAIL,
@@ -122,7 +122,7 @@ final class CommandLoad implements Composer.Log {
 
   @Override
   public void missed(TestCommand command, String why) {
-    people.accept(command + " could not be run: " + why);
+    messages.accept(command + " could not be run: " + why);
     int process = process(SLOTS - 1);
     record(process, EventType.INVOKE, command, null, null);
     record(process, EventType.FAIL, command, null, CommandsChecker.missed(why));

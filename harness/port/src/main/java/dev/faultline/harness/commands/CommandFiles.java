@@ -29,19 +29,19 @@ public final class CommandFiles {
   public static final String NAME = "commands";
 
   private final Path folder;
-  private final Map<String, String> told;
+  private final Map<String, String> environment;
   private final ProgramOutput output;
   private int runs;
 
   /**
    * Creates an instance for the commands in {@code folder}.
    *
-   * @param told the environment variables for all commands
+   * @param environment the environment variables for all commands
    * @param logs the log directory, which has one subdirectory per program
    */
-  public CommandFiles(Path folder, Map<String, String> told, Path logs) {
+  public CommandFiles(Path folder, Map<String, String> environment, Path logs) {
     this.folder = folder.toAbsolutePath();
-    this.told = told;
+    this.environment = environment;
     this.output = ProgramOutput.of(logs.toAbsolutePath(), NAME);
   }
 
@@ -116,7 +116,7 @@ public final class CommandFiles {
    * @param more variables specific to this command
    */
   public Map<String, String> variables(String seenAt, Map<String, String> more) {
-    Map<String, String> all = new LinkedHashMap<>(told);
+    Map<String, String> all = new LinkedHashMap<>(environment);
     all.putAll(ProgramOutput.ofCommand(seenAt));
     all.putAll(more);
     return all;
