@@ -3,6 +3,7 @@ package dev.faultline.results;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -110,6 +111,13 @@ public record FinishedRun(
     }
     if (FullDisk.isIn(summary.reason())) {
       return List.of(FullDisk.REMEDY);
+    }
+    String reason = String.valueOf(summary.reason());
+    if (reason.contains(CommandsChecker.SETUP_ERROR)) {
+      return List.of("Correct the test command or its environment, and run again.");
+    }
+    if (reason.contains(AssertionsChecker.MAY_BE_LOST)) {
+      return List.of("Correct how the program reports assertions; see docs/how-to/assertions.md.");
     }
     if (summary.operations().ok() == 0) {
       return List.of("No operation succeeded. Check the errors in the report.");

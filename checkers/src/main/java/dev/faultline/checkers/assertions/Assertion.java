@@ -5,7 +5,6 @@ import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.SyntaxException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -37,6 +36,9 @@ public record Assertion(
    */
   private static final String GUIDANCE = "antithesis_guidance";
 
+  /** The JSON member with which a program announces that the system is ready for test commands. */
+  private static final String SETUP = "antithesis_setup";
+
   /** The kind of property that an assertion states. */
   public enum Type {
     /** The condition holds every time that it is evaluated. */
@@ -48,7 +50,9 @@ public record Assertion(
     /** The code is never reached. */
     UNREACHABLE,
     /** Not a property, but a measure of how close a run came to a condition. */
-    GUIDANCE;
+    GUIDANCE,
+    /** Not a property, but another event in a program's output. */
+    NOTICE;
 
     String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -64,7 +68,11 @@ public record Assertion(
     /** The assertion is declared and should be reached in some run, but has not been yet. */
     EXPECTED,
     /** The program reported a guidance value. The details are a {@link Nearness}. */
-    NEARER;
+    NEARER,
+    /** A report may have been lost. The message gives the reason. */
+    UNREADABLE,
+    /** The program reported that the system is ready for test commands. */
+    SETUP_COMPLETE;
 
     String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -72,27 +80,51 @@ public record Assertion(
   }
 
   /**
-   * Parses a line written by {@code node}. Returns empty if the line is not an assertion report, or
-   * if the assertion was not reached and is not required to be.
+   * Parses a line written by {@code node}. Returns empty if the line is not a report, or if the
+   * assertion was not reached and is not required to be. A malformed assertion report has the
+   * outcome {@link Outcome#UNREADABLE}.
    */
   public static Optional<Assertion> parse(String node, String line) {
-    if (!line.contains(ASSERT) && !line.contains(GUIDANCE)) {
+    if (!isAssertion(line) && !line.contains(GUIDANCE) && !line.contains(SETUP)) {
       return Optional.empty();
     }
     Json all;
     try {
-      all = JsonReader.parse(line);
+      all = ReportParser.parse(line);
     } catch (SyntaxException unused) {
-      return Optional.empty(); // A killed program may leave a partial line.
+      return isAssertion(line)
+          ? Optional.of(malformed(node, "is not valid JSON", line))
+          : Optional.empty();
+    }
+    if (!member(all, ASSERT).equals(Json.NULL)) {
+      return asserted(node, member(all, ASSERT), line);
+    }
+    if (text(member(all, SETUP), "status").equals("complete")) {
+      return Optional.of(
+          new Assertion(
+              node, Type.NOTICE, "setup_complete", Outcome.SETUP_COMPLETE, "", Json.NULL));
     }
     Json guidance = member(all, GUIDANCE);
-    return guidance.equals(Json.NULL)
-        ? asserted(node, member(all, ASSERT))
-        : Nearness.of(guidance)
-            .filter(unused -> isHit(guidance) && !message(guidance).isEmpty())
-            .map(nearness ->
-                new Assertion(
-                    node, Type.GUIDANCE, message(guidance), Outcome.NEARER, "", nearness.json()));
+    return Nearness.of(guidance)
+        .filter(unused -> isHit(guidance) && !message(guidance).isEmpty())
+        .map(nearness ->
+            new Assertion(
+                node, Type.GUIDANCE, message(guidance), Outcome.NEARER, "", nearness.json()));
+  }
+
+  /** Returns whether {@code line} appears to be an assertion report, even a malformed one. */
+  static boolean isAssertion(String line) {
+    return line.contains(ASSERT);
+  }
+
+  /** Returns a notice that a report of {@code node} may have been lost. */
+  static Assertion unreadable(String node, String reason, Json details) {
+    return new Assertion(node, Type.NOTICE, reason, Outcome.UNREADABLE, "", details);
+  }
+
+  private static Assertion malformed(String node, String problem, String line) {
+    return unreadable(
+        node, "wrote an assertion that " + problem, Json.of(ReportParser.abbreviate(line)));
   }
 
   private static String message(Json report) {
@@ -103,12 +135,17 @@ public record Assertion(
     return !member(report, "hit").equals(Json.of(false));
   }
 
-  private static Optional<Assertion> asserted(String node, Json report) {
+  private static Optional<Assertion> asserted(String node, Json report, String line) {
     Type type = type(report).orElse(null);
-    String message = message(report);
-    if (type == null || message.isEmpty()) {
-      return Optional.empty();
+    if (type == null) {
+      return Optional.of(malformed(node, "has no known 'assert_type'", line));
     }
+    if (type == Type.ALWAYS
+        && isHit(report)
+        && !(member(report, "condition") instanceof Json.Bool)) {
+      return Optional.of(malformed(node, "has no boolean 'condition'", line));
+    }
+    String message = message(report).isEmpty() ? "(no message)" : message(report);
     return outcome(report, type)
         .map(outcome ->
             new Assertion(
@@ -121,10 +158,20 @@ public record Assertion(
   }
 
   private static Optional<Type> type(Json report) {
-    String word = text(report, "assert_type").toLowerCase(Locale.ROOT);
-    String shown =
-        word.equals("reachability") ? text(report, "display_type").toLowerCase(Locale.ROOT) : word;
-    return named(Type.values(), shown);
+    String word = text(report, "assert_type");
+    if (!word.equalsIgnoreCase("reachability")) {
+      return named(Type.values(), word)
+          .filter(type -> type != Type.GUIDANCE && type != Type.NOTICE);
+    }
+    // The protocol distinguishes the two kinds by must_hit; display_type is only a label.
+    String label = text(report, "display_type");
+    if (member(report, "must_hit").equals(Json.of(false))
+        || label.equalsIgnoreCase("unreachable")) {
+      return Optional.of(Type.UNREACHABLE);
+    }
+    return member(report, "must_hit").equals(Json.of(true)) || label.equalsIgnoreCase("reachable")
+        ? Optional.of(Type.REACHABLE)
+        : Optional.empty();
   }
 
   private static Optional<Outcome> outcome(Json report, Type type) {
@@ -140,7 +187,7 @@ public record Assertion(
       case SOMETIMES -> holds ? Optional.of(Outcome.REACHED) : notYet;
       case REACHABLE -> Optional.of(Outcome.REACHED);
       case UNREACHABLE -> Optional.of(Outcome.BROKEN);
-      case GUIDANCE -> Optional.empty();
+      case GUIDANCE, NOTICE -> Optional.empty();
     };
   }
 

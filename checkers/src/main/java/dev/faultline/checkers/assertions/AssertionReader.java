@@ -1,29 +1,42 @@
 package dev.faultline.checkers.assertions;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.logs.LogFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tails the files to which programs append assertion reports, and returns only the reports that add
- * new information. This class is not thread-safe.
+ * Tails the files to which programs write assertion reports, and returns only the reports that add
+ * new information. Whenever a failed assertion may have been lost, it returns a report with the
+ * outcome {@link Assertion.Outcome#UNREADABLE}. This class is not thread-safe.
  */
 public final class AssertionReader {
 
   /** The name of the assertion file in a node's log directory. */
   public static final String FILE = "assertions.jsonl";
 
-  /** The maximum number of bytes per read. Longer lines are skipped. */
-  private static final int MAX_BYTES = 1 << 20;
+  /** The name of the file in the same directory that programs without an SDK append to. */
+  public static final String FALLBACK_FILE = "sdk.jsonl";
+
+  /** How the names of the files of test commands begin. */
+  public static final String COMMAND_FILE_PREFIX = "assertions-command-";
+
+  /** Matches these two files, and those of earlier incarnations and of test commands. */
+  private static final String FILES = "{assertions,sdk}*.jsonl";
 
   /**
    * The maximum number of non-failing assertions that are reported. Without a limit, a program that
@@ -31,8 +44,10 @@ public final class AssertionReader {
    */
   private static final int MAX_HELD = 10_000;
 
-  /** The number of bytes read so far from each file. */
-  private final Map<Path, Long> read = new HashMap<>();
+  /** The files by inode, where the platform has one, because a restart renames a node's files. */
+  private final Map<Object, TailedFile> tails = new HashMap<>();
+
+  private final Set<TailedFile> withAssertions = new HashSet<>();
 
   private final Set<String> known = new HashSet<>();
 
@@ -50,6 +65,8 @@ public final class AssertionReader {
               && !known.contains("reached " + name)
               && known.add("expected " + name);
       case NEARER -> report.nearness().filter(now -> isNearer(report.message(), now)).isPresent();
+      case UNREADABLE -> known.add("unreadable at " + report.node());
+      case SETUP_COMPLETE -> known.add("setup complete");
     };
   }
 
@@ -62,56 +79,125 @@ public final class AssertionReader {
     return isNearer;
   }
 
+  /** Returns the files in a program's output directory that may contain reports. */
+  public static List<Path> filesIn(@Nullable Path directory) throws IOException {
+    List<Path> files = new ArrayList<>(LogFiles.in(directory, FILES));
+    // Numbered files are in numerical order, and before the file of the current incarnation.
+    files.sort(
+        Comparator.comparing((Path file) -> file.endsWith(FILE) || file.endsWith(FALLBACK_FILE))
+            .thenComparingInt(file -> file.toString().length()));
+    return files;
+  }
+
+  /** Returns the number of files that have been read. */
+  public int fileCount() {
+    return tails.size();
+  }
+
   /**
    * Returns the new reports written since the previous call, in order. Of several improving
    * guidance values for one message, only the last is returned. This method blocks on file I/O.
    *
-   * @param files each program's assertion file, by program name; the files need not exist yet
+   * @param files each program's {@link #FILE}, by program name; it need not exist. The {@linkplain
+   *     #filesIn other files} in its directory are read too
    */
   public List<Assertion> next(Map<String, Path> files) throws IOException {
-    List<Assertion> report = new ArrayList<>();
-    for (Map.Entry<String, Path> file : files.entrySet()) {
-      if (Files.isRegularFile(file.getValue())) {
-        read(file.getKey(), file.getValue(), report);
-      }
-    }
-    report.removeIf(
-        one -> one.nearness().filter(then -> !then.equals(nearest.get(one.message()))).isPresent());
-    return report;
+    return read(files, /* isLast= */ false);
   }
 
-  private void read(String node, Path path, List<Assertion> report) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-      long from = read.getOrDefault(path, 0L);
-      if (from > file.length()) {
-        from = 0; // The file was truncated or replaced.
-      }
-      byte[] bytes = new byte[(int) Math.min(MAX_BYTES, file.length() - from)];
-      while (bytes.length > 0) {
-        file.seek(from);
-        file.readFully(bytes);
-        int end = lastLineEnd(bytes);
-        if (end == 0 && bytes.length < MAX_BYTES) {
-          break; // The last line is not complete yet.
+  /** Like {@link #next}, for the last call. It also reads last lines that have no line end. */
+  public List<Assertion> last(Map<String, Path> files) throws IOException {
+    return read(files, /* isLast= */ true);
+  }
+
+  private List<Assertion> read(Map<String, Path> files, boolean isLast) throws IOException {
+    List<Assertion> reports = new ArrayList<>();
+    for (Map.Entry<String, Path> program : files.entrySet()) {
+      String node = program.getKey();
+      Consumer<Assertion> found =
+          report -> {
+            if (add(report)) {
+              reports.add(report);
+            }
+          };
+      for (Path file : filesIn(program.getValue().toAbsolutePath().getParent())) {
+        try {
+          readFile(node, file, isLast, found);
+        } catch (IOException e) {
+          // A file that has just been renamed is found under its new name by the next call.
+          if (isLast && !Files.notExists(file)) {
+            found.accept(
+                Assertion.unreadable(
+                    node, "wrote an assertion file that cannot be read", Json.of(e.toString())));
+          }
         }
-        int taken = end == 0 ? bytes.length : end;
-        new String(bytes, 0, taken, UTF_8)
-            .lines()
-            .flatMap(line -> Assertion.parse(node, line).stream())
-            .filter(this::add)
-            .forEach(report::add);
-        from += taken;
-        bytes = new byte[(int) Math.min(MAX_BYTES, file.length() - from)];
       }
-      read.put(path, from);
+    }
+    reports.removeIf(
+        one -> one.nearness().filter(then -> !then.equals(nearest.get(one.message()))).isPresent());
+    return reports;
+  }
+
+  private void readFile(String node, Path path, boolean isLast, Consumer<Assertion> found)
+      throws IOException {
+    BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+    if (!attributes.isRegularFile()) {
+      return;
+    }
+    TailedFile tail =
+        tails.computeIfAbsent(
+            Objects.requireNonNullElse(attributes.fileKey(), path), unused -> new TailedFile());
+    if (!isLast && tail.hadLength(attributes.size())) {
+      return;
+    }
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+      Object opened = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+      if (!Objects.equals(opened, attributes.fileKey())) {
+        return; // It was renamed while it was being opened.
+      }
+      if (tail.rewindIfRewritten(file) && withAssertions.contains(tail)) {
+        found.accept(
+            Assertion.unreadable(
+                node,
+                "ran several processes that overwrote each other's assertions; set"
+                    + " ANTITHESIS_SDK_LOCAL_OUTPUT=$ANTITHESIS_OUTPUT_DIR/assertions-NAME.jsonl"
+                    + " with a different NAME for each",
+                Json.NULL));
+      }
+      boolean isOfCommand = String.valueOf(path.getFileName()).startsWith(COMMAND_FILE_PREFIX);
+      tail.read(
+          file,
+          (line, terminated) -> {
+            if (Assertion.isAssertion(line)) {
+              withAssertions.add(tail);
+            }
+            if (terminated || isLast) {
+              parse(node, line, terminated).stream()
+                  // A test command cannot announce that test commands may start.
+                  .filter(one -> !isOfCommand || one.outcome() != Assertion.Outcome.SETUP_COMPLETE)
+                  .forEach(found);
+            }
+          });
     }
   }
 
-  private static int lastLineEnd(byte[] bytes) {
-    int end = bytes.length;
-    while (end > 0 && bytes[end - 1] != '\n') {
-      end--;
+  /**
+   * Parses a line. A report that ends prematurely is skipped if no line end follows it, because
+   * that is what remains when its writer is killed.
+   */
+  private static List<Assertion> parse(String node, String line, boolean terminated) {
+    Optional<Assertion> whole = Assertion.parse(node, line);
+    if (whole.isEmpty() || whole.get().outcome() != Assertion.Outcome.UNREADABLE) {
+      return whole.stream().toList();
     }
-    return end;
+    List<String> parts = ReportParser.split(line);
+    List<Assertion> reports = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      boolean hasLineEnd = terminated && i == parts.size() - 1;
+      if (hasLineEnd || !ReportParser.isIncomplete(parts.get(i))) {
+        Assertion.parse(node, parts.get(i)).ifPresent(reports::add);
+      }
+    }
+    return reports;
   }
 }

@@ -38,6 +38,11 @@ public final class AssertionsChecker implements Checker {
   /** The key in a result's details that maps each assertion to whether it was reached. */
   private static final String REACHED = "reached";
 
+  /** The prefix of the reason why a run with unreadable assertions is UNKNOWN. */
+  public static final String MAY_BE_LOST = "a failed assertion may have been lost: ";
+
+  private static final String NO_ASSERTIONS = "no node reported any assertion";
+
   /** The ways in which an assertion can fail. */
   public enum Broken implements Finding.Kind {
     /** A condition that must always hold was false. */
@@ -84,13 +89,21 @@ public final class AssertionsChecker implements Checker {
     }
     try {
       reader
-          .next(files(recording.logDirectory()))
+          .last(files(recording.logDirectory()))
           .forEach(assertion -> all.add(new Report(assertion, -1)));
     } catch (IOException e) {
       return new Judgement(List.of(), "", "the nodes' assertion output cannot be read: " + e)
           .by(NAME, startNanos);
     }
-    all.removeIf(report -> report.assertion.outcome() == Outcome.NEARER);
+    Optional<String> lost =
+        all.stream()
+            .map(Report::assertion)
+            .filter(assertion -> assertion.outcome() == Outcome.UNREADABLE)
+            .findFirst()
+            .map(AssertionsChecker::whyLost);
+    all.removeIf(report ->
+        report.assertion.outcome() == Outcome.NEARER
+            || report.assertion.type() == Assertion.Type.NOTICE);
     Map<String, List<Report>> broken = new LinkedHashMap<>();
     SortedMap<String, Json> reached = new TreeMap<>();
     for (Report report : all) {
@@ -107,9 +120,18 @@ public final class AssertionsChecker implements Checker {
     return new Judgement(
             broken.values().stream().map(report -> finding(report, history, faults)).toList(),
             summary(reached),
-            all.isEmpty() ? "no node reported any assertion" : null)
+            lost.orElse(all.isEmpty() ? NO_ASSERTIONS : null))
         .with(REACHED, new Json.Obj(reached))
         .by(NAME, startNanos);
+  }
+
+  private static String whyLost(Assertion notice) {
+    return "%s%s %s%s"
+        .formatted(
+            MAY_BE_LOST,
+            notice.node(),
+            notice.message(),
+            notice.details() instanceof Json.Text(String line) ? ": " + line : "");
   }
 
   private static Optional<Assertion> reportAt(History history, int event) {
@@ -120,9 +142,20 @@ public final class AssertionsChecker implements Checker {
 
   /** Returns whether {@code result} comes from this checker and has no assertions at all. */
   public static boolean isEmpty(CheckResult result) {
-    return result.checker().equals(NAME)
-        && result.findings().isEmpty()
-        && reached(result).isEmpty();
+    return result.checker().equals(NAME) && result.summary().equals(NO_ASSERTIONS);
+  }
+
+  /**
+   * Returns the index of the event in which a program reported {@code setup_complete} after the run
+   * had begun, or -1 if there is none.
+   */
+  public static int lateSetupEvent(History history) {
+    for (int i = 0; i < history.size(); i++) {
+      if (reportAt(history, i).filter(one -> one.outcome() == Outcome.SETUP_COMPLETE).isPresent()) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /**

@@ -4,11 +4,13 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that every test command exited with code 0, and that the histories which the commands
- * recorded are valid.
+ * recorded are valid. A failure is no violation if the test was not set up: if the harness recorded
+ * it as a setup error, or if the command started before a program reported {@code setup_complete}.
  */
 public final class CommandsChecker implements Checker {
 
@@ -41,6 +44,16 @@ public final class CommandsChecker implements Checker {
   private static final String EXIT = "exit ";
 
   private static final String MISSED = "missed";
+  private static final String SETUP = "setup";
+
+  /** The prefix of the reason why a run with a setup error is UNKNOWN. */
+  public static final String SETUP_ERROR = "setup error: ";
+
+  /** The built-in command that checks the nodes' health if a Compose file has no test commands. */
+  public static final String HEALTH_COMMAND = "anytime_health";
+
+  /** The name of the location that runs {@link #HEALTH_COMMAND}. */
+  public static final String HEALTH_LOCATION = "health";
 
   /** The number of output lines shown in a finding. The full output is in the logs. */
   private static final int LAST_LINES = 4;
@@ -72,6 +85,11 @@ public final class CommandsChecker implements Checker {
     return new OperationError(EXIT + code, output, false);
   }
 
+  /** Returns the error to record for a command that failed because the test is not set up. */
+  public static OperationError setupFailed(String why) {
+    return new OperationError(SETUP, why, false);
+  }
+
   /** Returns the error to record for a command that should have run but did not. */
   public static OperationError missed(String why) {
     return new OperationError(MISSED, why, true);
@@ -90,13 +108,25 @@ public final class CommandsChecker implements Checker {
     Set<String> commands = new LinkedHashSet<>();
     int succeeded = 0;
     String missed = null;
+    String setupError = null;
+    boolean onlyHealth = true;
+    int setupComplete = AssertionsChecker.lateSetupEvent(history);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0) {
         commands.add(history.f(i));
         succeeded += history.type(i) == EventType.OK ? 1 : 0;
         OperationError error = history.error(i);
-        if (error != null && error.code().startsWith(EXIT)) {
-          failed.putIfAbsent(history.f(i), failure(history, i, error));
+        if (history.type(i) == EventType.INVOKE) {
+          onlyHealth &=
+              history.f(i).equals(HEALTH_COMMAND) && HEALTH_LOCATION.equals(history.node(i));
+        } else if (error != null && error.code().startsWith(EXIT)) {
+          if (setupComplete < 0 || history.counterpart(i) > setupComplete) {
+            failed.putIfAbsent(history.f(i), failure(history, i, error));
+          } else if (setupError == null) {
+            setupError = startedTooEarly(history, i, setupComplete);
+          }
+        } else if (error != null && error.code().equals(SETUP) && setupError == null) {
+          setupError = SETUP_ERROR + error.message();
         } else if (error != null && error.code().equals(MISSED)) {
           missed = history.f(i) + " did not run: " + error.message();
         }
@@ -105,27 +135,37 @@ public final class CommandsChecker implements Checker {
     Histories histories = histories(recording.logDirectory(), budget);
     List<Finding> findings = new ArrayList<>(failed.values());
     findings.addAll(histories.findings);
+    String unknown = missed != null ? missed : histories.unknown.orElse(null);
     return new Judgement(
             findings,
-            "%d %s of %d test commands succeeded%s"
-                .formatted(
-                    succeeded,
-                    succeeded == 1 ? "run" : "runs",
-                    commands.size(),
-                    switch (histories.count) {
-                      case 0 -> "";
-                      case 1 -> ", and the history that they recorded is valid";
-                      default ->
-                          ", and the "
-                              + histories.count
-                              + " histories that they recorded are valid";
-                    }),
-            succeeded == 0
-                ? "no test command succeeded"
-                : missed != null ? missed : histories.unknown.orElse(null))
+            onlyHealth
+                ? Counted.of(succeeded, "health check") + " passed (there are no test commands)"
+                : summary(succeeded, commands.size(), histories.count),
+            setupError != null
+                ? setupError
+                : succeeded == 0 ? "no test command succeeded" : unknown)
         .with("succeeded", succeeded)
         .with("histories", histories.count)
         .by(NAME, startNanos);
+  }
+
+  private static String summary(int succeeded, int commands, int histories) {
+    return "%s of %s succeeded%s"
+        .formatted(
+            Counted.of(succeeded, "run"),
+            Counted.of(commands, "test command"),
+            switch (histories) {
+              case 0 -> "";
+              case 1 -> ", and the history that they recorded is valid";
+              default -> ", and the " + histories + " histories that they recorded are valid";
+            });
+  }
+
+  private static String startedTooEarly(History history, int event, int setupComplete) {
+    return ("%s%s failed, but it started before setup_complete was reported at %s. To wait for"
+            + " that, add 'x-faultline: {setup-complete: true}' to the Compose file, or make the"
+            + " health check wait")
+        .formatted(SETUP_ERROR, history.f(event), Times.moment(history.timeNanos(setupComplete)));
   }
 
   private static Finding failure(History history, int event, OperationError error) {

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AssertionReaderTest {
 
@@ -60,6 +63,8 @@ class AssertionReaderTest {
         "reachability, Reachable,           false, true,  true,  EXPECTED",
         "reachability, Unreachable,         true,  false, false, BROKEN",
         "reachability, Unreachable,         false, false, false, -",
+        "reachability, Never,               true,  false, false, BROKEN",
+        "reachability, Somewhere,           true,  true,  true,  REACHED",
       })
   void eachKindHasItsOwnPromise(
       String type,
@@ -102,8 +107,8 @@ class AssertionReaderTest {
 
   @Test
   void onlyWhatIsNearerThanBeforeIsToldAndOfThatTheLast() throws IOException {
-    Path file = directory.resolve("n1");
-    Files.writeString(file, "");
+    Path file = file("n1");
+    write("n1", "");
     List<String> told = new ArrayList<>();
     for (List<Integer> lengths : List.of(List.of(3, 7, 5), List.of(6, 7), List.of(9, 8))) {
       for (int length : lengths) {
@@ -138,7 +143,7 @@ class AssertionReaderTest {
 
   @Test
   void whatIsNoAssertionIsPassedOver() throws IOException {
-    write("n1", "{\"antithesis_setup\":{\"status\":\"complete\"}}\nantithesis_assert\n[1]\n\n");
+    write("n1", "{\"antithesis_sdk\":{}}\nantithesis\n[1]\n\n");
     assertThat(next()).isEmpty();
   }
 
@@ -153,12 +158,86 @@ class AssertionReaderTest {
     assertThat(next()).extracting(Assertion::message).containsExactly("b");
   }
 
-  @Test
-  void aFileThatIsBegunAgainIsReadFromItsBeginning() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5})
+  void aRewrittenFileIsReadFromItsStartAndMayHaveLostReports(int lines) throws IOException {
     write("n1", line("always", false, "a") + line("always", false, "b"));
     assertThat(next()).hasSize(2);
-    Files.writeString(file("n1"), line("always", false, "c"));
-    assertThat(next()).extracting(Assertion::message).containsExactly("c");
+    Files.writeString(file("n1"), line("always", false, "c").repeat(lines));
+    assertThat(last())
+        .extracting(Assertion::outcome)
+        .containsExactly(Outcome.UNREADABLE, Outcome.BROKEN);
+  }
+
+  @Test
+  void aRenamedFileIsReadToItsEnd() throws IOException {
+    write("n1", line("always", false, "a"));
+    assertThat(next()).hasSize(1);
+    write("n1", line("always", false, "b"));
+    Files.move(file("n1"), file("n1").resolveSibling("assertions-1.jsonl"));
+    write("n1", line("always", false, "c"));
+    Files.writeString(file("n1").resolveSibling("sdk.jsonl"), line("always", false, "d"));
+    assertThat(next()).extracting(Assertion::message).containsExactlyInAnyOrder("b", "c", "d");
+  }
+
+  static Stream<String> awkwardDetails() {
+    return Stream.of(
+        "{\"rate\": NaN, \"s\": \"}\\\"\"}",
+        "-Infinity",
+        "{\"a\":1,\"a\":2}",
+        "1e999",
+        "[".repeat(2000) + "]".repeat(2000),
+        "[".repeat(254) + "]".repeat(254),
+        "\"" + "x".repeat(1_100_000) + "\"");
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("awkwardDetails")
+  void detailsCannotHideAFailure(String details) throws IOException {
+    write(
+        "n1",
+        "{\"antithesis_assert\": {\"details\": %s, \"assert_type\":\"always\",\"condition\":false}}\n"
+            .formatted(details));
+    Assertion report = next().getFirst();
+    assertThat(report.outcome()).isEqualTo(Outcome.BROKEN);
+    assertThat(report.message()).isEqualTo("(no message)");
+    assertThat(((Json.Text) report.details()).value())
+        .startsWith(details.substring(0, 5))
+        .hasSizeLessThan(1000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "antithesis_assert",
+        "{'antithesis_assert':{'assert_type':'always','condition':false,'mess",
+        "{'antithesis_assert':{'assert_type':'always','condition':False,'message':'m'}}",
+        "{'antithesis_assert':{'assert_type':'always','condition':'false','message':'m'}}",
+        "{'antithesis_assert':{'assert_type':'never','message':'m'}}",
+        "{'antithesis_assert':{'assert_type':'reachability','message':'m'}}",
+        "{'antithesis_assert':[]}"
+      })
+  void aMalformedAssertionIsReported(String line) throws IOException {
+    write("n1", line.replace('\'', '"') + "\n");
+    assertThat(next()).extracting(Assertion::outcome).containsExactly(Outcome.UNREADABLE);
+  }
+
+  @Test
+  void aKillMayCutALineAtAnyByte() throws IOException {
+    String cut = line("always", true, "cut").strip();
+    for (int length = 0; length < cut.length(); length++) {
+      write("n1", cut.substring(0, length) + line("always", false, "m" + length));
+      write("n2", "");
+      Files.writeString(file("n2"), cut.substring(0, length));
+      assertThat(last()).extracting(Assertion::message).containsExactly("m" + length);
+    }
+  }
+
+  @Test
+  void aLastLineNeedsNoLineEnd() throws IOException {
+    write("n1", line("always", false, "a").strip() + line("always", false, "b").strip());
+    assertThat(next()).isEmpty();
+    assertThat(last()).extracting(Assertion::message).containsExactly("a", "b");
   }
 
   @Test
@@ -184,15 +263,23 @@ class AssertionReaderTest {
   }
 
   private Path file(String node) {
-    return directory.resolve(node + ".jsonl");
+    return directory.resolve(node).resolve(AssertionReader.FILE);
   }
 
   private void write(String node, String text) throws IOException {
+    Files.createDirectories(directory.resolve(node));
     Files.writeString(file(node), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   private List<Assertion> next() throws IOException {
-    Map<String, Path> files = new TreeMap<>(Map.of("n1", file("n1"), "n2", file("n2")));
-    return reader.next(files);
+    return reader.next(files());
+  }
+
+  private List<Assertion> last() throws IOException {
+    return reader.last(files());
+  }
+
+  private Map<String, Path> files() {
+    return new TreeMap<>(Map.of("n1", file("n1"), "n2", file("n2")));
   }
 }

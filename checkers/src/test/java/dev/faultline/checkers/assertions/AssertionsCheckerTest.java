@@ -88,6 +88,20 @@ class AssertionsCheckerTest {
   }
 
   @Test
+  void anUnreadableAssertionMakesTheRunUnknown(@TempDir Path logs) throws IOException {
+    Files.writeString(
+        Files.createDirectory(logs.resolve("n2")).resolve(AssertionReader.FALLBACK_FILE),
+        "{\"antithesis_assert\":oops}\n");
+    CheckResult result = check(new Script(), logs);
+    assertThat(result.verdict())
+        .isEqualTo(
+            Verdict.unknown(
+                "a failed assertion may have been lost: n2 wrote an assertion that is not valid"
+                    + " JSON: {\"antithesis_assert\":oops}"));
+    assertThat(AssertionsChecker.isEmpty(result)).isFalse();
+  }
+
+  @Test
   void withoutAssertionsThereIsNothingToTell() {
     CheckResult result = check(new Script().did(0, "read", "1"), null);
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);

@@ -7,6 +7,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.commands.CommandsChecker.Failure;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -63,6 +64,29 @@ class CommandsCheckerTest {
     ran("finally_sum", EventType.INFO, CommandsChecker.missed("the drivers went on"));
     assertThat(check().verdict())
         .isEqualTo(Verdict.unknown("finally_sum did not run: the drivers went on"));
+  }
+
+  @Test
+  void aSetupErrorIsNoFinding() {
+    ran("anytime_a", EventType.OK, null);
+    ran("anytime_b", EventType.FAIL, CommandsChecker.setupFailed("anytime_b exited with code 127"));
+    assertThat(check().verdict())
+        .isEqualTo(Verdict.unknown("setup error: anytime_b exited with code 127"));
+  }
+
+  @Test
+  void onlyCommandsThatStartAfterSetupCompleteCanFail() {
+    events.add(event("anytime_a", EventType.INVOKE, null));
+    Json setup =
+        Assertion.parse("n1", "{\"antithesis_setup\":{\"status\":\"complete\"}}")
+            .orElseThrow()
+            .json();
+    events.add(new Event(0, -1, EventType.INFO, Assertion.FUNCTION, null, setup, null, null, null));
+    events.add(event("anytime_a", EventType.FAIL, CommandsChecker.exited(1, "")));
+    assertThat(check().verdict()).isInstanceOf(Verdict.Unknown.class);
+    assertThat(check().summary()).contains("started before setup_complete");
+    ran("anytime_a", EventType.FAIL, CommandsChecker.exited(1, ""));
+    assertThat(check().verdict()).isEqualTo(Verdict.invalid());
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.faultline.harness.run;
 
 import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.assertions.AssertionReader;
+import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
@@ -20,6 +21,9 @@ final class AssertionWatch {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+  /** Each execution of a test command can add a file, so long runs poll less often. */
+  private static final int FILES_PER_INTERVAL = 500;
+
   private final Map<String, Path> files;
   private final Scheduler scheduler;
   private final BlockingTasks blocking;
@@ -27,6 +31,7 @@ final class AssertionWatch {
   private final RunListener listener;
   private final AssertionReader reader = new AssertionReader();
   private CompletionStage<Void> latest = CompletableFuture.completedFuture(null);
+  private boolean isFirstPoll = true;
   private boolean isOver;
 
   /**
@@ -51,8 +56,7 @@ final class AssertionWatch {
   void begin() {
     if (!files.isEmpty() && !isOver) {
       latest = poll();
-      latest.whenComplete(
-          (unused, unused2) -> scheduler.after(POLL_INTERVAL.toNanos(), this::begin));
+      latest.whenComplete((unused, unused2) -> scheduler.after(intervalNanos(), this::begin));
     }
   }
 
@@ -70,12 +74,23 @@ final class AssertionWatch {
             .exceptionally(unused -> null);
   }
 
+  private long intervalNanos() {
+    return POLL_INTERVAL.toNanos() * (1 + reader.fileCount() / FILES_PER_INTERVAL);
+  }
+
   private CompletionStage<Void> poll() {
-    return blocking.call(() -> reader.next(files)).thenAccept(this::record);
+    boolean isLast = isOver;
+    return blocking
+        .call(() -> isLast ? reader.last(files) : reader.next(files))
+        .thenAccept(this::record);
   }
 
   private void record(List<Assertion> reports) {
     for (Assertion assertion : reports) {
+      if (assertion.outcome() == Assertion.Outcome.SETUP_COMPLETE
+          && (isFirstPoll || assertion.node().equals(CommandFiles.NAME))) {
+        continue; // It is recorded only if a node or service sent it after the run had begun.
+      }
       recorder.record(NemesisEvents.assertion(scheduler.nowNanos(), assertion));
       if (assertion.outcome() == Assertion.Outcome.BROKEN) {
         listener.event(
@@ -83,5 +98,6 @@ final class AssertionWatch {
             "assertion '" + assertion.message() + "' failed on " + assertion.node());
       }
     }
+    isFirstPoll = false;
   }
 }

@@ -200,7 +200,12 @@ record ClusterPhase(
    */
   private Duration longest() {
     Scenario scenario = request.scenario();
-    return scenario.load().duration().plus(scenario.recovery().multipliedBy(3)).plus(MARGIN);
+    return scenario
+        .load()
+        .duration()
+        .plus(scenario.recovery().multipliedBy(3))
+        .plus(scenario.startTimeout())
+        .plus(MARGIN);
   }
 
   /**

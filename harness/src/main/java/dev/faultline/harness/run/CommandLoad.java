@@ -6,6 +6,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.commands.CommandEnd;
+import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.Composer;
 import dev.faultline.harness.commands.TestCommand;
@@ -13,8 +14,10 @@ import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -33,6 +36,8 @@ final class CommandLoad implements Composer.Log {
   private final Scheduler scheduler;
   private final Recorder recorder;
   private final Consumer<String> messages;
+  private final Consumer<String> abort;
+  private final Set<TestCommand> warned = new HashSet<>();
   private final CompletionStage<Composer> composer;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
@@ -46,31 +51,39 @@ final class CommandLoad implements Composer.Log {
    * Creates the load and starts discovering the commands in {@code places}.
    *
    * @param messages receives error messages for the user
+   * @param abort stops the run with the given reason, after an error in the test's setup
    */
   CommandLoad(
       List<CommandRunner> places,
       Scheduler scheduler,
       RandomGenerator random,
       Recorder recorder,
-      Consumer<String> messages) {
+      Consumer<String> messages,
+      Consumer<String> abort) {
     this.scheduler = scheduler;
     this.recorder = recorder;
     this.messages = messages;
+    this.abort = abort;
     this.composer = Composer.of(places, scheduler, random, this);
   }
 
   /**
    * Runs the setup commands, and then the driver commands concurrently with the faults.
    *
+   * @param setupTimeout how long a {@code first_} command may run
    * @return a stage that completes after the drivers have run for {@code duration}, or when the run
    *     is stopped
    */
-  CompletionStage<?> work(Duration duration, Runnable faults) {
+  CompletionStage<?> work(Duration setupTimeout, Duration duration, Runnable faults) {
     CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
     CompletionStage<?> working =
         composer
-            .thenCompose(all -> all.prepare().thenAccept(unused -> all.drive()))
+            .thenCompose(
+                all -> all.prepare(setupTimeout.toNanos()).thenAccept(unused -> all.drive()))
             .thenCompose(unused -> {
+              if (stopped.isDone()) {
+                return stopped;
+              }
               faults.run();
               scheduler.after(duration.toNanos(), () -> over.complete(null));
               return over;
@@ -104,11 +117,24 @@ final class CommandLoad implements Composer.Log {
   @Override
   public void ended(int slot, TestCommand command, @Nullable CommandEnd end, String why) {
     int process = process(slot);
+    boolean isFirst = command.kind() == CommandKind.FIRST;
     if (end == null) {
       record(process, EventType.INFO, command, null, new OperationError("ended", why, false));
       processes.put(slot, process + SLOTS);
+      if (isFirst) {
+        abortSetup(command + ": " + why);
+      }
     } else if (end.exitCode() == 0) {
       record(process, EventType.OK, command, null, null);
+      end.missingProgram()
+          .filter(unused -> warned.add(command))
+          .ifPresent(line -> messages.accept("warning: " + command + " printed '" + line + "'"));
+    } else if (isFirst || end.couldNotExecute()) {
+      String error =
+          "%s exited with code %d%s"
+              .formatted(command, end.exitCode(), end.cause().map(": "::concat).orElse(""));
+      record(process, EventType.FAIL, command, null, CommandsChecker.setupFailed(error));
+      abortSetup(error);
     } else {
       messages.accept(command + " exited with code " + end.exitCode());
       record(
@@ -118,6 +144,11 @@ final class CommandLoad implements Composer.Log {
           null,
           CommandsChecker.exited(end.exitCode(), end.output()));
     }
+  }
+
+  /** Stops the run, because later failures would say nothing about the system. */
+  private void abortSetup(String error) {
+    abort.accept(CommandsChecker.SETUP_ERROR + error);
   }
 
   @Override

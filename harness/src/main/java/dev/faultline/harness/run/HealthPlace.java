@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.commands.CommandRunner;
@@ -26,11 +27,11 @@ record HealthPlace(
     implements CommandRunner {
 
   private static final TestCommand LOOK =
-      new TestCommand("", CommandKind.ANYTIME, CommandKind.ANYTIME.prefix() + "health");
+      new TestCommand("", CommandKind.ANYTIME, CommandsChecker.HEALTH_COMMAND);
 
   @Override
   public String name() {
-    return "health";
+    return CommandsChecker.HEALTH_LOCATION;
   }
 
   @Override

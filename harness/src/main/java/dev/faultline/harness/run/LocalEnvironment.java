@@ -217,7 +217,7 @@ final class LocalEnvironment implements RunEnvironment {
   private void deleteTraces() throws IOException {
     for (String node : request.scenario().cluster().nodeNames()) {
       Files.deleteIfExists(directory.logs(node).resolve("node.log"));
-      Files.deleteIfExists(new ProgramOutput(directory.logs(node)).assertions());
+      new ProgramOutput(directory.logs(node)).deleteAssertions();
     }
     FileTree.delete(RunFiles.data(directory));
   }

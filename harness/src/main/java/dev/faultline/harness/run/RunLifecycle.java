@@ -145,7 +145,8 @@ final class RunLifecycle {
                 scheduler,
                 request.scenario().seed().fork("commands").random(),
                 this.recorder,
-                this::tell)
+                this::tell,
+                this::stopNow)
             : null;
   }
 
@@ -262,6 +263,7 @@ final class RunLifecycle {
     }
     if (commands != null) {
       return commands.work(
+          request.scenario().startTimeout(),
           request.scenario().load().duration(),
           () -> {
             var unused = nemesis.begin();

@@ -260,7 +260,9 @@ class SshRunIT {
     Files.writeString(
         brought.resolve("etcd.sh"),
         """
-        [ ! -e begun ] || echo '%s' >>"$ANTITHESIS_SDK_LOCAL_OUTPUT"
+        # Each incarnation truncates the file, as most SDKs do. Only the second one fails.
+        if [ -e begun ] && [ ! -e failed ]; then : >failed; echo '%s'; else echo '{}'; fi \\
+          >"$ANTITHESIS_SDK_LOCAL_OUTPUT"
         : >begun
         exec etcd "$@"
         """

@@ -63,7 +63,8 @@ class CommandFolderIT {
   void whatItAssertsAndRecordsHasAPlace() throws IOException {
     write("anytime_a", "echo x > $ANTITHESIS_SDK_LOCAL_OUTPUT; echo y > $FAULTLINE_HISTORIES/h");
     assertThat(result(start("", "anytime_a").end()).exitCode()).isZero();
-    assertThat(commands.assertions()).hasContent("x");
+    assertThat(commands.assertions().resolveSibling("assertions-command-1.jsonl"))
+        .hasContent("x\n\n");
     assertThat(logs.resolve("commands/histories/h")).hasContent("y");
     assertThat(logs.resolve("commands").resolve("anytime_a-1.log")).doesNotExist();
   }

@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,9 +108,10 @@ record ContainerCommands(
 
   @Override
   public RunningCommand start(TestCommand command, Map<String, String> environment) {
-    Map<String, String> all = new LinkedHashMap<>(ProgramOutput.ofCommand(NodeContainer.OUTPUT));
+    int number = started.incrementAndGet();
+    Map<String, String> all = ProgramOutput.ofCommand(NodeContainer.OUTPUT, number);
     all.putAll(environment);
-    String mark = name + "-" + started.incrementAndGet();
+    String mark = name + "-" + number;
     all.put(MARK, mark);
     Execution execution = new Execution(mark);
     workers.execute(() -> execution.begin(command, all));

@@ -64,6 +64,7 @@ final class NodeContainer implements ClusterNode {
   private final Function<List<String>, Launch> commands;
   private final @Nullable Path certificates;
   private final Path log;
+  private final ProgramOutput output;
   private final NodeDisk disk;
 
   private Launch command;
@@ -97,6 +98,7 @@ final class NodeContainer implements ClusterNode {
     this.commands = commands;
     this.certificates = certificates;
     this.log = log;
+    this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
     this.command = commands.apply(List.of());
     try {
@@ -109,7 +111,6 @@ final class NodeContainer implements ClusterNode {
 
   /** Creates an unnamed container and returns its id. */
   private String make(Launch launch) throws IOException {
-    ProgramOutput output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     output.create(/* withHistories= */ service.usesNames());
     List<String> environment =
         launch.with(ProgramOutput.ofNode(OUTPUT)).environment().entrySet().stream()
@@ -251,6 +252,7 @@ final class NodeContainer implements ClusterNode {
     if (isRunning()) {
       return;
     }
+    output.rotate();
     ContainerIncarnation next =
         new ContainerIncarnation(
             client,

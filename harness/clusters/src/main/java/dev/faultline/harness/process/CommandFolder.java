@@ -37,8 +37,8 @@ public final class CommandFolder implements CommandRunner, AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("faultline-commands").factory());
 
-  /** A started command and the file that receives its output. */
-  private record Begun(Process process, Path log) {}
+  /** A started command and its output files. */
+  private record Begun(Process process, CommandFiles.Execution execution) {}
 
   /**
    * Creates a runner for the commands in {@code folder}.
@@ -56,7 +56,7 @@ public final class CommandFolder implements CommandRunner, AutoCloseable {
     return CommandFiles.NAME;
   }
 
-  /** Returns the file to which its commands append assertions. */
+  /** Returns the main assertion file; those of the commands are next to it. */
   public Path assertions() {
     return files.output().assertions();
   }
@@ -74,7 +74,7 @@ public final class CommandFolder implements CommandRunner, AutoCloseable {
         begun.thenCompose(one ->
             one.process
                 .onExit()
-                .thenApplyAsync(ended -> CommandFiles.end(ended.exitValue(), one.log), parent));
+                .thenApplyAsync(ended -> one.execution.end(ended.exitValue()), parent));
     return new RunningCommand() {
 
       @Override
@@ -92,7 +92,7 @@ public final class CommandFolder implements CommandRunner, AutoCloseable {
 
   private Begun begin(TestCommand command, Map<String, String> more) {
     try {
-      Path log = files.newLog(command);
+      CommandFiles.Execution execution = files.newExecution(command);
       Path template = files.folder(command);
       if (!isMarkerInLedger) {
         ProcessSweeper.note(ledger, marker, "test commands");
@@ -103,12 +103,14 @@ public final class CommandFolder implements CommandRunner, AutoCloseable {
           new ProcessBuilder(marker.mark(ParentDeath.isKilled(words)))
               .directory(template.toFile())
               .redirectErrorStream(true)
-              .redirectOutput(log.toFile());
-      builder.environment().putAll(files.variables(files.output().directory().toString(), more));
+              .redirectOutput(execution.log().toFile());
+      builder
+          .environment()
+          .putAll(execution.variables(files.output().directory().toString(), more));
       Process process = builder.start();
       process.getOutputStream().close();
       ProcessSweeper.note(ledger, process.toHandle(), command.file());
-      return new Begun(process, log);
+      return new Begun(process, execution);
     } catch (IOException e) {
       throw new UncheckedIOException(command + " cannot be run: " + e.getMessage(), e);
     }

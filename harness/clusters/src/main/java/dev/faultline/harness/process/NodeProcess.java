@@ -4,6 +4,7 @@ import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.machine.FakeTime;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
@@ -158,6 +159,7 @@ final class NodeProcess implements ClusterNode {
     BooleanSupplier diskIsToBlame = disk.nodeBegins();
     Launch launch = start.launch();
     Files.createDirectories(log.getParent());
+    new ProgramOutput(log.toAbsolutePath().resolveSibling("")).rotate();
     if (life == null) {
       ProcessSweeper.note(ledger, marker, name);
     }

@@ -108,7 +108,11 @@ final class HostNode implements ClusterNode {
     this.disk = disk;
     this.host = host;
     this.setup = setup;
-    this.copies = List.of(output.directory().resolve("node.log"), output.assertions());
+    this.copies =
+        List.of(
+            output.directory().resolve("node.log"),
+            output.assertions(),
+            output.fallbackAssertions());
     this.events = events;
     this.clockMayBeSet = clockMayBeSet;
     this.launch = setup.prepare(List.of());
@@ -129,6 +133,7 @@ final class HostNode implements ClusterNode {
     words.addAll(launch.words());
     host.awaitConnection();
     follow();
+    rotateAssertions();
     Life last = life;
     Life next = new Life(disk == null ? () -> false : disk.nodeBegins());
     String ended = host.ask(words.toArray(String[]::new));
@@ -144,6 +149,23 @@ final class HostNode implements ClusterNode {
       HostFiles.Follower current = following.get(copy);
       if (current == null || !current.isActive()) {
         following.put(copy, host.files().follow(nameOf(copy), copy));
+      }
+    }
+  }
+
+  /**
+   * Finishes copying the assertions of the previous incarnation, and begins new files, so that the
+   * next incarnation cannot truncate what has not been copied yet.
+   */
+  private void rotateAssertions() throws IOException {
+    for (Path copy : copies.subList(1, copies.size())) {
+      long size = Long.parseLong(host.ask("file_size", nameOf(copy)));
+      if (size > 0 && !List.of("running", "paused").contains(host.ask("node_state"))) {
+        await(copy, size);
+        Objects.requireNonNull(following.remove(copy)).stop();
+        ProgramOutput.rotate(copy);
+        host.ask("renew_file", nameOf(copy));
+        follow();
       }
     }
   }

@@ -109,38 +109,54 @@ public final class CommandFiles {
     return output;
   }
 
-  /**
-   * Returns the environment variables of a command.
-   *
-   * @param seenAt the directory of {@link #output} as the command sees it
-   * @param more variables specific to this command
-   */
-  public Map<String, String> variables(String seenAt, Map<String, String> more) {
-    Map<String, String> all = new LinkedHashMap<>(environment);
-    all.putAll(ProgramOutput.ofCommand(seenAt));
-    all.putAll(more);
-    return all;
-  }
-
-  /** Returns the path of a new log file for a command's output, after creating its directory. */
-  public Path newLog(TestCommand command) throws IOException {
+  /** Prepares one execution of {@code command}, and creates the output directory. */
+  public Execution newExecution(TestCommand command) throws IOException {
     output.create(/* withHistories= */ true);
-    return output.directory().resolve(command.file() + "-" + ++runs + ".log");
+    runs++;
+    return new Execution(runs, output.directory().resolve(command.file() + "-" + runs + ".log"));
   }
 
-  /**
-   * Returns the result of a command whose output is in {@code log}. Deletes the log if the command
-   * succeeded.
-   */
-  public static CommandEnd end(int exitCode, Path log) {
-    try {
-      String tail = tail(log);
-      if (exitCode == 0) {
-        Files.delete(log);
+  /** The files of one execution of a command. */
+  public final class Execution {
+
+    private final int number;
+    private final Path log;
+
+    private Execution(int number, Path log) {
+      this.number = number;
+      this.log = log;
+    }
+
+    /** Returns the file for the command's standard output and standard error. */
+    public Path log() {
+      return log;
+    }
+
+    /**
+     * Returns the command's environment variables.
+     *
+     * @param seenAt the directory of {@link #output} as the command sees it
+     * @param more variables specific to this command
+     */
+    public Map<String, String> variables(String seenAt, Map<String, String> more) {
+      Map<String, String> all = new LinkedHashMap<>(environment);
+      all.putAll(ProgramOutput.ofCommand(seenAt, number));
+      all.putAll(more);
+      return all;
+    }
+
+    /** Returns the command's result. Deletes its log if it succeeded. */
+    public CommandEnd end(int exitCode) {
+      try {
+        String tail = tail(log);
+        if (exitCode == 0) {
+          output.commandSucceeded(number);
+          Files.delete(log);
+        }
+        return new CommandEnd(exitCode, tail);
+      } catch (IOException e) {
+        return new CommandEnd(exitCode, "its output cannot be read: " + e.getMessage());
       }
-      return new CommandEnd(exitCode, tail);
-    } catch (IOException e) {
-      return new CommandEnd(exitCode, "its output cannot be read: " + e.getMessage());
     }
   }
 

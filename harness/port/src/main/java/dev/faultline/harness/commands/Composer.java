@@ -26,6 +26,7 @@ public final class Composer {
 
   private static final int MAX_AT_ONCE = 6;
   private static final long LONGEST_PAUSE_NANOS = 200_000_000;
+  private static final String STOPPED = "stopped by Faultline";
 
   /** A listener for command executions, called on the scheduler. */
   public interface Log {
@@ -60,7 +61,10 @@ public final class Composer {
   private final boolean driversEndThemselves;
   private final BitSet slots = new BitSet();
   private final List<Running> running = new ArrayList<>();
-  private final List<Running> cancelled = new ArrayList<>();
+
+  /** The commands that are being stopped, and why. */
+  private final Map<Running, String> cancelled = new LinkedHashMap<>();
+
   private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
   private boolean isOver;
 
@@ -132,10 +136,22 @@ public final class Composer {
         scheduler::post);
   }
 
-  /** Runs one of the {@code first_} commands, if there are any. Completes when it has ended. */
-  public CompletionStage<@Nullable Void> prepare() {
-    startOne();
-    return idle();
+  /**
+   * Runs one of the {@code first_} commands, if there are any. Completes when it has ended.
+   *
+   * @param timeoutNanos how long it may run before it is stopped
+   */
+  public CompletionStage<@Nullable Void> prepare(long timeoutNanos) {
+    if (!startOne()) {
+      return idle();
+    }
+    Scheduler.Timer timeout =
+        scheduler.after(
+            timeoutNanos,
+            () ->
+                cancelRunning(
+                    "did not finish within " + Times.span(timeoutNanos) + " (--start-timeout)"));
+    return idle().whenComplete((unused, failure) -> timeout.cancel());
   }
 
   /**
@@ -187,7 +203,7 @@ public final class Composer {
 
   private CompletionStage<@Nullable Void> endAll(Stage next) {
     rules.enter(next);
-    cancelRunning();
+    cancelRunning(STOPPED);
     return idle();
   }
 
@@ -199,12 +215,12 @@ public final class Composer {
   /** Stops all running commands, and starts no more. */
   public void cancel() {
     isOver = true;
-    cancelRunning();
+    cancelRunning(STOPPED);
   }
 
-  private void cancelRunning() {
+  private void cancelRunning(String why) {
     for (Running each : List.copyOf(running)) {
-      cancelled.add(each);
+      cancelled.putIfAbsent(each, why);
       each.process.cancel();
     }
   }
@@ -250,8 +266,9 @@ public final class Composer {
     running.remove(one);
     slots.clear(one.slot);
     rules.ended(command);
-    if (cancelled.remove(one)) {
-      log.ended(one.slot, command, null, "stopped by Faultline");
+    String whyCancelled = cancelled.remove(one);
+    if (whyCancelled != null) {
+      log.ended(one.slot, command, null, whyCancelled);
     } else {
       log.ended(
           one.slot, command, end, failure == null ? "" : String.valueOf(failure.getMessage()));

@@ -4,7 +4,9 @@ import dev.faultline.checkers.assertions.AssertionReader;
 import dev.faultline.checkers.commands.CommandsChecker;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,10 +20,14 @@ import java.util.Map;
 public record ProgramOutput(Path directory) {
 
   /**
-   * The environment variable that names the file to which the open-source Antithesis SDKs append
-   * assertions, one JSON line each.
+   * The environment variable that names the file to which the open-source Antithesis SDKs write
+   * assertions, one JSON line each. Those for Go, Rust, Python and C++ truncate it when they start,
+   * so no two incarnations of a node or executions of a command may share a file.
    */
   public static final String ASSERTIONS_VARIABLE = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+
+  /** The environment variable that names the directory of {@link AssertionReader#FALLBACK_FILE}. */
+  private static final String DIRECTORY_VARIABLE = "ANTITHESIS_OUTPUT_DIR";
 
   /**
    * The environment variable that names the directory for histories, in any format that {@code
@@ -39,6 +45,55 @@ public record ProgramOutput(Path directory) {
 
   public Path assertions() {
     return directory.resolve(AssertionReader.FILE);
+  }
+
+  public Path fallbackAssertions() {
+    return directory.resolve(AssertionReader.FALLBACK_FILE);
+  }
+
+  /**
+   * Renames the assertion files of a node's previous incarnation, so that the next one cannot
+   * truncate them. Call this before each start of the node.
+   */
+  public void rotate() throws IOException {
+    rotate(assertions());
+    rotate(fallbackAssertions());
+  }
+
+  /** Renames {@code NAME.jsonl} to the first free {@code NAME-N.jsonl}, unless it is empty. */
+  public static void rotate(Path file) throws IOException {
+    if (Files.isRegularFile(file) && Files.size(file) > 0) {
+      String name = String.valueOf(file.getFileName());
+      Path numbered = file;
+      for (int n = 1; Files.exists(numbered, LinkOption.NOFOLLOW_LINKS); n++) {
+        numbered = file.resolveSibling(name.replace(".", "-" + n + "."));
+      }
+      Files.move(file, numbered);
+    }
+  }
+
+  /** Deletes all assertion files. */
+  public void deleteAssertions() throws IOException {
+    for (Path file : AssertionReader.filesIn(directory)) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  /**
+   * Terminates the last line of a command that has exited normally. Otherwise a malformed last line
+   * would be mistaken for one that a kill cut off.
+   */
+  public void commandSucceeded(int execution) {
+    try {
+      Files.write(
+          directory.resolve(commandFile(execution)), new byte[] {'\n'}, StandardOpenOption.APPEND);
+    } catch (IOException unused) {
+      // The command made no assertions, or the file belongs to a container's user.
+    }
+  }
+
+  private static String commandFile(int execution) {
+    return AssertionReader.COMMAND_FILE_PREFIX + execution + ".jsonl";
   }
 
   public Path histories() {
@@ -72,16 +127,21 @@ public record ProgramOutput(Path directory) {
    *     container
    */
   public static Map<String, String> ofNode(String seenAt) {
-    return Map.of(ASSERTIONS_VARIABLE, seenAt + "/" + AssertionReader.FILE);
+    Map<String, String> variables = new LinkedHashMap<>();
+    variables.put(ASSERTIONS_VARIABLE, seenAt + "/" + AssertionReader.FILE);
+    variables.put(DIRECTORY_VARIABLE, seenAt);
+    return variables;
   }
 
   /**
    * Returns the environment variables for a test command.
    *
    * @param seenAt the directory's path as the command sees it
+   * @param execution distinguishes this execution from all others that use the directory
    */
-  public static Map<String, String> ofCommand(String seenAt) {
-    Map<String, String> variables = new LinkedHashMap<>(ofNode(seenAt));
+  public static Map<String, String> ofCommand(String seenAt, int execution) {
+    Map<String, String> variables = ofNode(seenAt);
+    variables.put(ASSERTIONS_VARIABLE, seenAt + "/" + commandFile(execution));
     variables.put(HISTORIES_VARIABLE, seenAt + "/" + CommandsChecker.HISTORIES);
     return variables;
   }

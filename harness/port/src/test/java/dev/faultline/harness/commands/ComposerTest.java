@@ -83,7 +83,7 @@ class ComposerTest {
         Composer.of(List.of(places), scheduler, new Seed(seed).random(), log)
             .thenCompose(composer ->
                 composer
-                    .prepare()
+                    .prepare(Duration.ofSeconds(5).toNanos())
                     .thenCompose(_ -> {
                       composer.drive();
                       CompletableFuture<String> over = new CompletableFuture<>();
@@ -106,6 +106,12 @@ class ComposerTest {
     assertThat(all.stream().filter(line -> line.startsWith("+")).count())
         .isEqualTo(all.size() / 2)
         .isGreaterThan(10);
+  }
+
+  @Test
+  void aFirstCommandThatHangsIsStopped() {
+    assertThat(run(1, new Place("first_endless", "anytime_a")))
+        .startsWith("+first_endless", "xfirst_endless");
   }
 
   @Test

@@ -256,6 +256,9 @@ unmount_disk() {
 # Prints the size in bytes of a file in the run directory.
 file_size() { wc -c <"$here/$1"; }
 
+# Replaces a file with an empty one. A `tail` that still follows the old file sees no more data.
+renew_file() { rm -f "${here:?}/$1" && : >"$here/$1"; }
+
 # ---- network faults ------------------------------------------------------------------------------------------------------
 
 # Connects to address $1, port $2, with a timeout of $3 seconds. Prints the time taken in hundredths of a second. A refused
@@ -536,6 +539,7 @@ serve() {
   [ -s "$here/tag" ] || echo $((0x1$(tr -d - </proc/sys/kernel/random/uuid | cut -c 20-32))) >"$here/tag"
   : >>"$here/node.log"
   : >>"$here/assertions.jsonl"
+  : >>"$here/sdk.jsonl"
   chmod 755 "$here" # Some servers switch to another user, who needs to reach the data directory.
   (setsid sh "$here/host.sh" guard "$(identity $$)" </dev/null >/dev/null 2>&1 &) # Not our child, so `wait` ignores it.
   tries=0

@@ -132,6 +132,7 @@ public final class ProgramCluster extends VirtualCluster {
     @Override
     public void start() throws IOException {
       if (!isOn()) {
+        new ProgramOutput(scratch.path().resolve(addresses.node() + OUTPUT)).rotate();
         machine.start();
         condition = NodeCondition.RUNNING;
       }

@@ -82,21 +82,21 @@ final class SimulatedCommands implements CommandRunner {
 
     private static final int KILLED = 137;
 
-    private final Path log;
+    private final CommandFiles.Execution execution;
     private final Path own;
     private final NodeMachine machine;
     private final CompletableFuture<CommandEnd> end = new CompletableFuture<>();
 
     Running(TestCommand command, int number, Map<String, String> more)
         throws IOException, EnvironmentException {
-      this.log = files.newLog(command);
+      this.execution = files.newExecution(command);
       this.own = Files.createDirectory(folder.resolve("" + number));
       List<String> words = new ArrayList<>(START);
       words.addAll(List.of(files.folder(command).toString(), "./" + command.file()));
       Map<String, String> variables = new LinkedHashMap<>();
       variables.put("HOME", own.toString());
       variables.put("TMPDIR", own.toString());
-      variables.putAll(files.variables(output.toString(), more));
+      variables.putAll(execution.variables(output.toString(), more));
       this.machine =
           machines.beside(
               new NodeMachine.Setup(
@@ -104,7 +104,7 @@ final class SimulatedCommands implements CommandRunner {
                   new Launch(words, variables),
                   own,
                   output,
-                  log,
+                  execution.log(),
                   clock,
                   this::ended,
                   () -> {}),
@@ -122,7 +122,7 @@ final class SimulatedCommands implements CommandRunner {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      CommandEnd how = CommandFiles.end(code, log);
+      CommandEnd how = execution.end(code);
       String missed = code == 0 ? null : machine.missed();
       if (missed == null) {
         end.complete(how);
