@@ -25,10 +25,10 @@ import java.util.Set;
  * @param path the file
  * @param name the name of the system
  * @param services the services by name, in file order, excluding those of inactive profiles
- * @param said the {@code x-faultline} section, which uses the keys of a system file
+ * @param settings the {@code x-faultline} section, which uses the keys of a system file
  */
 public record ComposeFile(
-    Path path, String name, Map<String, Service> services, YamlNode.Mapping said) {
+    Path path, String name, Map<String, Service> services, YamlNode.Mapping settings) {
 
   /**
    * The directory in a container that holds the test commands, with a subdirectory for each
@@ -37,7 +37,7 @@ public record ComposeFile(
   public static final String COMMANDS = "/opt/antithesis/test/v1";
 
   private static final String SERVICES = "services";
-  private static final String OURS = "x-faultline";
+  private static final String EXTENSION = "x-faultline";
   private static final String PROFILES = "COMPOSE_PROFILES";
 
   private static final List<String> KEYS =
@@ -96,10 +96,10 @@ public record ComposeFile(
     String name =
         content
             .text("name")
-            .map(text -> variables.fillIn(text.value(), text.where()))
+            .map(text -> variables.interpolate(text.value(), text.where()))
             .orElseGet(() -> String.valueOf(directory.getFileName()));
     String project = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]|^[^a-z0-9]+", "");
-    YamlNode.Mapping said = content.within(OURS, List.of());
+    YamlNode.Mapping settings = content.within(EXTENSION, List.of());
     ServiceReader reader =
         new ServiceReader(
             project,
@@ -107,7 +107,7 @@ public record ComposeFile(
             variables,
             networks(filled(content, "networks", variables), project),
             new MountReader(directory, filled(content, "volumes", variables)),
-            ports(said));
+            ports(settings));
     Map<String, Service> services = new LinkedHashMap<>();
     Set<String> off = new LinkedHashSet<>();
     for (Map.Entry<String, YamlNode.Entry> service :
@@ -125,7 +125,7 @@ public record ComposeFile(
           "the file has no active services; define one under 'services', or enable a profile with COMPOSE_PROFILES");
     }
     checkOrder(content, services, off);
-    return new ComposeFile(file, project.isEmpty() ? "services" : project, services, said);
+    return new ComposeFile(file, project.isEmpty() ? "services" : project, services, settings);
   }
 
   private static Path directory(Path file) {
@@ -150,17 +150,20 @@ public record ComposeFile(
 
   private static YamlNode.Mapping filled(
       YamlNode.Mapping content, String key, Variables variables) {
-    return variables.fillIn(content.within(key, List.of())).mapping("'" + key + "'", List.of());
+    return variables
+        .interpolate(content.within(key, List.of()))
+        .mapping("'" + key + "'", List.of());
   }
 
   /**
    * Returns the name that Docker would give each network. Services can also be resolved by names
    * qualified with it.
    */
-  private static Map<String, String> networks(YamlNode.Mapping said, String project) {
+  private static Map<String, String> networks(YamlNode.Mapping settings, String project) {
     Map<String, String> networks = new LinkedHashMap<>();
     networks.put("default", project + "_default");
-    said.entries()
+    settings
+        .entries()
         .forEach((name, about) ->
             networks.put(
                 name,
@@ -170,9 +173,10 @@ public record ComposeFile(
     return networks;
   }
 
-  private static Map<String, Integer> ports(YamlNode.Mapping said) {
+  private static Map<String, Integer> ports(YamlNode.Mapping settings) {
     Map<String, Integer> ports = new LinkedHashMap<>();
-    said.within("ports", List.of())
+    settings
+        .within("ports", List.of())
         .texts()
         .forEach((name, port) -> ports.put(name, (int) ContainerSettings.number(port)));
     return ports;
@@ -225,18 +229,18 @@ public record ComposeFile(
 
   /** Returns the services as one system under test. */
   public ComposedSystem system(ClassLoader loader) throws IOException {
-    SystemUnderTest spoken = SystemFile.spokenTo(path, name, said, loader);
-    return new ComposedSystem(spoken, services);
+    SystemUnderTest clients = SystemFile.spokenTo(path, name, settings, loader);
+    return new ComposedSystem(clients, services);
   }
 
   /** Returns whether the file configures how Faultline's clients talk to the nodes. */
   public boolean isSpokenTo() {
-    return SystemFile.saysHowToSpeak(said);
+    return SystemFile.saysHowToSpeak(settings);
   }
 
   /** Returns the file's default scenario options, if it has any. */
   public Optional<YamlNode> run() {
-    return SystemFile.run(said);
+    return SystemFile.run(settings);
   }
 
   /**

@@ -93,14 +93,14 @@ final class ComposeKeys {
    */
   static void check(YamlNode.Mapping service) {
     List<String> known = known();
-    for (Map.Entry<String, YamlNode.Entry> said : service.entries().entrySet()) {
-      String key = said.getKey();
+    for (Map.Entry<String, YamlNode.Entry> entry : service.entries().entrySet()) {
+      String key = entry.getKey();
       if (known.contains(key) || key.startsWith("x-")) {
         continue;
       }
       String remedy = REFUSED.get(key);
       throw new UserError(
-          said.getValue().where(),
+          entry.getValue().where(),
           remedy == null
               ? "unsupported service key '" + key + "'" + NearestName.hint(key, known)
               : "'" + key + "' is not supported: " + remedy);

@@ -24,10 +24,10 @@ import java.util.concurrent.CompletionStage;
 /**
  * A system under test whose containers are defined by a Compose file.
  *
- * @param spoken supplies the clients and probes for the nodes, as far as the file configures them
+ * @param delegate supplies the clients and probes for the nodes, as far as the file configures them
  * @param services the services by name, in file order
  */
-public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> services)
+public record ComposedSystem(SystemUnderTest delegate, Map<String, Service> services)
     implements SystemUnderTest {
 
   /**
@@ -72,17 +72,17 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
 
   @Override
   public String name() {
-    return spoken.name();
+    return delegate.name();
   }
 
   @Override
   public String description() {
-    return spoken.description();
+    return delegate.description();
   }
 
   @Override
   public Optional<Workload> rules() {
-    return spoken.rules();
+    return delegate.rules();
   }
 
   @Override
@@ -112,22 +112,22 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
 
   @Override
   public boolean servesMetrics() {
-    return spoken.servesMetrics();
+    return delegate.servesMetrics();
   }
 
   @Override
   public boolean reportsStatus() {
-    return spoken.reportsStatus();
+    return delegate.reportsStatus();
   }
 
   @Override
   public StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    return spoken.statusProbe(endpoints);
+    return delegate.statusProbe(endpoints);
   }
 
   @Override
   public Optional<String> version(Map<String, InetSocketAddress> endpoints) throws Exception {
-    return spoken.version(endpoints);
+    return delegate.version(endpoints);
   }
 
   /**
@@ -139,32 +139,32 @@ public record ComposedSystem(SystemUnderTest spoken, Map<String, Service> servic
       InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {
     return client.getPort() == 0
         ? CompletableFuture.completedFuture(null)
-        : spoken.checkHealth(client, metrics, timeout);
+        : delegate.checkHealth(client, metrics, timeout);
   }
 
   @Override
   public CompletionStage<Long> probePeer(
       InetSocketAddress address, int payloadBytes, Duration timeout) {
-    return spoken.probePeer(address, payloadBytes, timeout);
+    return delegate.probePeer(address, payloadBytes, timeout);
   }
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return spoken.clients(endpoints, timeout);
+    return delegate.clients(endpoints, timeout);
   }
 
   @Override
   public ClientFactory clientsOf(Map<String, ClientEndpoint> endpoints, Duration timeout) {
-    return spoken.clientsOf(endpoints, timeout);
+    return delegate.clientsOf(endpoints, timeout);
   }
 
   @Override
   public String adviceOnStart() {
-    return spoken.adviceOnStart();
+    return delegate.adviceOnStart();
   }
 
   @Override
   public List<? extends FaultProvider> faults() {
-    return spoken.faults();
+    return delegate.faults();
   }
 }

@@ -248,7 +248,7 @@ final class ContainerSettings {
   }
 
   private static HealthCheck healthCheck(YamlNode value) {
-    YamlNode.Mapping said =
+    YamlNode.Mapping config =
         value.mapping(
             "'healthcheck'",
             List.of(
@@ -260,10 +260,10 @@ final class ContainerSettings {
                 "start_interval",
                 "disable"));
     HealthCheck check = new HealthCheck();
-    if (said.value("disable").filter(ContainerSettings::isOn).isPresent()) {
+    if (config.value("disable").filter(ContainerSettings::isOn).isPresent()) {
       return check.withTest(List.of("NONE"));
     }
-    Optional<YamlNode> test = said.value("test");
+    Optional<YamlNode> test = config.value("test");
     if (test.isPresent() && test.get() instanceof YamlNode.Text(String unused, String command)) {
       check.withTest(List.of("CMD-SHELL", command));
     } else if (test.isPresent()) {
@@ -274,10 +274,10 @@ final class ContainerSettings {
       }
       check.withTest(words);
     }
-    said.value("interval").ifPresent(time -> check.withInterval(time(time).toNanos()));
-    said.value("timeout").ifPresent(time -> check.withTimeout(time(time).toNanos()));
-    said.value("start_period").ifPresent(time -> check.withStartPeriod(time(time).toNanos()));
-    said.value("retries").ifPresent(times -> check.withRetries((int) number(times)));
+    config.value("interval").ifPresent(time -> check.withInterval(time(time).toNanos()));
+    config.value("timeout").ifPresent(time -> check.withTimeout(time(time).toNanos()));
+    config.value("start_period").ifPresent(time -> check.withStartPeriod(time(time).toNanos()));
+    config.value("retries").ifPresent(times -> check.withRetries((int) number(times)));
     return check;
   }
 }

@@ -42,38 +42,38 @@ record ServiceReader(
   private static final Pattern WORD =
       Pattern.compile("\\s*((?:\\\\.|'[^']*'|\"(?:\\\\.|[^\"\\\\])*\"|[^\\s'\"\\\\])+)");
 
-  Service read(String name, YamlNode.Mapping said) throws IOException {
-    ComposeKeys.check(said);
-    refuseCopies(said);
-    Optional<YamlNode.Text> image = said.text("image");
-    if (image.isEmpty() && said.value("build").isEmpty()) {
-      throw said.wrong("'image' is missing: the service " + name + " needs 'image' or 'build'");
+  Service read(String name, YamlNode.Mapping config) throws IOException {
+    ComposeKeys.check(config);
+    refuseCopies(config);
+    Optional<YamlNode.Text> image = config.text("image");
+    if (image.isEmpty() && config.value("build").isEmpty()) {
+      throw config.wrong("'image' is missing: the service " + name + " needs 'image' or 'build'");
     }
-    Isolation isolation = Isolation.of(said);
+    Isolation isolation = Isolation.of(config);
     List<ServiceMount> mounts = new ArrayList<>();
-    for (YamlNode mount : items(said.value("volumes"))) {
+    for (YamlNode mount : items(config.value("volumes"))) {
       mounts.add(volumes.read(mount, isolation));
     }
-    int client = ports.getOrDefault("client", firstPort(said));
+    int client = ports.getOrDefault("client", firstPort(config));
     return new Service(
         name,
         new ContainerImage(
             image.map(YamlNode.Text::value).orElse(project + "-" + name),
             Optional.empty(),
-            entryPoint(said),
+            entryPoint(config),
             client,
             0,
             ports.getOrDefault("metrics", client),
             ""),
-        mayPull(said),
-        new Launch(command(said, "command"), environment(said)),
-        ContainerSettings.of(said),
+        mayPull(config),
+        new Launch(command(config, "command"), environment(config)),
+        ContainerSettings.of(config),
         mounts,
-        said.text("hostname").map(YamlNode.Text::value).orElse(name),
-        names(name, said),
-        hosts(said),
-        startsAfter(said),
-        restart(said));
+        config.text("hostname").map(YamlNode.Text::value).orElse(name),
+        names(name, config),
+        hosts(config),
+        startsAfter(config),
+        restart(config));
   }
 
   /**
@@ -89,11 +89,13 @@ record ServiceReader(
    * Rejects {@code scale} and {@code replicas} other than 1, because each container needs its own
    * service name.
    */
-  private static void refuseCopies(YamlNode.Mapping said) {
+  private static void refuseCopies(YamlNode.Mapping config) {
     Optional<YamlNode> copies =
-        said.value("scale")
+        config
+            .value("scale")
             .or(() ->
-                said.value("deploy")
+                config
+                    .value("deploy")
                     .flatMap(deploy -> deploy.mapping("'deploy'", List.of()).value("replicas")));
     if (copies.isPresent() && ContainerSettings.number(copies.get()) != 1) {
       throw copies
@@ -112,16 +114,16 @@ record ServiceReader(
   }
 
   /** Returns the entry point. An explicitly empty one clears the image's entry point. */
-  private static List<String> entryPoint(YamlNode.Mapping said) {
-    List<String> words = command(said, "entrypoint");
-    return words.isEmpty() && said.value("entrypoint").isPresent() ? List.of("") : words;
+  private static List<String> entryPoint(YamlNode.Mapping config) {
+    List<String> words = command(config, "entrypoint");
+    return words.isEmpty() && config.value("entrypoint").isPresent() ? List.of("") : words;
   }
 
   /** Parses a command written as a list, or as a string that is split by shell quoting rules. */
-  private static List<String> command(YamlNode.Mapping said, String key) {
-    Optional<YamlNode> command = said.value(key);
+  private static List<String> command(YamlNode.Mapping config, String key) {
+    Optional<YamlNode> command = config.value(key);
     if (command.isEmpty() || !(command.get() instanceof YamlNode.Text text)) {
-      return said.list(key).stream().map(YamlNode.Text::value).toList();
+      return config.list(key).stream().map(YamlNode.Text::value).toList();
     }
     List<String> words = new ArrayList<>();
     Matcher word = WORD.matcher(text.value().strip());
@@ -156,9 +158,9 @@ record ServiceReader(
     return plain.toString();
   }
 
-  private Map<String, String> environment(YamlNode.Mapping said) throws IOException {
+  private Map<String, String> environment(YamlNode.Mapping config) throws IOException {
     Map<String, String> all = new LinkedHashMap<>();
-    for (YamlNode file : items(said.value("env_file"))) {
+    for (YamlNode file : items(config.value("env_file"))) {
       YamlNode.Mapping about =
           file instanceof YamlNode.Mapping mapping
               ? mapping.mapping("an 'env_file' entry", List.of("path", "required", "format"))
@@ -175,7 +177,7 @@ record ServiceReader(
         throw name.wrong(TextFile.missing(path));
       }
     }
-    Optional<YamlNode> environment = said.value("environment");
+    Optional<YamlNode> environment = config.value("environment");
     if (environment.isEmpty()) {
       return all;
     }
@@ -183,7 +185,7 @@ record ServiceReader(
       all.putAll(ContainerSettings.pairs("environment", environment.get()));
       return all;
     }
-    for (YamlNode.Text line : said.list("environment")) {
+    for (YamlNode.Text line : config.list("environment")) {
       String[] parts = line.value().split("=", 2);
       if (parts.length == 2) {
         all.put(parts[0], parts[1]);
@@ -198,9 +200,9 @@ record ServiceReader(
    * Returns the container port of the first TCP entry in {@code ports} or {@code expose}, or 0 if
    * there is none.
    */
-  private static int firstPort(YamlNode.Mapping said) {
-    List<YamlNode> open = new ArrayList<>(items(said.value("ports")));
-    open.addAll(items(said.value("expose")));
+  private static int firstPort(YamlNode.Mapping config) {
+    List<YamlNode> open = new ArrayList<>(items(config.value("ports")));
+    open.addAll(items(config.value("expose")));
     for (YamlNode port : open) {
       String written =
           port instanceof YamlNode.Mapping mapping
@@ -222,17 +224,19 @@ record ServiceReader(
    * Returns the names of the service on each of its networks. Each name is also available with a
    * dot and the network's name appended.
    */
-  private Map<String, Set<String>> names(String service, YamlNode.Mapping said) {
+  private Map<String, Set<String>> names(String service, YamlNode.Mapping config) {
     Set<String> everywhere = new LinkedHashSet<>(List.of(service));
-    said.text("container_name").ifPresent(name -> everywhere.add(name.value()));
-    said.text("hostname")
+    config.text("container_name").ifPresent(name -> everywhere.add(name.value()));
+    config
+        .text("hostname")
         .ifPresent(name -> {
           everywhere.add(name.value());
-          said.text("domainname")
+          config
+              .text("domainname")
               .ifPresent(domain -> everywhere.add(name.value() + "." + domain.value()));
         });
     Map<String, Set<String>> names = new LinkedHashMap<>();
-    Optional<YamlNode> on = said.value("networks");
+    Optional<YamlNode> on = config.value("networks");
     if (on.isPresent() && on.get() instanceof YamlNode.Mapping mapping) {
       mapping
           .entries()
@@ -245,7 +249,7 @@ record ServiceReader(
             names.put(known(network, entry.where()), here);
           });
     } else {
-      for (YamlNode.Text network : said.list("networks")) {
+      for (YamlNode.Text network : config.list("networks")) {
         names.put(known(network.value(), network.where()), new LinkedHashSet<>(everywhere));
       }
     }
@@ -281,14 +285,14 @@ record ServiceReader(
     return network;
   }
 
-  private static Map<String, String> hosts(YamlNode.Mapping said) {
+  private static Map<String, String> hosts(YamlNode.Mapping config) {
     Map<String, String> hosts = new LinkedHashMap<>();
-    Optional<YamlNode> extra = said.value("extra_hosts");
+    Optional<YamlNode> extra = config.value("extra_hosts");
     if (extra.isPresent() && extra.get() instanceof YamlNode.Mapping mapping) {
       mapping.texts().forEach((name, address) -> hosts.put(name, address.value()));
       return hosts;
     }
-    for (YamlNode.Text line : said.list("extra_hosts")) {
+    for (YamlNode.Text line : config.list("extra_hosts")) {
       String[] parts = line.value().split("[:=]", 2);
       if (parts.length < 2) {
         throw line.wrong(
@@ -299,16 +303,16 @@ record ServiceReader(
     return hosts;
   }
 
-  private static Map<String, Milestone> startsAfter(YamlNode.Mapping said) {
+  private static Map<String, Milestone> startsAfter(YamlNode.Mapping config) {
     Map<String, Milestone> after = new LinkedHashMap<>();
-    for (YamlNode.Text link : said.list("links")) {
+    for (YamlNode.Text link : config.list("links")) {
       if (link.value().contains(":")) {
         throw link.wrong(
             "link aliases are not supported; use 'aliases' under the linked service's 'networks'");
       }
       after.put(link.value(), Milestone.STARTED);
     }
-    Optional<YamlNode> depends = said.value("depends_on");
+    Optional<YamlNode> depends = config.value("depends_on");
     if (depends.isPresent() && depends.get() instanceof YamlNode.Mapping mapping) {
       mapping
           .entries()
@@ -326,7 +330,7 @@ record ServiceReader(
                     .orElse(Milestone.STARTED));
           });
     } else {
-      said.list("depends_on").forEach(other -> after.put(other.value(), Milestone.STARTED));
+      config.list("depends_on").forEach(other -> after.put(other.value(), Milestone.STARTED));
     }
     return after;
   }
@@ -339,8 +343,8 @@ record ServiceReader(
     };
   }
 
-  private static Service.Restart restart(YamlNode.Mapping said) {
-    Optional<YamlNode.Text> restart = said.text("restart");
+  private static Service.Restart restart(YamlNode.Mapping config) {
+    Optional<YamlNode.Text> restart = config.text("restart");
     if (restart.isEmpty()) {
       return Service.Restart.NEVER;
     }

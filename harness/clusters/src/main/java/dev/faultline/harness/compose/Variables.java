@@ -33,16 +33,16 @@ record Variables(Map<String, String> values) {
   }
 
   /** Returns {@code node} with variables interpolated in all values, but not in keys. */
-  YamlNode fillIn(YamlNode node) {
+  YamlNode interpolate(YamlNode node) {
     return switch (node) {
       case YamlNode.Text text ->
-          new YamlNode.Text(text.where(), fillIn(text.value(), text.where()));
+          new YamlNode.Text(text.where(), interpolate(text.value(), text.where()));
       case YamlNode.Items(String where, List<YamlNode> items) ->
-          new YamlNode.Items(where, items.stream().map(this::fillIn).toList());
+          new YamlNode.Items(where, items.stream().map(this::interpolate).toList());
       case YamlNode.Mapping(String where, Map<String, YamlNode.Entry> entries) -> {
         Map<String, YamlNode.Entry> filled = new LinkedHashMap<>();
         entries.forEach((key, entry) ->
-            filled.put(key, new YamlNode.Entry(entry.where(), fillIn(entry.value()))));
+            filled.put(key, new YamlNode.Entry(entry.where(), interpolate(entry.value()))));
         yield new YamlNode.Mapping(where, filled);
       }
     };
@@ -53,7 +53,7 @@ record Variables(Map<String, String> values) {
    *
    * @throws UserError if a reference is malformed, or a required variable is not set
    */
-  String fillIn(String text, String where) {
+  String interpolate(String text, String where) {
     StringBuilder filled = new StringBuilder();
     int at = 0;
     while (at < text.length()) {
@@ -111,8 +111,8 @@ record Variables(Map<String, String> values) {
     Optional<String> counts =
         operator.startsWith(":") ? value.filter(text -> !text.isEmpty()) : value;
     return switch (operator.charAt(operator.length() - 1)) {
-      case '-' -> counts.orElseGet(() -> fillIn(word, where));
-      case '+' -> counts.isPresent() ? fillIn(word, where) : "";
+      case '-' -> counts.orElseGet(() -> interpolate(word, where));
+      case '+' -> counts.isPresent() ? interpolate(word, where) : "";
       default ->
           counts.orElseThrow(() ->
               new UserError(
@@ -120,7 +120,7 @@ record Variables(Map<String, String> values) {
                   "the variable "
                       + name
                       + " is required but not set"
-                      + (word.isEmpty() ? "" : ": " + fillIn(word, where))));
+                      + (word.isEmpty() ? "" : ": " + interpolate(word, where))));
     };
   }
 
@@ -163,8 +163,8 @@ record Variables(Map<String, String> values) {
     }
     if (value.matches("\"(\\\\.|[^\"\\\\])*\"(\\s+#.*)?")) {
       String inside = value.replaceFirst("^\"((?:\\\\.|[^\"\\\\])*)\".*$", "$1");
-      return fillIn(inside.replace("\\n", "\n").replace("\\\"", "\""), where);
+      return interpolate(inside.replace("\\n", "\n").replace("\\\"", "\""), where);
     }
-    return fillIn(value.replaceFirst("(^|\\s+)#.*$", ""), where);
+    return interpolate(value.replaceFirst("(^|\\s+)#.*$", ""), where);
   }
 }

@@ -172,14 +172,14 @@ record ContainerCommands(
     @Override
     public void onComplete() {
       super.onComplete();
-      workers.execute(this::tellEnd);
+      workers.execute(this::complete);
     }
 
     /**
      * Completes the result with the exit code and output. A command that failed because its
      * container stopped says nothing about the system, so it completes exceptionally.
      */
-    private void tellEnd() {
+    private void complete() {
       try {
         Long code = client.inspectExecCmd(id).exec().getExitCodeLong();
         boolean stays =

@@ -29,7 +29,7 @@ final class ContainerIncarnation {
   private final String node;
   private final EngineWatch watch;
   private final BooleanSupplier diskIsToBlame;
-  private final IntPredicate mayEndWith;
+  private final IntPredicate isExitAcceptable;
   private final NodeLogWriter output;
   private volatile boolean mayEnd;
   private volatile boolean endBelieved;
@@ -37,7 +37,7 @@ final class ContainerIncarnation {
   /**
    * Creates an incarnation.
    *
-   * @param mayEndWith called with the exit code of an exit that the harness did not request;
+   * @param isExitAcceptable called with the exit code of an exit that the harness did not request;
    *     returns whether that exit is acceptable
    */
   ContainerIncarnation(
@@ -47,14 +47,14 @@ final class ContainerIncarnation {
       Path log,
       EngineWatch watch,
       BooleanSupplier diskIsToBlame,
-      IntPredicate mayEndWith)
+      IntPredicate isExitAcceptable)
       throws IOException {
     this.client = client;
     this.id = id;
     this.node = node;
     this.watch = watch;
     this.diskIsToBlame = diskIsToBlame;
-    this.mayEndWith = mayEndWith;
+    this.isExitAcceptable = isExitAcceptable;
     this.output = new NodeLogWriter(log);
   }
 
@@ -83,16 +83,16 @@ final class ContainerIncarnation {
 
   private final class EndCallback extends ResultCallback.Adapter<WaitResponse> {
 
-    private boolean told;
+    private boolean hasExited;
 
     @Override
     public void onNext(WaitResponse end) {
-      told = true;
+      hasExited = true;
       awaitLog();
       if (isEndExcused()) {
         return;
       }
-      if (mayEndWith.test(end.getStatusCode())) {
+      if (isExitAcceptable.test(end.getStatusCode())) {
         mayEnd = true;
       } else {
         endBelieved = watch.exited(new NodeExit(node, end.getStatusCode()));
@@ -101,7 +101,7 @@ final class ContainerIncarnation {
 
     @Override
     public void onError(Throwable failure) {
-      if (!told && !mayEnd) {
+      if (!hasExited && !mayEnd) {
         watch.lostSight(failure);
       }
       super.onError(failure);

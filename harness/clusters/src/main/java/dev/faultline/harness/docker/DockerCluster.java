@@ -53,14 +53,14 @@ public final class DockerCluster {
       Map<String, Map<String, Integer>> more =
           FirstStart.morePorts(
               layout.system(), layout.nodes(), (port, node) -> ports.getOrDefault(port, 0));
-      Map<String, NodeAddresses> told = new LinkedHashMap<>();
+      Map<String, NodeAddresses> nodeAddresses = new LinkedHashMap<>();
       Map<String, NodeContainer> containers = new LinkedHashMap<>();
       for (String node : services.keySet()) {
         NodeAddresses plain = addresses(node, pods, services, links).withMorePorts(more);
         NodeCertificates certificates = layout.certificates().orElse(null);
         NodeAddresses addresses =
             certificates == null ? plain : certificates.handTo(plain, "/" + node);
-        told.put(node, addresses);
+        nodeAddresses.put(node, addresses);
         containers.put(
             node,
             new NodeContainer(
@@ -81,7 +81,7 @@ public final class DockerCluster {
               NODES_END_WITHIN,
               infrastructure),
           containers,
-          told);
+          nodeAddresses);
     } catch (IOException | EnvironmentException | RuntimeException e) {
       if (links != null) {
         links.close();

@@ -173,7 +173,7 @@ final class DockerInfrastructure implements Closeable {
    * Returns whether {@code node} is a target of fault injection, as opposed to a supporting
    * service.
    */
-  boolean isBroken(String node) {
+  boolean isNode(String node) {
     return nodes.contains(node);
   }
 
@@ -204,7 +204,7 @@ final class DockerInfrastructure implements Closeable {
    * the exception to report to the user. Resources that cannot be removed stay in the ledger.
    */
   EnvironmentException giveUp(String what, Exception failure) {
-    EnvironmentException told =
+    EnvironmentException error =
         failure instanceof EnvironmentException explained
             ? explained
             : engine.answers()
@@ -219,9 +219,9 @@ final class DockerInfrastructure implements Closeable {
     try {
       close();
     } catch (IOException e) {
-      told.addSuppressed(e);
+      error.addSuppressed(e);
     }
-    return told;
+    return error;
   }
 
   ClusterLinks links(ClusterLayout layout) throws IOException, EnvironmentException {

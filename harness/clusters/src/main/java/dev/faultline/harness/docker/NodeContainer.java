@@ -71,7 +71,7 @@ final class NodeContainer implements ClusterNode {
   private String id;
   private boolean mayEnd;
   private boolean isWantedDown;
-  private volatile @Nullable ContainerIncarnation life;
+  private volatile @Nullable ContainerIncarnation incarnation;
 
   /**
    * Creates a node's container in the network namespace of its pod, without starting it.
@@ -102,7 +102,7 @@ final class NodeContainer implements ClusterNode {
     this.disk = disk;
     this.command = commands.apply(List.of());
     try {
-      this.id = make(command);
+      this.id = create(command);
       client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
     } catch (DockerException e) {
       throw new IOException("cannot create the container of " + node + ": " + e.getMessage(), e);
@@ -110,7 +110,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   /** Creates an unnamed container and returns its id. */
-  private String make(Launch launch) throws IOException {
+  private String create(Launch launch) throws IOException {
     output.create(/* withHistories= */ service.usesNames());
     List<String> environment =
         launch.with(ProgramOutput.ofNode(OUTPUT)).environment().entrySet().stream()
@@ -132,15 +132,15 @@ final class NodeContainer implements ClusterNode {
       create.withCmd(launch.words());
     }
     service.settings().accept(create);
-    String made = create.exec().getId();
+    String created = create.exec().getId();
     if (certificates != null) {
       client
-          .copyArchiveToContainerCmd(made)
+          .copyArchiveToContainerCmd(created)
           .withHostResource(certificates.toString())
           .withRemotePath("/")
           .exec();
     }
-    return made;
+    return created;
   }
 
   /**
@@ -227,17 +227,17 @@ final class NodeContainer implements ClusterNode {
    * Returns whether an unrequested exit is acceptable. That is so if the service's restart policy
    * applies, in which case a restart is scheduled, or if a supporting service exited with code 0.
    */
-  private boolean mayEndWith(int exitCode, @Nullable ContainerIncarnation ended) {
+  private boolean isExitAcceptable(int exitCode, @Nullable ContainerIncarnation ended) {
     if (service.restart().follows(exitCode)) {
-      infrastructure.later(START_AGAIN_AFTER, () -> startAgain(ended));
+      infrastructure.later(START_AGAIN_AFTER, () -> restart(ended));
       return true;
     }
-    return exitCode == 0 && !infrastructure.isBroken(node);
+    return exitCode == 0 && !infrastructure.isNode(node);
   }
 
   /** Restarts the container, unless the harness has killed or started it in the meantime. */
-  private synchronized void startAgain(@Nullable ContainerIncarnation ended) {
-    if (life == ended && !isWantedDown) {
+  private synchronized void restart(@Nullable ContainerIncarnation ended) {
+    if (incarnation == ended && !isWantedDown) {
       try {
         start();
       } catch (IOException e) {
@@ -261,7 +261,7 @@ final class NodeContainer implements ClusterNode {
             log,
             infrastructure.watch,
             disk.nodeBegins(),
-            exitCode -> mayEndWith(exitCode, life));
+            exitCode -> isExitAcceptable(exitCode, incarnation));
     next.mayEnd(mayEnd);
     next.listen();
     try {
@@ -272,14 +272,14 @@ final class NodeContainer implements ClusterNode {
       next.close();
       throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
     }
-    life = next;
+    incarnation = next;
     next.awaitEnd();
   }
 
   @Override
   public synchronized void kill() throws IOException {
     isWantedDown = true;
-    ContainerIncarnation current = life;
+    ContainerIncarnation current = incarnation;
     if (current == null || !isRunning()) {
       disk.nodeIsGone();
       return; // An exit before the kill still counts as unexpected.
@@ -307,7 +307,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public void mayEnd(boolean may) {
     mayEnd = may;
-    ContainerIncarnation current = life;
+    ContainerIncarnation current = incarnation;
     if (current != null && isRunning()) {
       current.mayEnd(may);
     }
@@ -344,17 +344,17 @@ final class NodeContainer implements ClusterNode {
    * changed.
    */
   private void replace(Launch next, boolean withData) throws IOException {
-    ContainerIncarnation last = life;
+    ContainerIncarnation last = incarnation;
     if (last != null) {
       last.awaitLog();
     }
     try {
-      String made = make(next);
+      String created = create(next);
       if (withData && !disk.canFail()) {
-        copyData(made);
+        copyData(created);
       }
       client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
-      id = made;
+      id = created;
       command = next;
       client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
     } catch (DockerException e) {
@@ -426,7 +426,7 @@ final class NodeContainer implements ClusterNode {
     if (Boolean.TRUE.equals(state.getRunning())) {
       return NodeCondition.RUNNING;
     }
-    ContainerIncarnation current = life;
+    ContainerIncarnation current = incarnation;
     if (current == null || current.isEndExcused()) {
       return NodeCondition.DOWN;
     }
@@ -482,7 +482,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public synchronized void end() {
     isWantedDown = true;
-    ContainerIncarnation current = life;
+    ContainerIncarnation current = incarnation;
     if (current != null) {
       current.mayEnd(true);
       stop();

@@ -131,7 +131,7 @@ record Pod(
         if (id != null) {
           DockerSweeper.remove(client, id);
         }
-        if (attempt == PORT_TRIES || !tellsOfATakenPort(e)) {
+        if (attempt == PORT_TRIES || !isPortConflict(e)) {
           throw new IOException("cannot start the container " + name + ": " + e.getMessage(), e);
         }
       }
@@ -161,9 +161,10 @@ record Pod(
    * Returns whether {@code e} reports a port conflict. The engine has no error code for that, so
    * the message is matched.
    */
-  private static boolean tellsOfATakenPort(DockerException e) {
-    String said = String.valueOf(e.getMessage());
-    return said.contains("port is already allocated") || said.contains("address already in use");
+  private static boolean isPortConflict(DockerException e) {
+    String message = String.valueOf(e.getMessage());
+    return message.contains("port is already allocated")
+        || message.contains("address already in use");
   }
 
   private void awaitAgent(String name) throws IOException {

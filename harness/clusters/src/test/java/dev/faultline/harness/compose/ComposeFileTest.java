@@ -146,11 +146,11 @@ class ComposeFileTest {
         "{image: a, x-faultline: {host-acess: true}} | host-acess",
         "{image: a, env_file: no.env} | no.env"
       })
-  void whatCannotBeKeptToIsRefusedWithItsPlace(String service, String told) {
+  void invalidSettingsAreRefusedWithTheirLocation(String service, String message) {
     assertThatThrownBy(() -> read("services: {s: " + service + "}"))
         .isInstanceOf(UserError.class)
         .hasMessageStartingWith(directory.resolve("compose.yaml") + ":1:")
-        .hasMessageContaining(told);
+        .hasMessageContaining(message);
   }
 
   @Test

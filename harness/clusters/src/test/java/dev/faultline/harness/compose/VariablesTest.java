@@ -34,7 +34,7 @@ class VariablesTest {
     "${PREFIX:-/tmp/data}0:/var/data, /tmp/data0:/var/data"
   })
   void variablesAreFilledInAsInACompose(String written, String filled) {
-    assertThat(variables.fillIn(written, "here")).isEqualTo(filled);
+    assertThat(variables.interpolate(written, "here")).isEqualTo(filled);
   }
 
   @ParameterizedTest
@@ -44,10 +44,10 @@ class VariablesTest {
     "${1}, here: '${1}' is not a valid variable reference",
     "costs 5$, here: '$' must be followed by a variable name; write '$$' for a literal '$'"
   })
-  void whatIsWrongIsToldWithItsPlace(String written, String told) {
-    assertThatThrownBy(() -> variables.fillIn(written, "here"))
+  void errorsGiveTheirLocation(String written, String message) {
+    assertThatThrownBy(() -> variables.interpolate(written, "here"))
         .isInstanceOf(UserError.class)
-        .hasMessage(told);
+        .hasMessage(message);
   }
 
   @Test
