@@ -50,6 +50,10 @@ final class FinalScreen {
     }
     warnings();
     statistics();
+    if (run.verdict().equals("VALID")) {
+      FaultCoverage.gaps(run.nodes(), finished.history())
+          .ifPresent(gaps -> screen.text("not hit", ScreenText.withoutLongLists(gaps)));
+    }
     overload();
     if (!run.describeSystem().equals(run.system())) {
       screen.text("system", run.describeSystem());

@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.results.FaultCoverage;
 import dev.faultline.results.WallReading;
 import java.time.Instant;
 import java.util.List;
@@ -37,6 +38,14 @@ public final class NemesisEvents {
         of("main")
             .with("faults", new Json.Array(kinds.stream().map(Json::of).toList()))
             .with("rate", Json.of(Math.round(perSecond))));
+  }
+
+  /** Returns an event that lists the services of a Compose file that are not nodes. */
+  static Event supportingServices(long timeNanos, List<String> services) {
+    return event(
+        timeNanos,
+        FaultCoverage.SUPPORTING_SERVICES,
+        new Json.Array(services.stream().map(Json::of).toList()));
   }
 
   /** Returns an event that maps a time in the history to wall-clock time. */

@@ -1,0 +1,54 @@
+package dev.faultline.results;
+
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the nodes and services that no fault hit, about whose failure a run shows nothing. */
+public final class FaultCoverage {
+
+  /** The function of the event that lists the services of a Compose file that are not nodes. */
+  public static final String SUPPORTING_SERVICES = "supporting-services";
+
+  private FaultCoverage() {}
+
+  /** Names them. Returns empty if there are none, or if the run had no faults at all. */
+  static Optional<String> gaps(List<String> nodes, History history) {
+    List<FaultWindow> effective =
+        FaultWindows.of(history).windows().stream()
+            .filter(fault -> fault.effect() == FaultWindow.Effect.EFFECTIVE)
+            .toList();
+    if (effective.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> missed = new ArrayList<>(nodes);
+    effective.forEach(
+        fault -> missed.removeAll(fault.targets().isEmpty() ? nodes : fault.targets()));
+    List<String> parts = new ArrayList<>();
+    if (!missed.isEmpty()) {
+      parts.add(String.join(", ", missed));
+    }
+    List<String> services = supportingServices(history);
+    if (!services.isEmpty()) {
+      parts.add("services that are not nodes (see --services): " + String.join(", ", services));
+    }
+    return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
+  }
+
+  /** The event precedes all operations. */
+  private static List<String> supportingServices(History history) {
+    for (int i = 0; i < history.size() && history.process(i) < 0; i++) {
+      if (history.f(i).equals(SUPPORTING_SERVICES)) {
+        return Members.elements(history.value(i)).stream()
+            .map(name -> name instanceof Json.Text(String text) ? text : "")
+            .toList();
+      }
+    }
+    return List.of();
+  }
+}

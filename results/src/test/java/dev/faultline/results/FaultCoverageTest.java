@@ -1,0 +1,32 @@
+package dev.faultline.results;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FaultCoverageTest {
+
+  private static final String SERVICES =
+      """
+      {"time":0,"process":"nemesis","type":"info","f":"supporting-services","value":["keys","client"]}
+      """;
+
+  @TempDir Path scratch;
+
+  @Test
+  void nodesWithoutAnEffectiveFaultAndSupportingServicesAreNamed() {
+    assertThat(
+            FaultCoverage.gaps(
+                List.of("n1", "n3", "n4"), Runs.history(scratch, SERVICES + Runs.STALE_READ)))
+        .contains("n1, n3; services that are not nodes (see --services): keys, client");
+  }
+
+  @Test
+  void nothingIsNamedIfEveryNodeWasHitOrTheRunHadNoFaults() {
+    assertThat(FaultCoverage.gaps(List.of("n4"), Runs.history(scratch, Runs.STALE_READ))).isEmpty();
+    assertThat(FaultCoverage.gaps(List.of("n1"), Runs.history(scratch, SERVICES))).isEmpty();
+  }
+}
