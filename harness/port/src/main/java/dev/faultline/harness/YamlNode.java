@@ -136,7 +136,25 @@ public sealed interface YamlNode {
    *
    * @param where the position of the key
    */
-  record Entry(String where, YamlNode value) {}
+  record Entry(String where, YamlNode value, Style style) {
+
+    public Entry(String where, YamlNode value) {
+      this(where, value, Style.OTHER);
+    }
+  }
+
+  /** How the value of a key was written, which matters only in Compose files. */
+  enum Style {
+    /** A missing value or YAML's null, as opposed to an empty string. */
+    NULL,
+    /** A scalar without quotes. */
+    PLAIN,
+    /** Tagged {@code !reset}. */
+    RESET,
+    /** Tagged {@code !override}. */
+    OVERRIDE,
+    OTHER
+  }
 
   /**
    * Reads and parses a file. An empty file yields an empty mapping. Aliases are resolved, and the

@@ -194,15 +194,50 @@ final class YamlReader {
       String place = where();
       String key = yaml.currentName();
       yaml.nextToken();
+      YamlNode.Style style = style();
       YamlNode value = value();
       if (key.equals(MERGE)) {
         merged.addAll(mappings(value));
-      } else if (entries.put(key, new Entry(place, value)) != null) {
+      } else if (entries.put(key, new Entry(place, value, style)) != null) {
         throw new UserError(place, "duplicate key '" + key + "'; remove one of them");
       }
     }
-    merged.forEach(other -> other.entries().forEach(entries::putIfAbsent));
+    merged.forEach(other ->
+        other.entries().forEach((key, entry) -> entries.merge(key, entry, YamlReader::overMerged)));
     return new Mapping(where, entries);
+  }
+
+  /** As in Docker Compose, {@code !reset} removes a key before {@code <<} supplies missing ones. */
+  private static Entry overMerged(Entry own, Entry merged) {
+    return own.style() == YamlNode.Style.RESET ? merged : own;
+  }
+
+  /** Returns the style of the current value. */
+  private YamlNode.Style style() {
+    if (yaml.isCurrentAlias()) {
+      return YamlNode.Style.OTHER;
+    }
+    String tag = String.valueOf(yaml.getRawTag());
+    if (tag.equals("!reset") || tag.equals("!override")) {
+      return tag.equals("!reset") ? YamlNode.Style.RESET : YamlNode.Style.OVERRIDE;
+    }
+    if (yaml.currentToken() == JsonToken.VALUE_NULL) {
+      return YamlNode.Style.NULL;
+    }
+    if (!yaml.currentToken().isScalarValue()) {
+      return YamlNode.Style.OTHER;
+    }
+    String value = yaml.getString();
+    TokenStreamLocation start = yaml.currentTokenLocation();
+    if (value.isEmpty()) {
+      return offset(start) == offset(yaml.currentLocation())
+          ? YamlNode.Style.NULL
+          : YamlNode.Style.OTHER;
+    }
+    if (!text.startsWith(value, offset(start))) {
+      return YamlNode.Style.OTHER;
+    }
+    return NOTHING.contains(value) ? YamlNode.Style.NULL : YamlNode.Style.PLAIN;
   }
 
   /** Returns the mappings that a merge key refers to, in order of precedence. */

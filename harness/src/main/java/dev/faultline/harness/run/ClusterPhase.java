@@ -5,6 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
@@ -19,6 +20,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -98,20 +100,25 @@ record ClusterPhase(
   private CompletionStage<Result> withCluster(ManagedCluster cluster) {
     BlockingTasks blocking = environment.blocking();
     Scenario scenario = request.scenario();
-    return versionOf(cluster)
-        .thenCompose(version ->
-            blocking.using(
-                () -> clientsOf(cluster, scenario.load().timeout()),
-                clients ->
-                    blocking.using(
-                        () -> clientsOf(cluster, ClientLoad.patience(scenario)),
-                        patient ->
-                            blocking.using(
-                                this::openHistory,
-                                recorder -> live(cluster, version, clients, patient, recorder),
-                                this::close),
-                        ClientFactory::close),
-                ClientFactory::close));
+    CompletionStage<Optional<String>> ready =
+        request.system() instanceof ComposedSystem composed
+            ? new SetupWait(environment, scenario.startTimeout(), listener, interruptions)
+                .await(composed, cluster)
+                .thenCompose(unused -> versionOf(cluster))
+            : versionOf(cluster);
+    return ready.thenCompose(version ->
+        blocking.using(
+            () -> clientsOf(cluster, scenario.load().timeout()),
+            clients ->
+                blocking.using(
+                    () -> clientsOf(cluster, ClientLoad.patience(scenario)),
+                    patient ->
+                        blocking.using(
+                            this::openHistory,
+                            recorder -> live(cluster, version, clients, patient, recorder),
+                            this::close),
+                    ClientFactory::close),
+            ClientFactory::close));
   }
 
   private Recorder openHistory() throws Exception {
@@ -162,6 +169,11 @@ record ClusterPhase(
     Scheduler clock = new RunClock(environment.scheduler(), environment.scheduler().nowNanos());
     recorder.record(
         NemesisEvents.clock(new WallReading(environment.wallClock().instant(), clock.nowNanos())));
+    if (request.system() instanceof ComposedSystem composed) {
+      List<String> others = new ArrayList<>(composed.services().keySet());
+      others.removeAll(cluster.nodes());
+      recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), others));
+    }
     RunLifecycle life =
         new RunLifecycle(
             request,

@@ -2,8 +2,6 @@ package dev.faultline.harness.compose;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import dev.faultline.harness.cluster.ClusterNode.Milestone;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
@@ -15,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,11 +21,16 @@ import java.util.Set;
  *
  * @param path the file
  * @param name the name of the system
- * @param services the services by name, in file order, excluding those of inactive profiles
+ * @param services the containers by name, in file order, excluding those of inactive profiles
  * @param settings the {@code x-faultline} section, which uses the keys of a system file
+ * @param warnings messages about settings that have no effect
  */
 public record ComposeFile(
-    Path path, String name, Map<String, Service> services, YamlNode.Mapping settings) {
+    Path path,
+    String name,
+    Map<String, Service> services,
+    YamlNode.Mapping settings,
+    List<String> warnings) {
 
   /**
    * The directory in a container that holds the test commands, with a subdirectory for each
@@ -38,6 +40,8 @@ public record ComposeFile(
 
   private static final String SERVICES = "services";
   private static final String EXTENSION = "x-faultline";
+  private static final String SETUP_COMPLETE = "setup-complete";
+  private static final String PROJECT = "COMPOSE_PROJECT_NAME";
   private static final String PROFILES = "COMPOSE_PROFILES";
 
   private static final List<String> KEYS =
@@ -92,47 +96,95 @@ public record ComposeFile(
       }
     }
     Path directory = directory(file);
-    Variables variables = variables(directory, arguments);
-    String name =
-        content
-            .text("name")
-            .map(text -> variables.interpolate(text.value(), text.where()))
-            .orElseGet(() -> String.valueOf(directory.getFileName()));
-    String project = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]|^[^a-z0-9]+", "");
+    Warnings warnings = new Warnings();
+    Variables environment = variables(directory, arguments, warnings);
+    String project = project(content, directory, environment);
+    Variables variables =
+        new Variables(Map.of(PROJECT, project), warnings).over(environment.values());
     YamlNode.Mapping settings = content.within(EXTENSION, List.of());
+    NetworkReader networks =
+        new NetworkReader(project, interpolated(content, "networks", variables), warnings);
+    MountReader volumes =
+        new MountReader(directory, interpolated(content, "volumes", variables), warnings);
     ServiceReader reader =
         new ServiceReader(
             project,
-            directory,
             variables,
-            networks(filled(content, "networks", variables), project),
-            new MountReader(directory, filled(content, "volumes", variables)),
-            ports(settings));
-    Map<String, Service> services = new LinkedHashMap<>();
-    Set<String> off = new LinkedHashSet<>();
-    for (Map.Entry<String, YamlNode.Entry> service :
-        filled(content, SERVICES, variables).entries().entrySet()) {
-      YamlNode.Mapping about =
-          service.getValue().value().mapping("'" + service.getKey() + "'", List.of());
-      if (isOn(about, variables)) {
-        services.put(service.getKey(), reader.read(service.getKey(), about));
+            networks,
+            volumes,
+            new SecretReader(content, variables, volumes, warnings),
+            ports(settings),
+            warnings);
+    Map<String, Service> services =
+        services(content, new ServiceDefinitions(file, content, variables), reader);
+    networks.warnOfUnusedSubnets();
+    return new ComposeFile(
+        file, project.isEmpty() ? "services" : project, services, settings, warnings.lines());
+  }
+
+  private static String project(YamlNode.Mapping content, Path directory, Variables variables) {
+    return Optional.ofNullable(variables.values().get(PROJECT))
+        .filter(name -> !name.isEmpty())
+        .or(() ->
+            content.text("name").map(text -> variables.interpolate(text.value(), text.where())))
+        .orElseGet(() -> String.valueOf(directory.getFileName()))
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("[^a-z0-9_-]|^[^a-z0-9]+", "");
+  }
+
+  private static Map<String, Service> services(
+      YamlNode.Mapping content, ServiceDefinitions definitions, ServiceReader reader)
+      throws IOException {
+    Map<String, YamlNode.Mapping> active = new LinkedHashMap<>();
+    Map<String, List<String>> containers = new LinkedHashMap<>();
+    Set<String> inactive = new LinkedHashSet<>();
+    for (Map.Entry<String, YamlNode.Entry> entry :
+        content.within(SERVICES, List.of()).entries().entrySet()) {
+      String name = entry.getKey();
+      YamlNode.Mapping config =
+          definitions.resolve(new YamlNode.Text(entry.getValue().where(), name));
+      if (isOn(config, reader.variables())) {
+        active.put(name, config);
+        containers.put(
+            name,
+            ServiceReader.containerNames(
+                name, Deployment.read(config, reader.warnings()).replicas()));
       } else {
-        off.add(service.getKey());
+        inactive.add(name);
+      }
+    }
+    Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
+    Map<String, Service> services = new LinkedHashMap<>();
+    for (Map.Entry<String, YamlNode.Mapping> entry : active.entrySet()) {
+      YamlNode.Mapping config = entry.getValue();
+      for (Service service :
+          reader.read(entry.getKey(), config, dependencies.of(entry.getKey(), config))) {
+        if (services.put(service.name(), service) != null) {
+          throw config.wrong(
+              "'" + service.name() + "' names both a service and a replica; rename the service");
+        }
       }
     }
     if (services.isEmpty()) {
       throw content.wrong(
-          "the file has no active services; define one under 'services', or enable a profile with COMPOSE_PROFILES");
+          "the file has no active services; define one under 'services', or enable a profile with "
+              + PROFILES);
     }
-    checkOrder(content, services, off);
-    return new ComposeFile(file, project.isEmpty() ? "services" : project, services, settings);
+    active.forEach((name, config) -> {
+      if (containers.getOrDefault(name, List.of()).stream()
+          .anyMatch(container -> Dependencies.isInCycle(container, services))) {
+        throw config.wrong(name + " depends on itself; remove the cycle from 'depends_on'");
+      }
+    });
+    return services;
   }
 
   private static Path directory(Path file) {
     return Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
   }
 
-  private static Variables variables(Path directory, List<String> arguments) throws IOException {
+  private static Variables variables(Path directory, List<String> arguments, Warnings warnings)
+      throws IOException {
     Map<String, String> given = new LinkedHashMap<>();
     for (String argument : arguments) {
       String[] parts = argument.split("=", 2);
@@ -143,34 +195,23 @@ public record ComposeFile(
       }
       given.put(parts[0], parts[1]);
     }
-    Variables variables = new Variables(given).over(System.getenv());
+    Variables variables = new Variables(given, warnings).over(System.getenv());
     Path beside = directory.resolve(".env");
-    return Files.isRegularFile(beside) ? variables.over(variables.read(beside)) : variables;
+    return Files.isRegularFile(beside)
+        ? variables.over(EnvFile.read(beside, variables))
+        : variables;
   }
 
-  private static YamlNode.Mapping filled(
+  /** Returns the top-level mapping {@code key}, which may be missing or null. */
+  static YamlNode.Mapping section(YamlNode.Mapping content, String key) {
+    return content.value(key).orElse(null) instanceof YamlNode.Text text && text.value().isEmpty()
+        ? new YamlNode.Mapping(text.where(), Map.of())
+        : content.within(key, List.of());
+  }
+
+  private static YamlNode.Mapping interpolated(
       YamlNode.Mapping content, String key, Variables variables) {
-    return variables
-        .interpolate(content.within(key, List.of()))
-        .mapping("'" + key + "'", List.of());
-  }
-
-  /**
-   * Returns the name that Docker would give each network. Services can also be resolved by names
-   * qualified with it.
-   */
-  private static Map<String, String> networks(YamlNode.Mapping settings, String project) {
-    Map<String, String> networks = new LinkedHashMap<>();
-    networks.put("default", project + "_default");
-    settings
-        .entries()
-        .forEach((name, about) ->
-            networks.put(
-                name,
-                about.value() instanceof YamlNode.Mapping mapping
-                    ? mapping.text("name").map(YamlNode.Text::value).orElse(project + "_" + name)
-                    : project + "_" + name));
-    return networks;
+    return variables.interpolate(section(content, key)).mapping("'" + key + "'", List.of());
   }
 
   private static Map<String, Integer> ports(YamlNode.Mapping settings) {
@@ -178,7 +219,7 @@ public record ComposeFile(
     settings
         .within("ports", List.of())
         .texts()
-        .forEach((name, port) -> ports.put(name, (int) ContainerSettings.number(port)));
+        .forEach((name, port) -> ports.put(name, ContainerSettings.integer(port)));
     return ports;
   }
 
@@ -189,48 +230,15 @@ public record ComposeFile(
     return profiles.isEmpty() || on.contains("*") || profiles.stream().anyMatch(on::contains);
   }
 
-  private static void checkOrder(
-      YamlNode.Mapping content, Map<String, Service> services, Set<String> off) {
-    YamlNode.Mapping written = content.within(SERVICES, List.of());
-    for (Service service : services.values()) {
-      YamlNode where = written.value(service.name()).orElse(written);
-      for (String other : service.startsAfter().keySet()) {
-        if (!services.containsKey(other)) {
-          throw where.wrong(
-              "%s depends on '%s', which %s"
-                  .formatted(
-                      service.name(),
-                      other,
-                      off.contains(other)
-                          ? "is in an inactive profile; enable that profile with " + PROFILES
-                          : "is not a service in this file"
-                              + NearestName.hint(other, List.copyOf(services.keySet()))));
-        }
-      }
-      if (waitsFor(service.name(), service.name(), services, new LinkedHashSet<>())) {
-        throw where.wrong(
-            service.name() + " depends on itself; remove the cycle from 'depends_on'");
-      }
-    }
-  }
-
-  private static boolean waitsFor(
-      String service, String wanted, Map<String, Service> services, Set<String> seen) {
-    for (String other : Objects.requireNonNull(services.get(service)).startsAfter().keySet()) {
-      if (other.equals(wanted)
-          || (services.containsKey(other)
-              && seen.add(other)
-              && waitsFor(other, wanted, services, seen))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Returns the services as one system under test. */
   public ComposedSystem system(ClassLoader loader) throws IOException {
-    SystemUnderTest clients = SystemFile.spokenTo(path, name, settings, loader);
-    return new ComposedSystem(clients, services);
+    Map<String, YamlNode.Entry> systemKeys = new LinkedHashMap<>(settings.entries());
+    systemKeys.remove(SETUP_COMPLETE);
+    return new ComposedSystem(
+        SystemFile.spokenTo(path, name, new YamlNode.Mapping(settings.where(), systemKeys), loader),
+        services,
+        settings.value(SETUP_COMPLETE).map(ContainerSettings::isOn),
+        warnings);
   }
 
   /** Returns whether the file configures how Faultline's clients talk to the nodes. */
@@ -243,45 +251,8 @@ public record ComposeFile(
     return SystemFile.run(settings);
   }
 
-  /**
-   * Infers which services are nodes, that is, targets of fault injection. One-shot services are
-   * excluded, and so are clients. A service counts as a client if it has test commands while other
-   * services do not, or if it depends on others, has no dependents and exposes no port.
-   *
-   * @param images answers queries about the services' images
-   */
+  /** Infers which services are nodes, that is, targets of fault injection. */
   public List<String> nodes(Images images) {
-    Set<String> awaited = new LinkedHashSet<>();
-    Set<String> ending = new LinkedHashSet<>();
-    for (Service service : services.values()) {
-      awaited.addAll(service.startsAfter().keySet());
-      service
-          .startsAfter()
-          .forEach((other, milestone) -> {
-            if (milestone == Milestone.COMPLETED) {
-              ending.add(other);
-            }
-          });
-    }
-    List<Service> lasting =
-        services.values().stream().filter(service -> !ending.contains(service.name())).toList();
-    List<Service> servers =
-        lasting.stream()
-            .filter(service ->
-                service.startsAfter().isEmpty()
-                    || awaited.contains(service.name())
-                    || service.image().clientPort() != 0
-                    || images.openPorts(service))
-            .toList();
-    List<Service> nodes =
-        servers.stream()
-            .filter(service -> !mountsCommands(service) && !images.haveCommands(service))
-            .toList();
-    List<Service> guessed = nodes.isEmpty() ? servers : nodes;
-    return (guessed.isEmpty() ? lasting : guessed).stream().map(Service::name).toList();
-  }
-
-  private static boolean mountsCommands(Service service) {
-    return service.mounts().stream().anyMatch(mount -> mount.target().startsWith(COMMANDS));
+    return new NodeSelection(services.values(), images).nodes();
   }
 }

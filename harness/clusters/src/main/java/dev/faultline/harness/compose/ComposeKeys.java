@@ -15,7 +15,6 @@ final class ComposeKeys {
   private static final List<String> READ =
       List.of(
           "image",
-          "build",
           "pull_policy",
           "command",
           "entrypoint",
@@ -34,27 +33,28 @@ final class ComposeKeys {
           "restart",
           "profiles",
           "deploy",
-          "scale");
+          "scale",
+          "extends",
+          "secrets",
+          "configs");
 
   /**
-   * Keys that are ignored, because they affect how a container is managed and not how it behaves.
+   * Keys that are ignored with a warning, because they affect how a container is managed and not
+   * how it behaves.
    */
   private static final List<String> IGNORED =
       List.of(
           "annotations",
           "attach",
+          "build",
           "cpu_count",
           "cpu_percent",
-          "cpu_shares",
           "cpuset",
           "develop",
           "logging",
           "oom_score_adj",
           "platform",
-          "stdin_open",
-          "tty");
-
-  private static final String FILES = "mount the file with 'volumes' instead";
+          "pull_refresh_after");
 
   /**
    * Unsupported keys that cannot be ignored without changing the system, each with advice for the
@@ -63,16 +63,13 @@ final class ComposeKeys {
   private static final Map<String, String> REFUSED = new LinkedHashMap<>();
 
   static {
-    REFUSED.put("configs", FILES);
-    REFUSED.put("secrets", FILES);
     REFUSED.put(
         "dns", "services resolve only each other's names; add other names with 'extra_hosts'");
-    REFUSED.put(
-        "extends", "copy the keys into this service, or share them with a YAML anchor and '<<'");
     REFUSED.put("ipc", "services cannot share an IPC namespace; remove the key");
     REFUSED.put("mac_address", "each run assigns its own addresses; remove the key");
     REFUSED.put("network_mode", "network faults require the run's own network; remove the key");
     REFUSED.put("pid", "services cannot share a PID namespace; remove the key");
+    REFUSED.put("post_start", "run the command from the entry point, or as a first_ test command");
     REFUSED.put("volumes_from", "mount a named volume in both services instead");
   }
 
@@ -91,10 +88,13 @@ final class ComposeKeys {
    *
    * @throws UserError for the first unsupported key
    */
-  static void check(YamlNode.Mapping service) {
+  static void check(YamlNode.Mapping service, Warnings warnings) {
     List<String> known = known();
     for (Map.Entry<String, YamlNode.Entry> entry : service.entries().entrySet()) {
       String key = entry.getKey();
+      if (IGNORED.contains(key)) {
+        warnings.ignore(entry.getValue().where(), key);
+      }
       if (known.contains(key) || key.startsWith("x-")) {
         continue;
       }

@@ -26,9 +26,26 @@ import java.util.concurrent.CompletionStage;
  *
  * @param delegate supplies the clients and probes for the nodes, as far as the file configures them
  * @param services the services by name, in file order
+ * @param awaitsSetup the file's {@code setup-complete} key, if it has one
+ * @param warnings messages about settings in the file that have no effect
  */
-public record ComposedSystem(SystemUnderTest delegate, Map<String, Service> services)
+public record ComposedSystem(
+    SystemUnderTest delegate,
+    Map<String, Service> services,
+    Optional<Boolean> awaitsSetup,
+    List<String> warnings)
     implements SystemUnderTest {
+
+  /**
+   * Returns whether a service will report {@code setup_complete}. Blocks.
+   *
+   * @param withCommands the names of the services that contain test commands
+   */
+  public SetupSignal setupSignal(List<String> withCommands) {
+    return awaitsSetup
+        .map(awaits -> awaits ? SetupSignal.REQUIRED : SetupSignal.UNLIKELY)
+        .orElseGet(() -> SetupSignal.infer(services.values(), withCommands));
+  }
 
   /**
    * Returns the services, with the image in {@code options}, if any, replacing every image of the

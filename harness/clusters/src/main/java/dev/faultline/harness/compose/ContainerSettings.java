@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
@@ -24,8 +25,8 @@ import java.util.regex.Pattern;
 /** The keys of a Compose service that are passed directly to the container engine. */
 final class ContainerSettings {
 
-  private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([bkmg]?)b?");
-  private static final Pattern TIME = Pattern.compile("(\\d+(?:\\.\\d+)?)(us|ms|s|m|h)");
+  private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?)i?b?");
+  private static final Pattern TIME = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|ms|s|m|h)");
   private static final List<String> CHECK_KINDS = List.of("CMD", "CMD-SHELL", "NONE");
 
   /**
@@ -39,6 +40,8 @@ final class ContainerSettings {
     KEYS.put("user", text(CreateContainerCmd::withUser));
     KEYS.put("working_dir", text(CreateContainerCmd::withWorkingDir));
     KEYS.put("stop_signal", text(CreateContainerCmd::withStopSignal));
+    KEYS.put("tty", flag(CreateContainerCmd::withTty));
+    KEYS.put("stdin_open", flag(CreateContainerCmd::withStdinOpen));
     KEYS.put(
         "healthcheck",
         value -> {
@@ -48,7 +51,7 @@ final class ContainerSettings {
     KEYS.put(
         "labels",
         value -> {
-          Map<String, String> labels = pairs("labels", value);
+          Map<String, String> labels = pairs(value);
           return create -> {
             Map<String, String> all = new LinkedHashMap<>(labels);
             all.putAll(Objects.requireNonNullElse(create.getLabels(), Map.of()));
@@ -65,7 +68,21 @@ final class ContainerSettings {
     KEYS.put("init", host((value, host) -> host.withInit(isOn(value))));
     KEYS.put("shm_size", host((value, host) -> host.withShmSize(bytes(value))));
     KEYS.put("mem_limit", host((value, host) -> host.withMemory(bytes(value))));
-    KEYS.put("memswap_limit", host((value, host) -> host.withMemorySwap(bytes(value))));
+    KEYS.put(
+        "memswap_limit",
+        host((value, host) ->
+            host.withMemorySwap(plain(value).value().equals("-1") ? -1 : bytes(value))));
+    KEYS.put("mem_reservation", host((value, host) -> host.withMemoryReservation(bytes(value))));
+    KEYS.put(
+        "mem_swappiness", host((value, host) -> host.withMemorySwappiness((long) number(value))));
+    KEYS.put("cpu_shares", host((value, host) -> host.withCpuShares(integer(value))));
+    KEYS.put("cpu_period", host((value, host) -> host.withCpuPeriod((long) number(value))));
+    KEYS.put("cpu_quota", host((value, host) -> host.withCpuQuota((long) number(value))));
+    KEYS.put("sysctls", host((value, host) -> host.withSysctls(containerSysctls(value))));
+    KEYS.put(
+        "runtime",
+        host(
+            (value, host) -> host.withRuntime(plain(value).choice(List.of("runc"), word -> word))));
     KEYS.put("pids_limit", host((value, host) -> host.withPidsLimit((long) number(value))));
     KEYS.put("cpus", host((value, host) -> host.withNanoCPUs(Math.round(number(value) * 1e9))));
     KEYS.put("ulimits", host((value, host) -> host.withUlimits(ulimits(value))));
@@ -95,7 +112,12 @@ final class ContainerSettings {
   /**
    * Returns a function that applies the settings of {@code service} to a create-container command.
    */
-  static Consumer<CreateContainerCmd> of(YamlNode.Mapping service) {
+  static Consumer<CreateContainerCmd> of(YamlNode.Mapping service, Warnings warnings) {
+    // Engines before version 25 do not know this setting.
+    service
+        .within("healthcheck", List.of())
+        .value("start_interval")
+        .ifPresent(value -> warnings.ignore(value.where(), "healthcheck.start_interval"));
     List<Consumer<CreateContainerCmd>> all = new ArrayList<>();
     KEYS.forEach((key, reader) -> service.value(key).map(reader).ifPresent(all::add));
     return create -> all.forEach(setting -> setting.accept(create));
@@ -105,6 +127,16 @@ final class ContainerSettings {
     return value -> {
       String text = plain(value).value();
       return create -> setting.set(create, text);
+    };
+  }
+
+  private static Function<YamlNode, Consumer<CreateContainerCmd>> flag(
+      BiFunction<CreateContainerCmd, Boolean, CreateContainerCmd> setting) {
+    return value -> {
+      boolean isOn = isOn(value);
+      return create -> {
+        var unused = setting.apply(create, isOn);
+      };
     };
   }
 
@@ -133,20 +165,23 @@ final class ContainerSettings {
         .list(key).stream().map(YamlNode.Text::value).toList();
   }
 
-  /** Parses name-value pairs written either as a mapping or as a list of {@code NAME=value}. */
-  static Map<String, String> pairs(String key, YamlNode value) {
+  /** Returns the entries of a mapping of scalars, as a mutable map. */
+  static Map<String, String> pairs(YamlNode value) {
     Map<String, String> pairs = new LinkedHashMap<>();
-    if (value instanceof YamlNode.Mapping mapping) {
-      mapping.texts().forEach((name, text) -> pairs.put(name, text.value()));
-    } else {
-      for (String word : words(key, value)) {
-        int equals = word.indexOf('=');
-        pairs.put(
-            equals < 0 ? word : word.substring(0, equals),
-            equals < 0 ? "" : word.substring(equals + 1));
-      }
-    }
+    value.mapping("this", List.of()).texts().forEach((name, text) -> pairs.put(name, text.value()));
     return pairs;
+  }
+
+  /** Returns whether a kernel parameter belongs to the network namespace, which the pod owns. */
+  static boolean isNetworkSysctl(String name) {
+    return name.startsWith("net.");
+  }
+
+  /** The engine refuses parameters that are not namespaced, so none can affect the host. */
+  private static Map<String, String> containerSysctls(YamlNode value) {
+    Map<String, String> sysctls = pairs(value);
+    sysctls.keySet().removeIf(ContainerSettings::isNetworkSysctl);
+    return sysctls;
   }
 
   private static Capability[] capabilities(String key, YamlNode value) {
@@ -163,8 +198,8 @@ final class ContainerSettings {
 
   static boolean isOn(YamlNode value) {
     return switch (plain(value).value().toLowerCase(Locale.ROOT)) {
-      case "true", "yes", "on" -> true;
-      case "false", "no", "off", "" -> false;
+      case "true", "yes", "y", "on" -> true;
+      case "false", "no", "n", "off", "" -> false;
       default ->
           throw value.wrong("'" + plain(value).value() + "' is not a boolean; use true or false");
     };
@@ -178,19 +213,38 @@ final class ContainerSettings {
     }
   }
 
+  static int integer(YamlNode value) {
+    double number = number(value);
+    if (number != (int) number) {
+      throw value.wrong("'" + plain(value).value() + "' is not a whole number");
+    }
+    return (int) number;
+  }
+
+  /** Parses permission bits: octal after {@code 0} or {@code 0o} as in YAML, otherwise decimal. */
+  static int fileMode(YamlNode value) {
+    String text = plain(value).value();
+    return text.matches("0o?[0-7]{1,4}")
+        ? Integer.parseInt(text.replace("o", ""), 8)
+        : integer(value);
+  }
+
   static long bytes(YamlNode value) {
     Matcher parts = SIZE.matcher(plain(value).value().toLowerCase(Locale.ROOT).strip());
     if (!parts.matches()) {
       throw value.wrong(
           "'" + plain(value).value() + "' is not a valid size; write it like 64m or 1gb");
     }
-    int power = "bkmg".indexOf(parts.group(2));
+    int power = "bkmgt".indexOf(parts.group(2));
     return Math.round(Double.parseDouble(parts.group(1)) * (1L << (10 * Math.max(0, power))));
   }
 
   /** Parses a duration such as {@code 1m30s}. */
-  private static Duration time(YamlNode value) {
+  static Duration time(YamlNode value) {
     String text = plain(value).value().strip();
+    if (text.equals("0")) {
+      return Duration.ZERO;
+    }
     List<MatchResult> parts = TIME.matcher(text).results().toList();
     if (parts.isEmpty()
         || parts.stream().mapToInt(part -> part.group().length()).sum() != text.length()) {
@@ -201,6 +255,7 @@ final class ContainerSettings {
       nanos +=
           Double.parseDouble(part.group(1))
               * switch (part.group(2)) {
+                case "ns" -> 1;
                 case "us" -> 1e3;
                 case "ms" -> 1e6;
                 case "s" -> 1e9;

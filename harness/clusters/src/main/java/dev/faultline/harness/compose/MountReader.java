@@ -2,6 +2,7 @@ package dev.faultline.harness.compose;
 
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.compose.ServiceMount.Kind;
+import dev.faultline.harness.compose.ServiceMount.Options;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Reads the entries of a service's {@code volumes}, in short or long syntax.
@@ -17,10 +17,39 @@ import java.util.Optional;
  * @param directory the base of relative paths
  * @param volumes the top-level {@code volumes} of the file
  */
-record MountReader(Path directory, YamlNode.Mapping volumes) {
+record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) {
 
   /** The source of a mount; see {@link ServiceMount#source}. */
   private record Source(Kind kind, String name) {}
+
+  /** The parts of {@code [SOURCE:]TARGET[:MODE]}. */
+  private record ShortSyntax(String source, String target, String mode) {
+
+    /** Parses from the right, since a host path may have colons. */
+    static ShortSyntax parse(String text) {
+      List<String> parts = new ArrayList<>(List.of(text.split(":", -1)));
+      String mode = parts.size() > 2 && !parts.getLast().startsWith("/") ? parts.removeLast() : "";
+      String target = parts.removeLast();
+      return new ShortSyntax(String.join(":", parts), target, mode);
+    }
+  }
+
+  /** Returns the path in the container at which {@code entry} is mounted. */
+  static String target(YamlNode entry) {
+    String target =
+        entry instanceof YamlNode.Mapping mapping
+            ? mapping.required("target", "set it to the path inside the container").value()
+            : ShortSyntax.parse(ContainerSettings.plain(entry).value()).target();
+    return target.replaceFirst("(?<=.)/+$", "");
+  }
+
+  /** Returns whether a top-level volume, network, secret or config is declared as external. */
+  static boolean isExternal(YamlNode.Mapping declared) {
+    return declared
+        .value("external")
+        .filter(value -> value instanceof YamlNode.Mapping || ContainerSettings.isOn(value))
+        .isPresent();
+  }
 
   ServiceMount read(YamlNode entry, Isolation isolation) {
     return entry instanceof YamlNode.Mapping mapping
@@ -28,29 +57,52 @@ record MountReader(Path directory, YamlNode.Mapping volumes) {
         : readShort(ContainerSettings.plain(entry), isolation);
   }
 
-  /** Parses {@code [SOURCE:]TARGET[:MODE]} from the right, since a host path may have colons. */
+  ServiceMount readOnlyBind(YamlNode entry, Path path, String target, Isolation isolation) {
+    Source source = new Source(Kind.HOST_PATH, path.toString());
+    return mount(entry, source, target, true, Options.NONE, isolation);
+  }
+
   private ServiceMount readShort(YamlNode.Text entry, Isolation isolation) {
-    List<String> parts = new ArrayList<>(List.of(entry.value().split(":", -1)));
-    String mode = parts.size() > 2 && !parts.getLast().startsWith("/") ? parts.removeLast() : "";
-    String target = parts.removeLast();
+    ShortSyntax parts = ShortSyntax.parse(entry.value());
+    String target = target(entry);
     if (!target.startsWith("/")) {
       throw entry.wrong(
           "'%s' is not a valid mount; write it like data:/var/lib/data or ./conf:/etc/conf:ro"
               .formatted(entry.value()));
     }
-    String name = String.join(":", parts);
+    String name = parts.source();
     Source source =
         name.isEmpty()
             ? new Source(Kind.ANONYMOUS_VOLUME, "")
             : name.matches("(?s)[./~].*") ? hostPath(entry, name, target) : volume(entry, name);
-    return mount(entry, source, target, List.of(mode.split(",")).contains("ro"), isolation);
+    List<String> modes = List.of(parts.mode().split(","));
+    for (String mode : modes) {
+      if (!List.of("", "ro", "rw", "nocopy").contains(mode)) {
+        warnings.ignore(entry.where(), "volumes mode '" + mode + "'");
+      }
+    }
+    Options options = new Options("", modes.contains("nocopy"), 0, 0);
+    return mount(entry, source, target, modes.contains("ro"), options, isolation);
   }
 
   private ServiceMount readLong(YamlNode.Mapping entry, Isolation isolation) {
-    entry.mapping(
-        "a mount",
-        List.of("type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"));
-    String target = entry.required("target", "set it to the path inside the container").value();
+    warnings.check(
+        entry,
+        "volumes",
+        List.of("type", "source", "target", "read_only", "bind", "volume", "tmpfs"),
+        List.of("consistency"));
+    YamlNode.Mapping bind =
+        warnings.checkWithin(
+            entry,
+            "volumes.bind",
+            List.of("create_host_path"),
+            List.of("propagation", "recursive", "selinux"));
+    YamlNode.Mapping volume =
+        warnings.checkWithin(
+            entry, "volumes.volume", List.of("nocopy", "subpath"), List.of("labels"));
+    YamlNode.Mapping tmpfs =
+        warnings.checkWithin(entry, "volumes.tmpfs", List.of("size", "mode"), List.of());
+    String target = target(entry);
     YamlNode.Text type = entry.required("type", "set it to bind, volume or tmpfs");
     Source source =
         switch (type.value()) {
@@ -65,15 +117,46 @@ record MountReader(Path directory, YamlNode.Mapping volumes) {
           default -> throw type.wrong(type.notIn(List.of("bind", "volume", "tmpfs")));
         };
     boolean readOnly = entry.value("read_only").filter(ContainerSettings::isOn).isPresent();
-    return mount(entry, source, target, readOnly, isolation);
+    if (source.kind() == Kind.HOST_PATH
+        && !bind.value("create_host_path").map(ContainerSettings::isOn).orElse(true)
+        && Files.notExists(Path.of(source.name()))) {
+      throw entry.wrong(source.name() + " does not exist, and 'create_host_path' is false");
+    }
+    Options options =
+        new Options(
+            volume.text("subpath").map(text -> subpath(text, source)).orElse(""),
+            volume.value("nocopy").filter(ContainerSettings::isOn).isPresent(),
+            tmpfs.value("size").map(ContainerSettings::bytes).orElse(0L),
+            tmpfs.value("mode").map(ContainerSettings::fileMode).orElse(0));
+    return mount(entry, source, target, readOnly, options, isolation);
+  }
+
+  /**
+   * Other volumes hold copies of the user's files, in which a symbolic link could lead anywhere.
+   */
+  private static String subpath(YamlNode.Text text, Source source) {
+    Path path = Path.of(text.value()).normalize();
+    if (source.kind() != Kind.VOLUME) {
+      throw text.wrong("'subpath' is supported only for named volumes that the run creates");
+    }
+    if (path.isAbsolute() || path.startsWith("..")) {
+      throw text.wrong("'subpath' must be a relative path within the volume");
+    }
+    return path.toString();
   }
 
   private static ServiceMount mount(
-      YamlNode entry, Source source, String target, boolean readOnly, Isolation isolation) {
+      YamlNode entry,
+      Source source,
+      String target,
+      boolean readOnly,
+      Options options,
+      Isolation isolation) {
     long limit = isolation.maxCopyBytes();
-    ServiceMount mount = new ServiceMount(source.kind(), source.name(), target, readOnly, limit);
+    ServiceMount mount =
+        new ServiceMount(source.kind(), source.name(), target, readOnly, limit, options);
     return mount.isHostData() && isolation.isHostResource(entry, Path.of(source.name()), readOnly)
-        ? new ServiceMount(Kind.HOST_RESOURCE, source.name(), target, readOnly, limit)
+        ? new ServiceMount(Kind.HOST_RESOURCE, source.name(), target, readOnly, limit, options)
         : mount;
   }
 
@@ -85,14 +168,20 @@ record MountReader(Path directory, YamlNode.Mapping volumes) {
                   + " start with ./ or /")
               .formatted(name, NearestName.hint(name, List.copyOf(declared.keySet()))));
     }
-    if (!(declared.get(name).value() instanceof YamlNode.Mapping volume)) {
-      return new Source(Kind.VOLUME, name);
-    }
-    Optional<YamlNode> external = volume.value("external");
-    if (external.isPresent()
-        && (external.get() instanceof YamlNode.Mapping || ContainerSettings.isOn(external.get()))) {
+    YamlNode.Mapping volume =
+        warnings.check(
+            declared.get(name).value(),
+            "volumes",
+            List.of("name", "external", "driver", "driver_opts"),
+            List.of("labels"));
+    volume
+        .text("driver")
+        .filter(driver -> !driver.value().equals("local"))
+        .ifPresent(driver -> warnings.ignore(driver.where(), "volumes.driver"));
+    if (isExternal(volume)) {
       // Older files write 'external: {name: NAME}'.
-      YamlNode.Mapping named = external.get() instanceof YamlNode.Mapping old ? old : volume;
+      YamlNode.Mapping named =
+          volume.value("external").orElse(null) instanceof YamlNode.Mapping old ? old : volume;
       return new Source(
           Kind.EXTERNAL_VOLUME, named.text("name").map(YamlNode.Text::value).orElse(name));
     }
@@ -112,14 +201,14 @@ record MountReader(Path directory, YamlNode.Mapping volumes) {
   private Source hostPath(YamlNode entry, String source, String target) {
     Path path = resolve(source);
     String name = String.valueOf(path.getFileName());
-    // Docker would create a directory here, which is never what a missing config file needs.
     if (Files.notExists(path) && name.matches(".+\\.\\w+") && Path.of(target).endsWith(name)) {
-      throw entry.wrong("the file " + path + " does not exist; create it or correct the path");
+      warnings.add(entry.where(), path + " does not exist, so an empty directory is mounted");
     }
     return new Source(Kind.HOST_PATH, path.toString());
   }
 
-  private Path resolve(String source) {
+  /** Returns the real path of a host path in the file. */
+  Path resolve(String source) {
     String expanded =
         source.equals("~") || source.startsWith("~/")
             ? System.getProperty("user.home") + source.substring(1)

@@ -4,9 +4,8 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,10 +21,7 @@ import java.util.function.Consumer;
  * @param launch the command and environment; an empty command means the image's default
  * @param settings applies further settings to the create-container command
  * @param mounts the volumes and bind mounts
- * @param hostName the container's host name; empty to use the service's name
- * @param names the names under which other services resolve this one, for each network that it is
- *     on
- * @param hosts extra host names and their addresses, visible only to this service
+ * @param files the files to write into the container
  * @param startsAfter the services that it depends on, with the state that each must reach before
  *     this one starts
  * @param restart the restart policy
@@ -37,22 +33,19 @@ public record Service(
     Launch launch,
     Consumer<CreateContainerCmd> settings,
     List<ServiceMount> mounts,
-    String hostName,
-    Map<String, Set<String>> names,
-    Map<String, String> hosts,
+    List<ServiceFile> files,
+    ServiceNetwork network,
     Map<String, Milestone> startsAfter,
-    Restart restart) {
+    RestartPolicy restart,
+    Role role) {
 
-  /** The restart policy for a container that exits on its own. */
-  public enum Restart {
-    NEVER,
-    ON_FAILURE,
-    ALWAYS;
-
-    /** Returns whether a container that exited with {@code exitCode} is restarted. */
-    public boolean follows(int exitCode) {
-      return this == ALWAYS || (this == ON_FAILURE && exitCode != 0);
-    }
+  /** What a service's own definition says about whether it is meant to exit. */
+  public enum Role {
+    /** It has ports or a health check, or is always restarted. */
+    SERVER,
+    /** It is written like a job that prepares the system and exits. */
+    JOB,
+    UNKNOWN
   }
 
   /**
@@ -67,11 +60,11 @@ public record Service(
         Launch.of(List.of()),
         unused -> {},
         List.of(),
-        "",
+        List.of(),
+        ServiceNetwork.NONE,
         Map.of(),
-        Map.of(),
-        Map.of(),
-        Restart.NEVER);
+        RestartPolicy.NEVER,
+        Role.SERVER);
   }
 
   /**
@@ -79,29 +72,35 @@ public record Service(
    * then not resolve any other name.
    */
   public boolean usesNames() {
-    return !names.isEmpty();
+    return !network.names().isEmpty();
+  }
+
+  boolean mountsCommands() {
+    return mounts.stream()
+        .anyMatch(mount ->
+            (mount.target() + "/").startsWith(ComposeFile.COMMANDS + "/")
+                || (mount.target().startsWith("/opt/antithesis")
+                    && ComposeFile.COMMANDS.startsWith(mount.target())));
   }
 
   /**
    * Returns the service's extra hosts entries in Docker's {@code NAME:ADDRESS} format: the names of
-   * all services that share a network with it, and its own {@code hosts}.
+   * all services that share a network with it, and its {@code extra_hosts}. A name that several
+   * services share has one entry for each.
    *
    * @param addresses the address of each service
    */
   public List<String> hostsFile(Collection<Service> all, Map<String, String> addresses) {
-    Map<String, String> known = new LinkedHashMap<>();
+    Set<String> lines = new LinkedHashSet<>(network.hosts());
     for (Service other : all) {
       String address = Objects.requireNonNull(addresses.get(other.name), other.name);
-      other.names.forEach((network, called) -> {
-        if (names.containsKey(network)) {
-          called.forEach(one -> known.put(one, address));
-        }
-      });
+      other.network.names().entrySet().stream()
+          .filter(shared -> network.names().containsKey(shared.getKey()))
+          .flatMap(shared -> shared.getValue().stream())
+          .filter(host -> network.hosts().stream().noneMatch(line -> line.startsWith(host + ":")))
+          .forEach(host -> lines.add(host + ":" + address));
     }
-    known.putAll(hosts);
-    List<String> lines = new ArrayList<>();
-    known.forEach((name, address) -> lines.add(name + ":" + address));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Returns a copy of this service that uses the image {@code reference}. */
@@ -116,16 +115,6 @@ public record Service(
             image.metricsPort(),
             image.dataDirectory());
     return new Service(
-        name,
-        other,
-        mayPull,
-        launch,
-        settings,
-        mounts,
-        hostName,
-        names,
-        hosts,
-        startsAfter,
-        restart);
+        name, other, mayPull, launch, settings, mounts, files, network, startsAfter, restart, role);
   }
 }

@@ -10,7 +10,19 @@ package dev.faultline.harness.compose;
  * @param maxCopyBytes the largest source that may be copied for a run
  */
 public record ServiceMount(
-    Kind kind, String source, String target, boolean readOnly, long maxCopyBytes) {
+    Kind kind, String source, String target, boolean readOnly, long maxCopyBytes, Options options) {
+
+  /**
+   * The settings that only one kind of mount has.
+   *
+   * @param subpath the directory within a named volume to mount; empty for all of it
+   * @param noCopy whether a new volume stays empty, instead of being filled from the image
+   * @param tmpfsBytes the size of a tmpfs; 0 for the default
+   * @param tmpfsMode the permission bits of a tmpfs; 0 for the default
+   */
+  public record Options(String subpath, boolean noCopy, long tmpfsBytes, int tmpfsMode) {
+    public static final Options NONE = new Options("", false, 0, 0);
+  }
 
   /** What the source of a mount is. */
   public enum Kind {

@@ -1,52 +1,66 @@
 package dev.faultline.harness.compose;
 
 import dev.faultline.harness.TextFile;
-import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
-import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses one service of a Compose file.
+ * Turns the {@linkplain ServiceDefinitions definition} of a service into its containers.
  *
  * @param project the Compose project name
- * @param directory the base of relative paths
- * @param networks maps the network names in the file to their names in Docker
- * @param volumes parses the service's mounts
  * @param ports the client, peer and metrics ports, if the file sets them for all nodes
  */
 record ServiceReader(
     String project,
-    Path directory,
     Variables variables,
-    Map<String, String> networks,
+    NetworkReader networks,
     MountReader volumes,
-    Map<String, Integer> ports) {
+    SecretReader secrets,
+    Map<String, Integer> ports,
+    Warnings warnings) {
 
-  private static final String DEFAULT_NETWORK = "default";
-  private static final Pattern PORT = Pattern.compile("(?:.*:)?(\\d+)(?:-\\d+)?(?:/(\\w+))?");
-  private static final Pattern WORD =
-      Pattern.compile("\\s*((?:\\\\.|'[^']*'|\"(?:\\\\.|[^\"\\\\])*\"|[^\\s'\"\\\\])+)");
+  private static final Pattern PORT = Pattern.compile("(?:.*:)?(\\d{1,5})(?:-\\d+)?(?:/(\\w+))?");
 
-  Service read(String name, YamlNode.Mapping config) throws IOException {
-    ComposeKeys.check(config);
-    refuseCopies(config);
-    Optional<YamlNode.Text> image = config.text("image");
-    if (image.isEmpty() && config.value("build").isEmpty()) {
+  /** Matches the names that people give to jobs, such as {@code init} or {@code db-migrate}. */
+  private static final Pattern JOB_NAME =
+      Pattern.compile("(?i)(.*[-_.])?(init|initialize|setup|migrate|migrations?)([-_.].*)?");
+
+  /**
+   * Returns the names of the containers of a service: its own, or NAME-1 and so on for replicas.
+   */
+  static List<String> containerNames(String service, int replicas) {
+    List<String> names = new ArrayList<>();
+    for (int replica = 1; replica <= replicas; replica++) {
+      names.add(replicas == 1 ? service : service + "-" + replica);
+    }
+    return names;
+  }
+
+  /**
+   * Returns one container for each replica of the service.
+   *
+   * @param startsAfter the containers that it depends on
+   */
+  List<Service> read(String name, YamlNode.Mapping config, Map<String, Milestone> startsAfter)
+      throws IOException {
+    ComposeKeys.check(config, warnings);
+    Optional<YamlNode.Text> reference = config.text("image");
+    if (reference.isEmpty() && config.value("build").isEmpty()) {
       throw config.wrong("'image' is missing: the service " + name + " needs 'image' or 'build'");
     }
     Isolation isolation = Isolation.of(config);
@@ -54,55 +68,67 @@ record ServiceReader(
     for (YamlNode mount : items(config.value("volumes"))) {
       mounts.add(volumes.read(mount, isolation));
     }
+    List<ServiceFile> files = new ArrayList<>();
+    secrets.read(config, isolation, mounts, files);
     int client = ports.getOrDefault("client", firstPort(config));
-    return new Service(
-        name,
+    ContainerImage image =
         new ContainerImage(
-            image.map(YamlNode.Text::value).orElse(project + "-" + name),
+            reference.map(YamlNode.Text::value).orElse(project + "-" + name),
             Optional.empty(),
             entryPoint(config),
             client,
             0,
             ports.getOrDefault("metrics", client),
-            ""),
-        mayPull(config),
-        new Launch(command(config, "command"), environment(config)),
-        ContainerSettings.of(config),
-        mounts,
-        config.text("hostname").map(YamlNode.Text::value).orElse(name),
-        names(name, config),
-        hosts(config),
-        startsAfter(config),
-        restart(config));
+            "");
+    Launch launch = new Launch(command(config, "command"), environment(config));
+    Deployment deployment = Deployment.read(config, warnings);
+    Map<String, YamlNode.Entry> settings = new LinkedHashMap<>(config.entries());
+    settings.putAll(deployment.limits());
+    List<Service> containers = new ArrayList<>();
+    for (String container : containerNames(name, deployment.replicas())) {
+      containers.add(
+          new Service(
+              container,
+              image,
+              mayPull(config),
+              launch,
+              ContainerSettings.of(new YamlNode.Mapping(config.where(), settings), warnings),
+              mounts,
+              files,
+              networks.read(name, container, containers.size() + 1, config),
+              startsAfter,
+              deployment.restart(),
+              role(name, config, deployment)));
+    }
+    return containers;
+  }
+
+  private static Service.Role role(String name, YamlNode.Mapping config, Deployment deployment) {
+    if (List.of("ports", "expose", "healthcheck").stream().anyMatch(config.entries()::containsKey)
+        || deployment.restart().condition() == RestartPolicy.Condition.ANY) {
+      return Service.Role.SERVER;
+    }
+    boolean runsOnceAfterOthers =
+        config.value("restart").isPresent()
+            && deployment.restart().condition() == RestartPolicy.Condition.NONE
+            && config.value("depends_on").isPresent()
+            && config.value("command").or(() -> config.value("entrypoint")).isPresent();
+    return runsOnceAfterOthers || JOB_NAME.matcher(name).matches()
+        ? Service.Role.JOB
+        : Service.Role.UNKNOWN;
   }
 
   /**
    * Returns whether the image may be pulled. Without {@code image}, the name is derived from the
    * project, and a registry image of that name would belong to someone else.
    */
-  private static boolean mayPull(YamlNode.Mapping service) {
-    String policy = service.text("pull_policy").map(YamlNode.Text::value).orElse("");
-    return service.text("image").isPresent() && !policy.equals("never") && !policy.equals("build");
-  }
-
-  /**
-   * Rejects {@code scale} and {@code replicas} other than 1, because each container needs its own
-   * service name.
-   */
-  private static void refuseCopies(YamlNode.Mapping config) {
-    Optional<YamlNode> copies =
-        config
-            .value("scale")
-            .or(() ->
-                config
-                    .value("deploy")
-                    .flatMap(deploy -> deploy.mapping("'deploy'", List.of()).value("replicas")));
-    if (copies.isPresent() && ContainerSettings.number(copies.get()) != 1) {
-      throw copies
-          .get()
-          .wrong(
-              "replicas are not supported; define one service per container, and share their keys with a YAML anchor and '<<'");
+  private boolean mayPull(YamlNode.Mapping config) {
+    Optional<YamlNode.Text> written = config.text("pull_policy");
+    String policy = written.map(YamlNode.Text::value).orElse("missing");
+    if (!List.of("missing", "if_not_present", "never", "build").contains(policy)) {
+      warnings.add(written.orElseThrow().where(), "an image that exists is never pulled again");
     }
+    return config.text("image").isPresent() && !policy.equals("never") && !policy.equals("build");
   }
 
   static List<YamlNode> items(Optional<YamlNode> value) {
@@ -114,86 +140,77 @@ record ServiceReader(
   }
 
   /** Returns the entry point. An explicitly empty one clears the image's entry point. */
-  private static List<String> entryPoint(YamlNode.Mapping config) {
+  private List<String> entryPoint(YamlNode.Mapping config) {
     List<String> words = command(config, "entrypoint");
     return words.isEmpty() && config.value("entrypoint").isPresent() ? List.of("") : words;
   }
 
-  /** Parses a command written as a list, or as a string that is split by shell quoting rules. */
-  private static List<String> command(YamlNode.Mapping config, String key) {
-    Optional<YamlNode> command = config.value(key);
-    if (command.isEmpty() || !(command.get() instanceof YamlNode.Text text)) {
-      return config.list(key).stream().map(YamlNode.Text::value).toList();
-    }
-    List<String> words = new ArrayList<>();
-    Matcher word = WORD.matcher(text.value().strip());
-    int end = 0;
-    while (word.lookingAt()) {
-      words.add(unquoted(word.group(1)));
-      end = word.end();
-      word.region(end, word.regionEnd());
-    }
-    if (!text.value().strip().substring(end).isBlank()) {
-      throw text.wrong("the command has an unclosed quote");
-    }
-    return words;
-  }
-
-  private static String unquoted(String word) {
-    StringBuilder plain = new StringBuilder();
-    char quote = 0;
-    for (int i = 0; i < word.length(); i++) {
-      char next = word.charAt(i);
-      if (quote != 0 && next == quote) {
-        quote = 0;
-      } else if (quote == 0 && (next == '\'' || next == '"')) {
-        quote = next;
-      } else if (next == '\\' && quote != '\'' && i + 1 < word.length()) {
-        i++;
-        plain.append(word.charAt(i));
-      } else {
-        plain.append(next);
-      }
-    }
-    return plain.toString();
+  private List<String> command(YamlNode.Mapping config, String key) {
+    return config.value(key).orElse(null) instanceof YamlNode.Text text
+        ? CommandSplitter.split(text, warnings)
+        : config.list(key).stream().map(YamlNode.Text::value).toList();
   }
 
   private Map<String, String> environment(YamlNode.Mapping config) throws IOException {
+    Map<String, String> own = new LinkedHashMap<>();
+    List<String> unset = new ArrayList<>();
+    config
+        .within("environment", List.of())
+        .entries()
+        .forEach((name, entry) -> {
+          String text = ContainerSettings.plain(entry.value()).value();
+          String value =
+              switch (entry.style()) {
+                case NULL -> variables.values().get(name);
+                case PLAIN -> canonical(text);
+                case OTHER, OVERRIDE, RESET -> text;
+              };
+          if (value == null) {
+            unset.add(name);
+          } else {
+            own.put(name, value);
+          }
+        });
     Map<String, String> all = new LinkedHashMap<>();
     for (YamlNode file : items(config.value("env_file"))) {
-      YamlNode.Mapping about =
-          file instanceof YamlNode.Mapping mapping
-              ? mapping.mapping("an 'env_file' entry", List.of("path", "required", "format"))
-              : new YamlNode.Mapping(
-                  file.where(), Map.of("path", new YamlNode.Entry(file.where(), file)));
-      YamlNode.Text name = about.required("path", "set it to the path of the file");
-      Path path = directory.resolve(name.value());
-      if (Files.isRegularFile(path)) {
-        all.putAll(variables.read(path));
-      } else if (about
-          .value("required")
-          .filter(value -> !ContainerSettings.isOn(value))
-          .isEmpty()) {
+      all.putAll(envFile(file, variables.over(own).over(all)));
+    }
+    unset.forEach(all::remove);
+    all.putAll(own);
+    return all;
+  }
+
+  /** Returns what an unquoted YAML boolean or number becomes in the environment: 010 is 8. */
+  private static String canonical(String text) {
+    if (text.matches("True|TRUE|False|FALSE")) {
+      return text.toLowerCase(Locale.ROOT);
+    }
+    if (text.matches("0o?[0-7]{1,20}|0x\\p{XDigit}{1,15}")) {
+      return new BigInteger(text.replaceFirst("^0[ox]", ""), text.startsWith("0x") ? 16 : 8)
+          .toString();
+    }
+    return text.matches("-?\\d{1,15}\\.\\d{1,4}")
+        ? new BigDecimal(text).stripTrailingZeros().toPlainString()
+        : text;
+  }
+
+  private Map<String, String> envFile(YamlNode file, Variables known) throws IOException {
+    YamlNode.Mapping settings =
+        file instanceof YamlNode.Mapping mapping
+            ? mapping.mapping("an 'env_file' entry", List.of("path", "required", "format"))
+            : new YamlNode.Mapping(
+                file.where(), Map.of("path", new YamlNode.Entry(file.where(), file)));
+    YamlNode.Text name = settings.required("path", "set it to the path of the file");
+    Path path = volumes.resolve(name.value());
+    if (!Files.isRegularFile(path)) {
+      if (settings.value("required").map(ContainerSettings::isOn).orElse(true)) {
         throw name.wrong(TextFile.missing(path));
       }
+      return Map.of();
     }
-    Optional<YamlNode> environment = config.value("environment");
-    if (environment.isEmpty()) {
-      return all;
-    }
-    if (environment.get() instanceof YamlNode.Mapping) {
-      all.putAll(ContainerSettings.pairs("environment", environment.get()));
-      return all;
-    }
-    for (YamlNode.Text line : config.list("environment")) {
-      String[] parts = line.value().split("=", 2);
-      if (parts.length == 2) {
-        all.put(parts[0], parts[1]);
-      } else if (variables.values().containsKey(parts[0])) {
-        all.put(parts[0], variables.values().get(parts[0]));
-      }
-    }
-    return all;
+    return settings.text("format").map(text -> text.choice(List.of("raw"), raw -> raw)).isPresent()
+        ? EnvFile.readRaw(path, known)
+        : EnvFile.read(path, known);
   }
 
   /**
@@ -213,149 +230,10 @@ record ServiceReader(
       if (!parts.matches()) {
         throw port.wrong("'" + written + "' is not a valid port; write it like 2379 or 12379:2379");
       }
-      if (parts.group(2) == null || parts.group(2).equals("tcp")) {
+      if (parts.group(2) == null || parts.group(2).equalsIgnoreCase("tcp")) {
         return Integer.parseInt(parts.group(1));
       }
     }
     return 0;
-  }
-
-  /**
-   * Returns the names of the service on each of its networks. Each name is also available with a
-   * dot and the network's name appended.
-   */
-  private Map<String, Set<String>> names(String service, YamlNode.Mapping config) {
-    Set<String> everywhere = new LinkedHashSet<>(List.of(service));
-    config.text("container_name").ifPresent(name -> everywhere.add(name.value()));
-    config
-        .text("hostname")
-        .ifPresent(name -> {
-          everywhere.add(name.value());
-          config
-              .text("domainname")
-              .ifPresent(domain -> everywhere.add(name.value() + "." + domain.value()));
-        });
-    Map<String, Set<String>> names = new LinkedHashMap<>();
-    Optional<YamlNode> on = config.value("networks");
-    if (on.isPresent() && on.get() instanceof YamlNode.Mapping mapping) {
-      mapping
-          .entries()
-          .forEach((network, entry) -> {
-            Set<String> here = new LinkedHashSet<>(everywhere);
-            if (entry.value() instanceof YamlNode.Mapping about) {
-              refuseAddresses(about);
-              about.list("aliases").forEach(alias -> here.add(alias.value()));
-            }
-            names.put(known(network, entry.where()), here);
-          });
-    } else {
-      for (YamlNode.Text network : config.list("networks")) {
-        names.put(known(network.value(), network.where()), new LinkedHashSet<>(everywhere));
-      }
-    }
-    if (names.isEmpty()) {
-      names.put(DEFAULT_NETWORK, everywhere);
-    }
-    names.forEach((network, here) ->
-        List.copyOf(here).forEach(name -> here.add(name + "." + networks.get(network))));
-    return names;
-  }
-
-  private static void refuseAddresses(YamlNode.Mapping about) {
-    for (String key : List.of("ipv4_address", "ipv6_address")) {
-      if (about.value(key).isPresent()) {
-        throw about
-            .value(key)
-            .get()
-            .wrong(
-                "'"
-                    + key
-                    + "' is not supported: each run gets a random subnet; use service names instead");
-      }
-    }
-  }
-
-  private String known(String network, String where) {
-    if (!networks.containsKey(network)) {
-      throw new UserError(
-          where,
-          "the network '%s' is not declared under the top-level 'networks'%s"
-              .formatted(network, NearestName.hint(network, List.copyOf(networks.keySet()))));
-    }
-    return network;
-  }
-
-  private static Map<String, String> hosts(YamlNode.Mapping config) {
-    Map<String, String> hosts = new LinkedHashMap<>();
-    Optional<YamlNode> extra = config.value("extra_hosts");
-    if (extra.isPresent() && extra.get() instanceof YamlNode.Mapping mapping) {
-      mapping.texts().forEach((name, address) -> hosts.put(name, address.value()));
-      return hosts;
-    }
-    for (YamlNode.Text line : config.list("extra_hosts")) {
-      String[] parts = line.value().split("[:=]", 2);
-      if (parts.length < 2) {
-        throw line.wrong(
-            "'" + line.value() + "' must have the form NAME:ADDRESS, for example db:10.1.2.3");
-      }
-      hosts.put(parts[0], parts[1]);
-    }
-    return hosts;
-  }
-
-  private static Map<String, Milestone> startsAfter(YamlNode.Mapping config) {
-    Map<String, Milestone> after = new LinkedHashMap<>();
-    for (YamlNode.Text link : config.list("links")) {
-      if (link.value().contains(":")) {
-        throw link.wrong(
-            "link aliases are not supported; use 'aliases' under the linked service's 'networks'");
-      }
-      after.put(link.value(), Milestone.STARTED);
-    }
-    Optional<YamlNode> depends = config.value("depends_on");
-    if (depends.isPresent() && depends.get() instanceof YamlNode.Mapping mapping) {
-      mapping
-          .entries()
-          .forEach((other, entry) -> {
-            YamlNode.Mapping about =
-                entry
-                    .value()
-                    .mapping("a 'depends_on' entry", List.of("condition", "restart", "required"));
-            after.put(
-                other,
-                about
-                    .text("condition")
-                    .map(condition ->
-                        condition.choice(List.of(Milestone.values()), ServiceReader::word))
-                    .orElse(Milestone.STARTED));
-          });
-    } else {
-      config.list("depends_on").forEach(other -> after.put(other.value(), Milestone.STARTED));
-    }
-    return after;
-  }
-
-  private static String word(Milestone milestone) {
-    return switch (milestone) {
-      case STARTED -> "service_started";
-      case HEALTHY -> "service_healthy";
-      case COMPLETED -> "service_completed_successfully";
-    };
-  }
-
-  private static Service.Restart restart(YamlNode.Mapping config) {
-    Optional<YamlNode.Text> restart = config.text("restart");
-    if (restart.isEmpty()) {
-      return Service.Restart.NEVER;
-    }
-    return switch (restart.get().value().replaceFirst(":\\d+$", "")) {
-      case "no", "false" -> Service.Restart.NEVER;
-      case "on-failure" -> Service.Restart.ON_FAILURE;
-      case "always", "unless-stopped" -> Service.Restart.ALWAYS;
-      default ->
-          throw restart
-              .get()
-              .wrong(restart.get().notIn(List.of("no", "on-failure", "always", "unless-stopped")));
-    };
   }
 }

@@ -1,10 +1,7 @@
 package dev.faultline.harness.compose;
 
-import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,21 +12,22 @@ import java.util.regex.Pattern;
 /**
  * Variable interpolation in Compose files: {@code $A}, {@code ${A}}, {@code ${A:-default}}, {@code
  * ${A:?error}}, {@code ${A:+replacement}}, and {@code $$} for a literal dollar sign. Without the
- * colon, an empty variable counts as set. An unset variable expands to the empty string.
+ * colon, an empty variable counts as set. An unset variable expands to the empty string, with a
+ * warning. A dollar sign that starts no reference is kept.
  */
-record Variables(Map<String, String> values) {
+record Variables(Map<String, String> values, Warnings warnings) {
+
+  private static final int MAX_NESTING = 100;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
   private static final Pattern WITHIN_BRACES =
       Pattern.compile("(" + NAME + ")(?:(:?[-?+])(.*))?", Pattern.DOTALL);
-  private static final Pattern LINE =
-      Pattern.compile("\\s*(?:export\\s+)?([^\\s=#]+)\\s*(?:=\\s*(.*?)\\s*)?");
 
   /** Returns the union of these variables and {@code others}, with these taking precedence. */
   Variables over(Map<String, String> others) {
     Map<String, String> all = new LinkedHashMap<>(others);
     all.putAll(values);
-    return new Variables(all);
+    return new Variables(all, warnings);
   }
 
   /** Returns {@code node} with variables interpolated in all values, but not in keys. */
@@ -40,10 +38,17 @@ record Variables(Map<String, String> values) {
       case YamlNode.Items(String where, List<YamlNode> items) ->
           new YamlNode.Items(where, items.stream().map(this::interpolate).toList());
       case YamlNode.Mapping(String where, Map<String, YamlNode.Entry> entries) -> {
-        Map<String, YamlNode.Entry> filled = new LinkedHashMap<>();
-        entries.forEach((key, entry) ->
-            filled.put(key, new YamlNode.Entry(entry.where(), interpolate(entry.value()))));
-        yield new YamlNode.Mapping(where, filled);
+        Map<String, YamlNode.Entry> result = new LinkedHashMap<>();
+        entries.forEach((key, entry) -> {
+          YamlNode value = interpolate(entry.value());
+          // The result of an interpolation is a string, even if it looks like a number.
+          boolean isString = entry.style() == YamlNode.Style.PLAIN && !value.equals(entry.value());
+          result.put(
+              key,
+              new YamlNode.Entry(
+                  entry.where(), value, isString ? YamlNode.Style.OTHER : entry.style()));
+        });
+        yield new YamlNode.Mapping(where, result);
       }
     };
   }
@@ -54,117 +59,80 @@ record Variables(Map<String, String> values) {
    * @throws UserError if a reference is malformed, or a required variable is not set
    */
   String interpolate(String text, String where) {
-    StringBuilder filled = new StringBuilder();
+    return interpolate(text, where, 0);
+  }
+
+  private String interpolate(String text, String where, int depth) {
+    if (depth > MAX_NESTING) {
+      throw new UserError(where, "variables are nested more than " + MAX_NESTING + " deep");
+    }
+    StringBuilder result = new StringBuilder();
+    Matcher name = NAME.matcher(text);
     int at = 0;
     while (at < text.length()) {
-      char next = text.charAt(at);
-      if (next != '$') {
-        filled.append(next);
-        at++;
-      } else if (text.startsWith("$$", at)) {
-        filled.append('$');
+      if (text.startsWith("$$", at)) {
+        result.append('$');
         at += 2;
       } else if (text.startsWith("${", at)) {
         int end = closingBrace(text, at + 2);
         if (end < 0) {
           throw new UserError(where, "missing '}' in '" + text.substring(at) + "'");
         }
-        filled.append(value(text.substring(at + 2, end), where));
+        result.append(expand(text.substring(at + 2, end), where, depth));
         at = end + 1;
-      } else {
-        Matcher name = NAME.matcher(text).region(at + 1, text.length());
-        if (!name.lookingAt()) {
-          throw new UserError(
-              where, "'$' must be followed by a variable name; write '$$' for a literal '$'");
-        }
-        filled.append(values.getOrDefault(name.group(), ""));
+      } else if (text.charAt(at) == '$' && name.region(at + 1, text.length()).lookingAt()) {
+        result.append(expand(name.group(), where, depth));
         at = name.end();
+      } else {
+        result.append(text.charAt(at));
+        at++;
       }
     }
-    return filled.toString();
+    return result.toString();
   }
 
+  /** Returns the index of the matching brace or, if the braces are unbalanced, of the last one. */
   private static int closingBrace(String text, int from) {
     int open = 1;
-    for (int i = from; i < text.length(); i++) {
-      if (text.startsWith("${", i)) {
+    int last = -1;
+    for (int i = from; i < text.length() && open > 0; i++) {
+      if (text.charAt(i) == '{') {
         open++;
       } else if (text.charAt(i) == '}') {
         open--;
-        if (open == 0) {
-          return i;
-        }
+        last = i;
       }
     }
-    return -1;
+    return last;
   }
 
-  private String value(String written, String where) {
-    Matcher parts = WITHIN_BRACES.matcher(written);
+  private String expand(String reference, String where, int depth) {
+    Matcher parts = WITHIN_BRACES.matcher(reference);
     if (!parts.matches()) {
-      throw new UserError(where, "'${" + written + "}' is not a valid variable reference");
+      throw new UserError(where, "'${" + reference + "}' is not a valid variable reference");
     }
     String name = parts.group(1);
     Optional<String> value = Optional.ofNullable(values.get(name));
-    String operator = Optional.ofNullable(parts.group(2)).orElse("-");
-    String word = Optional.ofNullable(parts.group(3)).orElse("");
-    Optional<String> counts =
-        operator.startsWith(":") ? value.filter(text -> !text.isEmpty()) : value;
+    String operator = parts.group(2);
+    if (operator == null) {
+      if (value.isEmpty()) {
+        warnings.add(where, "the variable " + name + " is not set, so it is empty");
+      }
+      return value.orElse("");
+    }
+    String word = parts.group(3);
+    Optional<String> set = operator.startsWith(":") ? value.filter(text -> !text.isEmpty()) : value;
     return switch (operator.charAt(operator.length() - 1)) {
-      case '-' -> counts.orElseGet(() -> interpolate(word, where));
-      case '+' -> counts.isPresent() ? interpolate(word, where) : "";
+      case '-' -> set.orElseGet(() -> interpolate(word, where, depth + 1));
+      case '+' -> set.isPresent() ? interpolate(word, where, depth + 1) : "";
       default ->
-          counts.orElseThrow(() ->
+          set.orElseThrow(() ->
               new UserError(
                   where,
                   "the variable "
                       + name
                       + " is required but not set"
-                      + (word.isEmpty() ? "" : ": " + interpolate(word, where))));
+                      + (word.isEmpty() ? "" : ": " + interpolate(word, where, depth + 1))));
     };
-  }
-
-  /**
-   * Reads a file such as {@code .env}, with one {@code NAME=value} per line. A name without a value
-   * takes its value from these variables, and is omitted if it is not set here.
-   */
-  Map<String, String> read(Path file) throws IOException {
-    Map<String, String> read = new LinkedHashMap<>();
-    int number = 0;
-    for (String line : TextFile.read(file).lines().toList()) {
-      number++;
-      if (line.isBlank() || line.strip().startsWith("#")) {
-        continue;
-      }
-      String where = file + ":" + number;
-      Matcher parts = LINE.matcher(line);
-      if (!parts.matches()) {
-        throw new UserError(where, "'" + line + "' must have the form NAME=value");
-      }
-      String name = parts.group(1);
-      if (parts.group(2) == null) {
-        if (values.containsKey(name)) {
-          read.put(name, values.get(name));
-        }
-      } else {
-        read.put(name, over(read).unquoted(parts.group(2), where));
-      }
-    }
-    return read;
-  }
-
-  /**
-   * Parses a value from a variable file. Single-quoted text is literal, and other text is
-   * interpolated. Outside quotes, whitespace followed by {@code #} starts a comment.
-   */
-  private String unquoted(String value, String where) {
-    if (value.matches("'[^']*'(\\s+#.*)?")) {
-      return value.substring(1, value.indexOf('\'', 1));
-    }
-    if (value.matches("\"(\\\\.|[^\"\\\\])*\"(\\s+#.*)?")) {
-      String inside = value.replaceFirst("^\"((?:\\\\.|[^\"\\\\])*)\".*$", "$1");
-      return interpolate(inside.replace("\\n", "\n").replace("\\\"", "\""), where);
-    }
-    return interpolate(value.replaceFirst("(^|\\s+)#.*$", ""), where);
   }
 }

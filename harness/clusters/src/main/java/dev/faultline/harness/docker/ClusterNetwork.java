@@ -4,18 +4,27 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Network;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.compose.ServiceNetwork.StaticAddress;
+import dev.faultline.harness.compose.Subnet;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.PrimitiveIterator;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * A cluster's Docker network: a bridge with its own subnet, so that every node has a static
  * address. An address assigned by the engine could go to another container while the node is down.
  */
-record ClusterNetwork(String id, String prefix) {
+record ClusterNetwork(String id, Subnet subnet) {
 
   /** A file that container engines create in every container. */
   private static final Path IN_A_CONTAINER = Path.of("/.dockerenv");
@@ -39,13 +48,22 @@ record ClusterNetwork(String id, String prefix) {
   /**
    * Creates a network on a free /24 subnet. The engine rejects a subnet that overlaps one of its
    * own networks, but not one that overlaps a route of the host; see {@link HostRoutes}.
+   *
+   * @param required the subnet to use instead, because services have static addresses in it
    */
   static ClusterNetwork create(
-      DockerClient client, String runId, Map<String, String> labels, RandomGenerator random)
+      DockerClient client,
+      String runId,
+      Map<String, String> labels,
+      Optional<Subnet> required,
+      RandomGenerator random)
       throws EnvironmentException {
     HostRoutes routes = HostRoutes.read();
+    if (required.filter(routes::overlaps).isPresent()) {
+      throw inUse(required.get());
+    }
     for (int attempt = 1; ; attempt++) {
-      String prefix = routes.freePrefix(random);
+      Subnet subnet = required.isPresent() ? required.get() : Subnet.of(routes.freePrefix(random));
       try {
         String id =
             client
@@ -58,14 +76,17 @@ record ClusterNetwork(String id, String prefix) {
                     new Network.Ipam()
                         .withConfig(
                             new Network.Ipam.Config()
-                                .withSubnet(prefix + ".0/24")
-                                .withGateway(prefix + ".1")))
+                                .withSubnet(subnet.toString())
+                                .withGateway(Subnet.text(subnet.gateway()))))
                 .exec()
                 .getId();
-        return new ClusterNetwork(id, prefix);
+        return new ClusterNetwork(id, subnet);
       } catch (RuntimeException e) { // From the Docker client or its transport.
         if (String.valueOf(e.getMessage()).contains("already exists")) {
           throw new NameTakenException(runId, e);
+        }
+        if (required.isPresent() && String.valueOf(e.getMessage()).contains("overlap")) {
+          throw inUse(subnet);
         }
         if (attempt == TRIES || !String.valueOf(e.getMessage()).contains("overlap")) {
           throw new EnvironmentException(
@@ -77,12 +98,19 @@ record ClusterNetwork(String id, String prefix) {
     }
   }
 
+  private static EnvironmentException inUse(Subnet subnet) {
+    return new EnvironmentException(
+        "the subnet " + subnet + " of the services' 'ipv4_address' is in use on this machine",
+        "Find its user with 'ip route' and 'docker network ls'. Wait for another run of this file to"
+            + " end, run 'docker compose down', or change the subnet in the Compose file.");
+  }
+
   /**
    * Returns the network's gateway address. If the engine shares this machine's network namespace,
    * containers can reach this machine's listening ports at that address.
    */
   String gateway() {
-    return prefix + ".1";
+    return Subnet.text(subnet.gateway());
   }
 
   /**
@@ -107,7 +135,30 @@ record ClusterNetwork(String id, String prefix) {
     return Files.exists(IN_A_CONTAINER) && !isOnThisMachine();
   }
 
-  String address(int i) {
-    return prefix + "." + (FIRST_NODE + i);
+  /** Returns the address of each service: its static one, or else the next free one. */
+  Map<String, String> assignAddresses(Collection<Service> services) throws EnvironmentException {
+    List<Integer> reserved =
+        services.stream()
+            .flatMap(service -> service.network().address().stream())
+            .map(StaticAddress::address)
+            .toList();
+    int size = ~subnet.mask() + 1;
+    PrimitiveIterator.OfInt free =
+        IntStream.range(0, size)
+            .map(i -> subnet.base() + (FIRST_NODE + i) % size)
+            .filter(address -> subnet.isAssignable(address) && !reserved.contains(address))
+            .iterator();
+    Map<String, String> addresses = new LinkedHashMap<>();
+    for (Service service : services) {
+      Optional<StaticAddress> fixed = service.network().address();
+      if (fixed.isEmpty() && !free.hasNext()) {
+        throw new EnvironmentException(
+            "the subnet " + subnet + " is too small for " + services.size() + " containers",
+            "Use fewer services or replicas, or a larger subnet for the static addresses.");
+      }
+      addresses.put(
+          service.name(), Subnet.text(fixed.isPresent() ? fixed.get().address() : free.nextInt()));
+    }
+    return addresses;
   }
 }

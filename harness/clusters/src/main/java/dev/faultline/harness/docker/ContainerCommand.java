@@ -1,10 +1,7 @@
 package dev.faultline.harness.docker;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.model.Frame;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +16,7 @@ record ContainerCommand(List<String> words) {
    * @throws IOException if it fails or times out; the message contains its output
    */
   String run(DockerClient client, String container) throws IOException {
-    StringBuilder said = new StringBuilder();
+    CapturedOutput output = new CapturedOutput();
     try {
       String exec =
           client
@@ -30,21 +27,12 @@ record ContainerCommand(List<String> words) {
               .exec()
               .getId();
       boolean over =
-          client
-              .execStartCmd(exec)
-              .exec(
-                  new ResultCallback.Adapter<Frame>() {
-                    @Override
-                    public void onNext(Frame frame) {
-                      said.append(new String(frame.getPayload(), StandardCharsets.UTF_8));
-                    }
-                  })
-              .awaitCompletion(SECONDS, TimeUnit.SECONDS);
+          client.execStartCmd(exec).exec(output).awaitCompletion(SECONDS, TimeUnit.SECONDS);
       Long code = client.inspectExecCmd(exec).exec().getExitCodeLong();
       if (!over || code == null || code != 0) {
-        throw new IOException(said.toString().strip());
+        throw new IOException(output.text().strip());
       }
-      return said.toString();
+      return output.text();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

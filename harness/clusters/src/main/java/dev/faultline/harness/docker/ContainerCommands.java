@@ -1,10 +1,8 @@
 package dev.faultline.harness.docker;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Capability;
-import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.HostConfig;
 import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandRunner;
@@ -13,8 +11,8 @@ import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.ProgramOutput;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +23,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
@@ -35,6 +36,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
  * @param container the name of its container
  * @param labels the labels for short-lived helper containers
  * @param workers the executor for blocking calls
+ * @param output the service's output directory
+ * @param exitWatch returns a test of whether the container's current incarnation has since been
+ *     killed or has exited
  * @param started the number of commands started so far
  */
 record ContainerCommands(
@@ -43,10 +47,18 @@ record ContainerCommands(
     String container,
     Map<String, String> labels,
     Executor workers,
+    ProgramOutput output,
+    Supplier<BooleanSupplier> exitWatch,
     AtomicInteger started)
     implements CommandRunner {
 
   private static final int EXECUTABLE = 0111;
+
+  /** Exit codes from this one on come from a signal or from the container runtime. */
+  private static final int FIRST_RESERVED_EXIT_CODE = 125;
+
+  private static final Duration CONTAINER_EXIT_DELAY = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /**
    * The environment variable that identifies the processes of one command and their descendants.
@@ -113,20 +125,23 @@ record ContainerCommands(
     all.putAll(environment);
     String mark = name + "-" + number;
     all.put(MARK, mark);
-    Execution execution = new Execution(mark);
+    Execution execution = new Execution(mark, number);
     workers.execute(() -> execution.begin(command, all));
     return execution;
   }
 
-  private final class Execution extends ResultCallback.Adapter<Frame> implements RunningCommand {
+  private final class Execution extends CapturedOutput implements RunningCommand {
 
     private final String mark;
     private final CompletableFuture<CommandEnd> end = new CompletableFuture<>();
     private final CompletableFuture<Execution> begun = new CompletableFuture<>();
-    private final StringBuilder said = new StringBuilder();
+    private final int number;
+    private final BooleanSupplier containerExited = exitWatch.get();
     private volatile String id = "";
+    private volatile boolean isCancelled;
 
-    Execution(String mark) {
+    Execution(String mark, int number) {
+      this.number = number;
       this.mark = mark;
     }
 
@@ -153,20 +168,12 @@ record ContainerCommands(
     }
 
     @Override
-    public synchronized void onNext(Frame frame) {
-      said.append(new String(frame.getPayload(), StandardCharsets.UTF_8));
-      if (said.length() > 4 * CommandEnd.MAX_OUTPUT) {
-        said.delete(0, said.length() - CommandEnd.MAX_OUTPUT);
-      }
-    }
-
-    @Override
     public void onError(Throwable failure) {
       end.completeExceptionally(
           new IOException(
               "lost the connection to the container engine while the command was running",
               failure));
-      super.onError(failure);
+      super.onComplete(); // Closes the stream. Unlike onError, it logs no stack trace.
     }
 
     @Override
@@ -182,19 +189,36 @@ record ContainerCommands(
     private void complete() {
       try {
         Long code = client.inspectExecCmd(id).exec().getExitCodeLong();
-        boolean stays =
-            Boolean.TRUE.equals(
-                client.inspectContainerCmd(container).exec().getState().getRunning());
-        if (code == null || (code != 0 && !stays)) {
+        if (code == null || (code != 0 && hasContainerStopped(code))) {
           throw new IOException(
               "the container of " + name + " stopped while the command was running");
         }
-        synchronized (this) {
-          end.complete(new CommandEnd(code.intValue(), said.toString()));
+        if (code == 0) {
+          output.commandSucceeded(number);
         }
+        end.complete(new CommandEnd(code.intValue(), text()));
       } catch (IOException | RuntimeException e) {
         end.completeExceptionally(e);
       }
+    }
+
+    /**
+     * The engine reports the end of a command before the exit of the container that caused it, so
+     * this waits for a while if the command was killed.
+     */
+    private boolean hasContainerStopped(long exitCode) {
+      long deadline = System.nanoTime() + CONTAINER_EXIT_DELAY.toNanos();
+      while (!containerExited.getAsBoolean()
+          && Boolean.TRUE.equals(
+              client.inspectContainerCmd(container).exec().getState().getRunning())) {
+        if (exitCode < FIRST_RESERVED_EXIT_CODE
+            || isCancelled
+            || System.nanoTime() - deadline > 0) {
+          return false;
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+      return true;
     }
 
     @Override
@@ -208,6 +232,7 @@ record ContainerCommands(
      */
     @Override
     public void cancel() {
+      isCancelled = true;
       var unused = begun.thenAcceptAsync(Execution::endProcesses, workers);
     }
 

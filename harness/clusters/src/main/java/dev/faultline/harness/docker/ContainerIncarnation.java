@@ -32,6 +32,8 @@ final class ContainerIncarnation {
   private final IntPredicate isExitAcceptable;
   private final NodeLogWriter output;
   private volatile boolean mayEnd;
+  private volatile boolean hasExited;
+  private volatile boolean isKilled;
   private volatile boolean endBelieved;
 
   /**
@@ -83,8 +85,6 @@ final class ContainerIncarnation {
 
   private final class EndCallback extends ResultCallback.Adapter<WaitResponse> {
 
-    private boolean hasExited;
-
     @Override
     public void onNext(WaitResponse end) {
       hasExited = true;
@@ -106,6 +106,17 @@ final class ContainerIncarnation {
       }
       super.onError(failure);
     }
+  }
+
+  /** Records that Faultline is about to kill or stop this incarnation. */
+  void markKilled() {
+    mayEnd = true;
+    isKilled = true;
+  }
+
+  /** Returns whether this incarnation has exited, or is being killed. */
+  boolean isOver() {
+    return hasExited || isKilled;
   }
 
   /** Sets whether an exit of this incarnation is expected from now on. */

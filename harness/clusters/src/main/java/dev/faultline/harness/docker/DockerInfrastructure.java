@@ -7,10 +7,13 @@ import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.compose.ServiceNetwork.StaticAddress;
+import dev.faultline.harness.compose.Subnet;
 import dev.faultline.harness.disk.ClusterDisks;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.process.Ports;
 import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.results.text.ShellCommand;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,6 +32,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,11 +46,11 @@ final class DockerInfrastructure implements Closeable {
 
   final Engine engine;
   final EngineWatch watch;
+  final CleanExits cleanExits;
 
   /** All services of the cluster by name, including supporting services that are not nodes. */
   final Map<String, Service> services;
 
-  private final List<String> nodes;
   final ClusterDisks disks;
   final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
@@ -63,7 +68,7 @@ final class DockerInfrastructure implements Closeable {
     this.engine = engine;
     this.watch = new EngineWatch(engine, events);
     this.services = services;
-    this.nodes = nodes;
+    this.cleanExits = new CleanExits(nodes, events);
     this.disks = new ClusterDisks(ledger);
     this.mounts = new RunMounts(engine.client(), ledger.id());
     this.ledger = ledger;
@@ -73,6 +78,9 @@ final class DockerInfrastructure implements Closeable {
       ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
       throws IOException, EnvironmentException {
     Map<String, Service> services = services(layout);
+    if (layout.system() instanceof ComposedSystem composed) {
+      composed.warnings().forEach(warning -> events.progress("warning: " + warning));
+    }
     Engine engine = Engine.connect();
     Images images =
         new Images(new EngineImages(engine.client(), events::progress), events::progress);
@@ -122,7 +130,13 @@ final class DockerInfrastructure implements Closeable {
   }
 
   private void startPods(ClusterLayout layout, RandomGenerator random) throws EnvironmentException {
-    ClusterNetwork network = ClusterNetwork.create(engine.client(), ledger.id(), labels(), random);
+    Optional<Subnet> required =
+        services.values().stream()
+            .flatMap(service -> service.network().address().stream())
+            .map(StaticAddress::subnet)
+            .findFirst();
+    ClusterNetwork network =
+        ClusterNetwork.create(engine.client(), ledger.id(), labels(), required, random);
     if (network.isOutOfReach()) {
       throw new EnvironmentException(
           "Faultline is running in a container that cannot reach the cluster's network",
@@ -135,8 +149,7 @@ final class DockerInfrastructure implements Closeable {
           "Remove 'disk' from --faults, or use --cluster process.");
     }
     Ports free = new Ports(random);
-    Map<String, String> addresses = new LinkedHashMap<>();
-    services.keySet().forEach(node -> addresses.put(node, network.address(addresses.size())));
+    Map<String, String> addresses = network.assignAddresses(services.values());
     Map<String, CompletableFuture<Pod>> starting = new LinkedHashMap<>();
     services.forEach((node, service) ->
         starting.put(
@@ -169,22 +182,21 @@ final class DockerInfrastructure implements Closeable {
     return "faultline-" + ledger.id() + "-" + node;
   }
 
-  /**
-   * Returns whether {@code node} is a target of fault injection, as opposed to a supporting
-   * service.
-   */
-  boolean isNode(String node) {
-    return nodes.contains(node);
-  }
-
   Map<String, String> labels() {
     return Engine.labels(ledger.id());
   }
 
   /** Returns the runner for test commands in the container of {@code node}, which may have none. */
-  CommandRunner commands(String node) {
+  CommandRunner commands(String node, ProgramOutput output, Supplier<BooleanSupplier> exitWatch) {
     return new ContainerCommands(
-        engine.client(), node, containerName(node), labels(), workers, new AtomicInteger());
+        engine.client(),
+        node,
+        containerName(node),
+        labels(),
+        workers,
+        output,
+        exitWatch,
+        new AtomicInteger());
   }
 
   /** Runs {@code task} after {@code delay}, unless the cluster has been closed by then. */
@@ -230,7 +242,7 @@ final class DockerInfrastructure implements Closeable {
         PacketFilter filter = PacketFilter.install(engine.client(), ledger.id(), pods);
         filterInstalled = true;
         DockerSweeper.noteFilter(ledger);
-        yield new FilteredLinks(filter, pods, workers);
+        yield new FilteredLinks(filter, pods, workers, cleanExits::faultInjected);
       }
       case PROXIES ->
           GatewayLinks.create(

@@ -33,6 +33,7 @@ final class FilteredLinks implements ClusterLinks {
   private final PacketFilter filter;
   private final Map<String, Pod> pods;
   private final Executor workers;
+  private final Runnable onFault;
 
   // Guarded by this.
   private Map<Link, LinkState> shaped = Map.of();
@@ -42,8 +43,10 @@ final class FilteredLinks implements ClusterLinks {
    * Creates the links between {@code pods}.
    *
    * @param filter a filter that is already installed
+   * @param onFault called before a link is degraded
    */
-  FilteredLinks(PacketFilter filter, Map<String, Pod> pods, Executor workers) {
+  FilteredLinks(PacketFilter filter, Map<String, Pod> pods, Executor workers, Runnable onFault) {
+    this.onFault = onFault;
     this.filter = filter;
     this.pods = pods;
     this.workers = workers;
@@ -62,6 +65,9 @@ final class FilteredLinks implements ClusterLinks {
   @Override
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
     Map<Link, LinkState> wanted = new LinkedHashMap<>(states);
+    if (!states.isEmpty()) {
+      onFault.run();
+    }
     CompletableFuture<Set<Link>> edit =
         lastEdit.handle((unused, unused2) -> wanted).thenApplyAsync(this::shapeNow, workers);
     lastEdit = edit;

@@ -1,6 +1,7 @@
 package dev.faultline.harness.docker;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.compose.Subnet;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.random.RandomGenerator;
 record HostRoutes(List<Route> routes) {
 
   private static final int TRIES_PER_RANGE = 100;
-  private static final int SUBNET_MASK = 0xffffff00;
 
   /** A shorter prefix is a default route, or one of the halves that VPNs replace it with. */
   private static final int MIN_PREFIX_BITS = 8;
@@ -49,6 +49,12 @@ record HostRoutes(List<Route> routes) {
     return ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? Integer.reverseBytes(value) : value;
   }
 
+  boolean overlaps(Subnet subnet) {
+    return routes.stream()
+        .anyMatch(
+            route -> ((route.destination() ^ subnet.base()) & route.mask() & subnet.mask()) == 0);
+  }
+
   /**
    * Returns the first three bytes of a random /24 subnet that overlaps no route. It lies in
    * 10.128.0.0/9, outside Docker's default pools, or if that is routed in 198.18.0.0/15, which RFC
@@ -59,10 +65,9 @@ record HostRoutes(List<Route> routes) {
       int first = attempt < TRIES_PER_RANGE ? 10 : 198;
       int second = first == 10 ? random.nextInt(128, 256) : random.nextInt(18, 20);
       int third = random.nextInt(0, 256);
-      int subnet = (first << 24) | (second << 16) | (third << 8);
-      if (routes.stream()
-          .noneMatch(route -> ((route.destination() ^ subnet) & route.mask() & SUBNET_MASK) == 0)) {
-        return first + "." + second + "." + third;
+      String prefix = first + "." + second + "." + third;
+      if (!overlaps(Subnet.of(prefix))) {
+        return prefix;
       }
     }
     throw new EnvironmentException(

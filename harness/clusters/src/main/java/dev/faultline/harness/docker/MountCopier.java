@@ -1,15 +1,12 @@
 package dev.faultline.harness.docker;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.VolumeOptions;
 import dev.faultline.harness.EnvironmentException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -141,24 +138,18 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
   }
 
   private String output(String container) {
-    StringBuilder output = new StringBuilder();
+    CapturedOutput output = new CapturedOutput();
     try {
       client
           .logContainerCmd(container)
           .withStdOut(true)
           .withStdErr(true)
           .withTail(LOG_LINES)
-          .exec(
-              new ResultCallback.Adapter<Frame>() {
-                @Override
-                public void onNext(Frame frame) {
-                  output.append(new String(frame.getPayload(), StandardCharsets.UTF_8));
-                }
-              })
+          .exec(output)
           .awaitCompletion(TIMEOUT_MINUTES, TimeUnit.MINUTES);
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     }
-    return output.toString().strip();
+    return output.text().strip();
   }
 }

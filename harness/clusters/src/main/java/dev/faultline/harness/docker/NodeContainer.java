@@ -1,5 +1,7 @@
 package dev.faultline.harness.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.HealthState;
@@ -17,12 +19,15 @@ import com.github.dockerjava.api.model.Volume;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.compose.ServiceFile;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -33,8 +38,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The container of one node, with its data, across all restarts of the node. */
@@ -53,7 +62,6 @@ final class NodeContainer implements ClusterNode {
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long GONE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-  private static final Duration START_AGAIN_AFTER = Duration.ofSeconds(1);
   private static final String HEALTHY = "healthy";
 
   private final DockerInfrastructure infrastructure;
@@ -66,6 +74,8 @@ final class NodeContainer implements ClusterNode {
   private final Path log;
   private final ProgramOutput output;
   private final NodeDisk disk;
+  private final AtomicInteger restarts = new AtomicInteger();
+  private final CommandRunner commandRunner;
 
   private Launch command;
   private String id;
@@ -100,6 +110,7 @@ final class NodeContainer implements ClusterNode {
     this.log = log;
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
+    this.commandRunner = infrastructure.commands(node, output, this::watchExit);
     this.command = commands.apply(List.of());
     try {
       this.id = create(command);
@@ -140,7 +151,33 @@ final class NodeContainer implements ClusterNode {
           .withRemotePath("/")
           .exec();
     }
+    if (!service.files().isEmpty()) {
+      client
+          .copyArchiveToContainerCmd(created)
+          .withTarInputStream(new ByteArrayInputStream(archive(service.files())))
+          .withRemotePath("/")
+          .exec();
+    }
     return created;
+  }
+
+  private static byte[] archive(List<ServiceFile> files) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes, UTF_8.name())) {
+      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+      tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+      for (ServiceFile file : files) {
+        byte[] content = file.content().getBytes(UTF_8);
+        TarArchiveEntry entry = new TarArchiveEntry(file.target());
+        entry.setSize(content.length);
+        entry.setIds(file.uid(), file.gid());
+        entry.setMode(file.mode());
+        tar.putArchiveEntry(entry);
+        tar.write(content);
+        tar.closeArchiveEntry();
+      }
+    }
+    return bytes.toByteArray();
   }
 
   /**
@@ -203,11 +240,20 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public Optional<CommandRunner> commands() {
-    return service.usesNames() ? Optional.of(infrastructure.commands(node)) : Optional.empty();
+    return service.usesNames() ? Optional.of(commandRunner) : Optional.empty();
+  }
+
+  /** Returns a test of whether the current incarnation is over, or has been replaced. */
+  private BooleanSupplier watchExit() {
+    ContainerIncarnation current = incarnation;
+    return () -> current == null || current.isOver();
   }
 
   @Override
   public boolean tellsHealth() throws IOException {
+    if (isFinishedJob()) {
+      return true;
+    }
     HealthState health = state().getHealth();
     if (health == null || health.getStatus() == null || health.getStatus().equals("none")) {
       return false;
@@ -225,14 +271,19 @@ final class NodeContainer implements ClusterNode {
 
   /**
    * Returns whether an unrequested exit is acceptable. That is so if the service's restart policy
-   * applies, in which case a restart is scheduled, or if a supporting service exited with code 0.
+   * applies, in which case a restart is scheduled, or if {@link CleanExits} accepts it.
    */
   private boolean isExitAcceptable(int exitCode, @Nullable ContainerIncarnation ended) {
-    if (service.restart().follows(exitCode)) {
-      infrastructure.later(START_AGAIN_AFTER, () -> restart(ended));
+    if (service.restart().restarts(exitCode, restarts.get())) {
+      restarts.incrementAndGet();
+      infrastructure.later(service.restart().delay(), () -> restart(ended));
       return true;
     }
-    return exitCode == 0 && !infrastructure.isNode(node);
+    return exitCode == 0 && infrastructure.cleanExits.accept(service);
+  }
+
+  private boolean isFinishedJob() {
+    return infrastructure.cleanExits.isFinishedJob(node);
   }
 
   /** Restarts the container, unless the harness has killed or started it in the meantime. */
@@ -249,7 +300,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public synchronized void start() throws IOException {
     isWantedDown = false;
-    if (isRunning()) {
+    if (isRunning() || isFinishedJob()) {
       return;
     }
     output.rotate();
@@ -278,13 +329,14 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public synchronized void kill() throws IOException {
+    infrastructure.cleanExits.faultInjected();
     isWantedDown = true;
     ContainerIncarnation current = incarnation;
     if (current == null || !isRunning()) {
       disk.nodeIsGone();
       return; // An exit before the kill still counts as unexpected.
     }
-    current.mayEnd(true);
+    current.markKilled();
     try {
       client.killContainerCmd(id).exec();
     } catch (ConflictException unused) {
@@ -385,6 +437,7 @@ final class NodeContainer implements ClusterNode {
    */
   @Override
   public void pause() throws IOException {
+    infrastructure.cleanExits.faultInjected();
     for (int attempt = 1; ; attempt++) {
       try {
         client.pauseContainerCmd(id).exec();
@@ -439,6 +492,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public Map<String, String> handles() {
+    infrastructure.cleanExits.faultInjected(); // Only custom faults ask for them.
     return isRunning() ? Map.of("container", infrastructure.containerName(node)) : Map.of();
   }
 
@@ -462,6 +516,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public void unplug() {
+    infrastructure.cleanExits.faultInjected();
     pod.unplug();
   }
 
@@ -484,7 +539,7 @@ final class NodeContainer implements ClusterNode {
     isWantedDown = true;
     ContainerIncarnation current = incarnation;
     if (current != null) {
-      current.mayEnd(true);
+      current.markKilled();
       stop();
       current.awaitLog();
     }

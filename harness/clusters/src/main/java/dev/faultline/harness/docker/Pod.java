@@ -119,8 +119,10 @@ record Pod(
                 .withExposedPorts(bindings.stream().map(PortBinding::getExposedPort).toList())
                 .withHostConfig(host);
         if (service.usesNames()) {
-          create.withHostName(service.hostName());
-          host.withDns(NOBODY);
+          create
+              .withHostName(service.network().hostName())
+              .withDomainName(service.network().domainName());
+          host.withDns(NOBODY).withSysctls(service.network().sysctls());
         }
         id = create.exec().getId();
         client.startContainerCmd(id).exec();

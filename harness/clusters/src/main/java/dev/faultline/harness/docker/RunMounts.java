@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
+import com.github.dockerjava.api.model.TmpfsOptions;
 import com.github.dockerjava.api.model.VolumeOptions;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.compose.ServiceMount;
@@ -68,7 +69,20 @@ final class RunMounts {
                 .toList(),
             progress);
       }
+      if (!mount.options().subpath().isEmpty() && !copied.containsKey(mount)) {
+        createSubpath(mount);
+      }
     }
+  }
+
+  private void createSubpath(ServiceMount mount) throws EnvironmentException {
+    String volume = volumePrefix + "-" + mount.source();
+    String subpath = mount.options().subpath();
+    client.createVolumeCmd().withName(volume).withLabels(labels).exec(); // Idempotent.
+    new MountCopier(client, labels)
+        .copy("the volume " + mount.source(), Optional.empty(), volume, List.of(subpath), 0);
+    String mountPoint = client.inspectVolumeCmd(volume).exec().getMountpoint();
+    copied.put(mount, at(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
   }
 
   /** Returns what the container really mounts in place of {@code mount}. */
@@ -78,8 +92,15 @@ final class RunMounts {
       return copy;
     }
     return switch (mount.kind()) {
-      case TMPFS -> at(mount, MountType.TMPFS);
-      case ANONYMOUS_VOLUME -> at(mount, MountType.VOLUME);
+      case TMPFS ->
+          at(mount, MountType.TMPFS)
+              .withTmpfsOptions(
+                  new TmpfsOptions()
+                      .withSizeBytes(mount.options().tmpfsBytes())
+                      .withMode(mount.options().tmpfsMode()));
+      case ANONYMOUS_VOLUME ->
+          at(mount, MountType.VOLUME)
+              .withVolumeOptions(new VolumeOptions().withNoCopy(mount.options().noCopy()));
       case VOLUME -> volume(mount, volumePrefix + "-" + mount.source());
       case HOST_RESOURCE -> at(mount, MountType.BIND).withSource(mount.source());
       case HOST_PATH, BOUND_VOLUME, EXTERNAL_VOLUME -> {
@@ -188,7 +209,9 @@ final class RunMounts {
     return at(mount, MountType.VOLUME)
         .withSource(name)
         .withVolumeOptions(
-            new VolumeOptions().withLabels(labels).withNoCopy(mount.kind() == Kind.HOST_PATH));
+            new VolumeOptions()
+                .withLabels(labels)
+                .withNoCopy(mount.kind() == Kind.HOST_PATH || mount.options().noCopy()));
   }
 
   private static Mount at(ServiceMount mount, MountType type) {

@@ -85,8 +85,9 @@ class ComposeFileTest {
     Service second = service(file, "store2");
     assertThat(second.launch().environment())
         .containsExactly(Map.entry("NAME", "two"), Map.entry("TAG", "v2"));
-    assertThat(second.restart().follows(1)).isTrue();
-    assertThat(second.restart().follows(0)).isFalse();
+    assertThat(second.restart().restarts(1, 2)).isTrue();
+    assertThat(second.restart().restarts(1, 3)).isFalse();
+    assertThat(second.restart().restarts(0, 0)).isFalse();
     assertThat(service(file, "init").image().entryPoint()).containsExactly("/bin/sh", "-c");
     assertThat(service(file, "init").launch().words()).containsExactly("echo $HOME");
     assertThat(service(file, "client").image().entryPoint()).containsExactly("");
@@ -120,6 +121,98 @@ class ComposeFileTest {
     assertThat(read(mounted).nodes(UNSEEN)).containsExactly("a");
   }
 
+  @Test
+  void waitingForAJobDoesNotMakeAClient() throws Exception {
+    String file =
+        """
+        services:
+          keys: {image: a}
+          metrics: {image: a}
+          p1: {image: a, depends_on: {keys: {condition: service_completed_successfully}}}
+        """;
+    assertThat(read(file).nodes(UNSEEN)).containsExactly("metrics", "p1");
+  }
+
+  @Test
+  void jobsThatUseTheServersImageAreNotNodes() throws Exception {
+    String file =
+        """
+        services:
+          db: {image: a, depends_on: [db-init]}
+          db-init: {image: a}
+          topics: {image: a, command: create, depends_on: [db], restart: "no"}
+          replica: {image: a, command: follow, depends_on: [db]}
+          setup: {image: a, expose: [80]}
+        """;
+    assertThat(read(file).nodes(images("", "a"))).containsExactly("db", "replica", "setup");
+  }
+
+  @Test
+  void replicasAreContainersThatShareTheServicesName() throws Exception {
+    ComposeFile file =
+        read(
+            """
+            name: shop
+            services:
+              web: {image: a, deploy: {replicas: 2}}
+              off: {image: a, scale: 0}
+              lb: {image: a, depends_on: [web, off]}
+            """);
+    assertThat(file.services().keySet()).containsExactly("web-1", "web-2", "lb");
+    assertThat(service(file, "lb").startsAfter()).containsOnlyKeys("web-1", "web-2");
+    assertThat(
+            service(file, "lb")
+                .hostsFile(file.services().values(), Map.of("web-1", "A", "web-2", "B", "lb", "C")))
+        .contains("web:A", "web:B", "web-2:B", "shop-web-1:A", "shop-lb-1:C");
+  }
+
+  @Test
+  void settingsWithoutEffectAreNamed() throws Exception {
+    ComposeFile file =
+        read(
+            """
+            services:
+              a:
+                image: a$NO_SUCH_TAG
+                command: run && exit
+                volumes: ['./my.conf:/etc/my.conf:z']
+                logging: {driver: none}
+                deploy: {placement: {}, restart_policy: {window: 1s}}
+            networks: {default: {internal: true, ipam: {config: [{subnet: 10.9.0.0/16}]}}}
+            """);
+    assertThat(String.join("\n", file.warnings()))
+        .contains(
+            ":3:12: the variable NO_SUCH_TAG is not set",
+            ":4:14: the command ends before '&'",
+            "my.conf does not exist",
+            "volumes mode 'z' (line 5)",
+            "logging (line 6)",
+            "deploy.placement (line 7)",
+            "deploy.restart_policy.window (line 7)",
+            "networks.internal (line 8)",
+            "networks.ipam (line 8)");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{image: a}                                                      | ''    | LIKELY",
+        "{image: a}                                                      | false | UNLIKELY",
+        "{image: a, volumes: ['./t:/opt/antithesis/test/v1']}            | ''    | UNLIKELY",
+        "{image: a, volumes: ['./t:/opt/antithesis/test/v1']}            | true  | REQUIRED",
+        "{image: a, volumes: ['./t:/opt/antithesis/test', './run.py:/r']} | ''    | LIKELY",
+        "{image: a, command: echo antithesis_setup}                      | ''    | REQUIRED"
+      })
+  void setupCompleteIsAwaitedIfTheFileSuggestsIt(String service, String key, SetupSignal expected)
+      throws Exception {
+    Files.writeString(directory.resolve("run.py"), "lifecycle.setup_complete({})");
+    String extension = key.isEmpty() ? "" : "\nx-faultline: {setup-complete: " + key + "}";
+    ComposedSystem system =
+        read("services: {s: " + service + "}" + extension).system(getClass().getClassLoader());
+    assertThat(system.setupSignal(List.of("s"))).isEqualTo(expected);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -129,11 +222,20 @@ class ComposeFileTest {
         "{image: a, comand: run} | 1:26: unsupported service key 'comand'",
         "{command: run} | 'image' is missing",
         "{image: a, volumes: ['data:/data']} | the volume 'data' is not declared",
-        "{image: a, volumes: ['./my.conf:/etc/my.conf']} | my.conf does not exist",
         "{image: a, networks: [back]} | the network 'back' is not declared",
         "{image: a, depends_on: [b]} | s depends on 'b', which is not a service",
         "{image: a, depends_on: [s]} | s depends on itself",
-        "{image: a, deploy: {replicas: 3}} | replicas are not supported",
+        "{image: a, deploy: {replicas: 3}, container_name: c} | cannot share a 'container_name'",
+        "{image: a, deploy: {replicas: 1.5}} | not a whole number",
+        "{image: a, deploy: {resources: {limits: {memroy: 1g}}}} | unknown key 'memroy'",
+        "{image: a, extends: s} | s extends itself",
+        "{image: a, extends: {file: no.yaml, service: s}} | no.yaml",
+        "{image: a, secrets: [key]} | 'key' is not declared under the top-level 'secrets'",
+        "{image: a, networks: {default: {ipv4_address: 10.0.0.2}}} | declare the subnet",
+        "{image: a, networks: {default: {ipv6_address: '::2'}}} | is not supported",
+        "{image: a, runtime: nvidia} | 'nvidia' is not one of runc",
+        "{image: a, post_start: [{command: x}]} | 'post_start' is not supported",
+        "{image: a, volumes: [{type: bind, source: ., target: /d, volume: {subpath: a}}]} | only for named",
         "{image: a, ports: [http]} | 'http' is not a valid port",
         "{image: a, ulimits: {nofile: many}} | 'many' is not a number",
         "{image: a, cap_add: [FLY]} | 'FLY' is not a known Linux capability",

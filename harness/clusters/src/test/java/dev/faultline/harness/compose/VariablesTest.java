@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class VariablesTest {
 
-  private final Variables variables = new Variables(Map.of("TAG", "v2", "EMPTY", ""));
+  private final Variables variables =
+      new Variables(Map.of("TAG", "v2", "EMPTY", ""), new Warnings());
 
   @TempDir Path directory;
 
@@ -30,6 +31,8 @@ class VariablesTest {
     "'[${OTHER}]', []",
     "${TAG:+with-tag}, with-tag",
     "'[${EMPTY:+with-tag}]', []",
+    "$(hostname) $1 ^ok$, $(hostname) $1 ^ok$",
+    "${TAG:-{a}}, v2",
     "$$TAG costs $$1, $TAG costs $1",
     "${PREFIX:-/tmp/data}0:/var/data, /tmp/data0:/var/data"
   })
@@ -41,13 +44,19 @@ class VariablesTest {
   @CsvSource({
     "${OTHER:?name a release}, here: the variable OTHER is required but not set: name a release",
     "${TAG, here: missing '}' in '${TAG'",
-    "${1}, here: '${1}' is not a valid variable reference",
-    "costs 5$, here: '$' must be followed by a variable name; write '$$' for a literal '$'"
+    "${1}, here: '${1}' is not a valid variable reference"
   })
   void errorsGiveTheirLocation(String written, String message) {
     assertThatThrownBy(() -> variables.interpolate(written, "here"))
         .isInstanceOf(UserError.class)
         .hasMessage(message);
+  }
+
+  @Test
+  void deepNestingIsRefused() {
+    assertThatThrownBy(
+            () -> variables.interpolate("${A:-".repeat(20_000) + "}".repeat(20_000), "here"))
+        .hasMessage("here: variables are nested more than 100 deep");
   }
 
   @Test
@@ -66,7 +75,7 @@ class VariablesTest {
             URL=http://a/#b
             AGAIN=$IMAGE
             """);
-    assertThat(variables.read(file))
+    assertThat(EnvFile.read(file, variables))
         .containsExactly(
             Map.entry("IMAGE", "store:v2"),
             Map.entry("QUOTED", "two words # and a hash"),

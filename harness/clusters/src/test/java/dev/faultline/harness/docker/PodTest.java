@@ -2,6 +2,7 @@ package dev.faultline.harness.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.compose.Subnet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -24,7 +25,7 @@ class PodTest {
   private static Pod pod(Map<Integer, Integer> published) {
     return new Pod(
         PacketFilterTest.noEngine(),
-        new ClusterNetwork("a-network", "10.200.1"),
+        new ClusterNetwork("a-network", Subnet.of("10.200.1")),
         "a-pod",
         "10.200.1.11",
         published,

@@ -34,6 +34,12 @@ class RunMountsTest {
   }
 
   private static ServiceMount mount(Path source, boolean readOnly) {
-    return new ServiceMount(ServiceMount.Kind.HOST_PATH, source.toString(), "/m", readOnly, 1);
+    return new ServiceMount(
+        ServiceMount.Kind.HOST_PATH,
+        source.toString(),
+        "/m",
+        readOnly,
+        1,
+        ServiceMount.Options.NONE);
   }
 }

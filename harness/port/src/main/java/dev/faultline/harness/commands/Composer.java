@@ -4,6 +4,7 @@ import dev.faultline.checkers.Times;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.commands.CommandRules.Stage;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -270,8 +271,7 @@ public final class Composer {
     if (whyCancelled != null) {
       log.ended(one.slot, command, null, whyCancelled);
     } else {
-      log.ended(
-          one.slot, command, end, failure == null ? "" : String.valueOf(failure.getMessage()));
+      log.ended(one.slot, command, end, failure == null ? "" : StageFailure.words(failure));
     }
     if (running.isEmpty()) {
       List<CompletableFuture<@Nullable Void>> all = List.copyOf(waiting);

@@ -1,0 +1,122 @@
+package dev.faultline.harness.compose;
+
+import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.compose.RestartPolicy.Condition;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A service's {@code deploy} section, combined with the older keys {@code scale} and {@code
+ * restart} over which it takes precedence.
+ *
+ * @param limits the resource limits, under the names of the equivalent service keys
+ */
+record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entry> limits) {
+
+  /** A cluster's subnet has room for about twice as many containers. */
+  private static final int MAX_REPLICAS = 100;
+
+  static Deployment read(YamlNode.Mapping service, Warnings warnings) {
+    YamlNode.Mapping deploy =
+        warnings.checkWithin(
+            service,
+            "deploy",
+            List.of("replicas", "restart_policy", "resources"),
+            List.of(
+                "mode",
+                "endpoint_mode",
+                "labels",
+                "placement",
+                "update_config",
+                "rollback_config"));
+    return new Deployment(
+        replicas(service, deploy),
+        deploy.value("restart_policy").isPresent()
+            ? restartPolicy(deploy, warnings)
+            : service.text("restart").map(Deployment::restart).orElse(RestartPolicy.NEVER),
+        limits(deploy, warnings));
+  }
+
+  private static int replicas(YamlNode.Mapping service, YamlNode.Mapping deploy) {
+    Optional<YamlNode> written = deploy.value("replicas").or(() -> service.value("scale"));
+    if (written.isEmpty()) {
+      return 1;
+    }
+    int replicas = ContainerSettings.integer(written.get());
+    if (replicas < 0 || replicas > MAX_REPLICAS) {
+      throw written.get().wrong("the number of replicas must be from 0 to " + MAX_REPLICAS);
+    }
+    if (service.value("scale").map(ContainerSettings::integer).orElse(replicas) != replicas) {
+      throw written.get().wrong("'replicas' differs from 'scale'; remove one of them");
+    }
+    if (replicas > 1 && service.value("container_name").isPresent()) {
+      throw written.get().wrong("replicas cannot share a 'container_name'; remove that key");
+    }
+    return replicas;
+  }
+
+  private static RestartPolicy restartPolicy(YamlNode.Mapping deploy, Warnings warnings) {
+    YamlNode.Mapping policy =
+        warnings.checkWithin(
+            deploy,
+            "deploy.restart_policy",
+            List.of("condition", "delay", "max_attempts"),
+            List.of("window"));
+    return new RestartPolicy(
+        policy.text("condition").map(text -> condition(text, text.value())).orElse(Condition.ANY),
+        policy.value("max_attempts").map(ContainerSettings::integer).orElse(0),
+        policy.value("delay").map(ContainerSettings::time).orElse(RestartPolicy.DEFAULT_DELAY));
+  }
+
+  private static RestartPolicy restart(YamlNode.Text text) {
+    String[] parts = text.value().split(":", 2);
+    return new RestartPolicy(
+        condition(text, parts[0]),
+        parts.length == 2
+            ? ContainerSettings.integer(new YamlNode.Text(text.where(), parts[1]))
+            : 0,
+        RestartPolicy.DEFAULT_DELAY);
+  }
+
+  /** Docker Compose accepts the words of either key in both. */
+  private static Condition condition(YamlNode.Text text, String word) {
+    return switch (word) {
+      case "no", "none", "false" -> Condition.NONE;
+      case "on-failure" -> Condition.ON_FAILURE;
+      case "always", "any", "unless-stopped" -> Condition.ANY;
+      default ->
+          throw text.wrong(
+              text.notIn(List.of("no", "none", "on-failure", "always", "any", "unless-stopped")));
+    };
+  }
+
+  private static Map<String, YamlNode.Entry> limits(YamlNode.Mapping deploy, Warnings warnings) {
+    YamlNode.Mapping resources =
+        warnings.checkWithin(
+            deploy, "deploy.resources", List.of("limits", "reservations"), List.of());
+    YamlNode.Mapping reservations =
+        warnings.checkWithin(
+            resources,
+            "deploy.resources.reservations",
+            List.of("memory"),
+            List.of("cpus", "devices", "generic_resources"));
+    Map<String, YamlNode.Entry> limits = new LinkedHashMap<>();
+    warnings
+        .checkWithin(
+            resources, "deploy.resources.limits", List.of("cpus", "memory", "pids"), List.of())
+        .entries()
+        .forEach((key, entry) ->
+            limits.put(
+                switch (key) {
+                  case "memory" -> "mem_limit";
+                  case "pids" -> "pids_limit";
+                  default -> key;
+                },
+                entry));
+    Optional.ofNullable(reservations.entries().get("memory"))
+        .ifPresent(entry -> limits.put("mem_reservation", entry));
+    return limits;
+  }
+}

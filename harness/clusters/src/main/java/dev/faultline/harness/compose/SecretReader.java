@@ -1,0 +1,115 @@
+package dev.faultline.harness.compose;
+
+import dev.faultline.harness.TextFile;
+import dev.faultline.harness.YamlNode;
+import dev.faultline.nemeses.NearestName;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads the {@code secrets} and {@code configs} of services. As in Docker Compose, a file of the
+ * host becomes a read-only bind mount, and other content is written into the container.
+ *
+ * @param file the whole Compose file, before interpolation
+ */
+record SecretReader(
+    YamlNode.Mapping file, Variables variables, MountReader volumes, Warnings warnings) {
+
+  private static final int DEFAULT_MODE = 0444;
+  private static final List<String> OWNERSHIP = List.of("uid", "gid", "mode");
+
+  /** Returns the path in the container of an element of {@code kind}. */
+  static String target(String kind, YamlNode reference) {
+    YamlNode.Mapping settings = longSyntax(reference);
+    String name = settings.text("target").orElseGet(() -> source(settings)).value();
+    return name.startsWith("/") ? name : (kind.equals("secrets") ? "/run/secrets/" : "/") + name;
+  }
+
+  /** Adds the secrets and configs of {@code service} to {@code mounts} and {@code files}. */
+  void read(
+      YamlNode.Mapping service,
+      Isolation isolation,
+      List<ServiceMount> mounts,
+      List<ServiceFile> files) {
+    for (String kind : List.of("configs", "secrets")) {
+      for (YamlNode reference : ServiceReader.items(service.value(kind))) {
+        YamlNode.Mapping settings = longSyntax(reference);
+        YamlNode.Mapping definition = definition(kind, source(settings));
+        Optional<YamlNode.Text> hostFile = definition.text("file");
+        warnings.check(
+            settings,
+            kind,
+            List.of("source", "target", "uid", "gid", "mode"),
+            hostFile.isPresent() ? OWNERSHIP : List.of());
+        String target = target(kind, reference);
+        if (hostFile.isPresent()) {
+          Path path = volumes.resolve(hostFile.get().value());
+          if (Files.notExists(path)) {
+            throw hostFile.get().wrong(TextFile.missing(path));
+          }
+          mounts.add(volumes.readOnlyBind(reference, path, target, isolation));
+        } else if (service.value("read_only").filter(ContainerSettings::isOn).isPresent()) {
+          throw reference.wrong(
+              "a 'read_only' service can use only " + kind + " that have a 'file'");
+        } else {
+          files.add(
+              new ServiceFile(
+                  target,
+                  content(definition),
+                  settings.value("uid").map(ContainerSettings::integer).orElse(0),
+                  settings.value("gid").map(ContainerSettings::integer).orElse(0),
+                  settings.value("mode").map(ContainerSettings::fileMode).orElse(DEFAULT_MODE)));
+        }
+      }
+    }
+  }
+
+  private static YamlNode.Mapping longSyntax(YamlNode reference) {
+    return reference instanceof YamlNode.Mapping mapping
+        ? mapping
+        : new YamlNode.Mapping(
+            reference.where(), Map.of("source", new YamlNode.Entry(reference.where(), reference)));
+  }
+
+  private static YamlNode.Text source(YamlNode.Mapping reference) {
+    return reference.required("source", "set it to the name of a top-level secret or config");
+  }
+
+  private YamlNode.Mapping definition(String kind, YamlNode.Text name) {
+    YamlNode.Mapping declared = ComposeFile.section(file, kind);
+    YamlNode written =
+        declared
+            .value(name.value())
+            .orElseThrow(() ->
+                name.wrong(
+                    "'%s' is not declared under the top-level '%s'%s"
+                        .formatted(
+                            name.value(),
+                            kind,
+                            NearestName.hint(
+                                name.value(), List.copyOf(declared.entries().keySet())))));
+    YamlNode.Mapping definition =
+        warnings.check(
+            variables.interpolate(written),
+            kind,
+            List.of("file", "environment", "content", "external"),
+            List.of("name", "labels"));
+    if (MountReader.isExternal(definition)) {
+      throw definition.wrong("external " + kind + " exist only in a swarm; use 'file' instead");
+    }
+    return definition;
+  }
+
+  private String content(YamlNode.Mapping definition) {
+    Optional<YamlNode> content = definition.value("content");
+    if (content.isPresent()) {
+      return ContainerSettings.plain(content.get()).value();
+    }
+    YamlNode.Text name = definition.required("environment", "set it, or 'file' or 'content'");
+    return Optional.ofNullable(variables.values().get(name.value()))
+        .orElseThrow(() -> name.wrong("the variable " + name.value() + " is required but not set"));
+  }
+}

@@ -1,0 +1,79 @@
+package dev.faultline.harness.compose;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Whether a service will report {@code setup_complete}, before which no test command may start. All
+ * setups for Antithesis do, but other Compose files do not, and nothing in a file has to say which
+ * kind it is.
+ */
+public enum SetupSignal {
+  /** Nothing suggests it, so the run does not wait. */
+  UNLIKELY,
+  /** The run waits until the start timeout, and then continues. */
+  LIKELY,
+  /** The run fails to start without it. */
+  REQUIRED;
+
+  private static final Pattern SENDS =
+      Pattern.compile("(?i)antithesis_setup|setup_?complete\\s*\\(");
+
+  private static final int MAX_DEPTH = 3;
+  private static final int MAX_FILES = 200;
+  private static final int MAX_FILE_BYTES = 1 << 16;
+
+  /**
+   * Infers the signal from the services' commands and the scripts that they mount. Blocks.
+   *
+   * @param withCommands the names of the services that contain test commands
+   */
+  static SetupSignal infer(Collection<Service> services, Collection<String> withCommands) {
+    if (services.stream()
+        .flatMap(
+            one -> Stream.concat(one.image().entryPoint().stream(), one.launch().words().stream()))
+        .anyMatch(word -> word.contains("antithesis_setup"))) {
+      return REQUIRED;
+    }
+    if (withCommands.isEmpty()) {
+      return UNLIKELY;
+    }
+    for (Service service : services) {
+      boolean isBuiltForAntithesis =
+          withCommands.contains(service.name()) && !service.mountsCommands();
+      if (isBuiltForAntithesis
+          || service.files().stream().anyMatch(file -> SENDS.matcher(file.content()).find())
+          || service.mounts().stream().anyMatch(SetupSignal::mentionsSignal)) {
+        return LIKELY;
+      }
+    }
+    return UNLIKELY;
+  }
+
+  private static boolean mentionsSignal(ServiceMount mount) {
+    if (!mount.isHostData()) {
+      return false;
+    }
+    try (Stream<Path> files = Files.walk(Path.of(mount.source()), MAX_DEPTH)) {
+      for (Iterator<Path> all = files.limit(MAX_FILES).iterator(); all.hasNext(); ) {
+        Path file = all.next();
+        if (Files.isRegularFile(file)
+            && Files.size(file) <= MAX_FILE_BYTES
+            && SENDS.matcher(Files.readString(file, ISO_8859_1)).find()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | UncheckedIOException unused) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.faultline.harness.compose;
+
+import com.google.common.net.InetAddresses;
+import java.net.Inet4Address;
+import java.util.Optional;
+
+/**
+ * An IPv4 subnet of a Docker network. Addresses are big-endian integers.
+ *
+ * @param base its first address
+ * @param bits the length of its prefix
+ * @param gateway the address of the host's bridge in it
+ */
+public record Subnet(int base, int bits, int gateway) {
+
+  /** Returns the subnet {@code PREFIX.0/24}, whose gateway is {@code PREFIX.1}. */
+  public static Subnet of(String prefix) {
+    return parse(prefix + ".0/24").orElseThrow();
+  }
+
+  /** Parses a subnet such as {@code 10.5.0.0/16}, with a prefix of 8 to 30 bits. */
+  static Optional<Subnet> parse(String cidr) {
+    String[] parts = cidr.split("/", 2);
+    if (parts.length < 2 || !parts[1].matches("[89]|[12]\\d|30")) {
+      return Optional.empty();
+    }
+    int bits = Integer.parseInt(parts[1]);
+    return address(parts[0])
+        .map(address -> address & (-1 << (32 - bits)))
+        .map(base -> new Subnet(base, bits, base + 1));
+  }
+
+  /** Parses an IPv4 address. */
+  static Optional<Integer> address(String text) {
+    return InetAddresses.isInetAddress(text)
+            && InetAddresses.forString(text) instanceof Inet4Address address
+        ? Optional.of(InetAddresses.coerceToInteger(address))
+        : Optional.empty();
+  }
+
+  /** Formats an IPv4 address. */
+  public static String text(int address) {
+    return InetAddresses.toAddrString(InetAddresses.fromInteger(address));
+  }
+
+  public int mask() {
+    return -1 << (32 - bits);
+  }
+
+  /** Returns whether a container can have {@code address}. */
+  public boolean isAssignable(int address) {
+    return (address & mask()) == base
+        && address != base
+        && address != gateway
+        && address != (base | ~mask());
+  }
+
+  @Override
+  public String toString() {
+    return text(base) + "/" + bits;
+  }
+}
