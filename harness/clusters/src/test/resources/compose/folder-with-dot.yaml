@@ -1,0 +1,2 @@
+services:
+  a: {image: x, volumes: ["./missing.d:/etc/missing.d"]}
