@@ -16,6 +16,7 @@ import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class LinuxMachine implements NodeMachine {
   private final int slot;
   private final ProgramFile program;
   private final Worlds worlds;
+  private final Set<String> knownProbes;
   private final LinuxClock clock;
   private final LinuxDisk disk;
   private final FileSystemView view;
@@ -46,6 +48,8 @@ final class LinuxMachine implements NodeMachine {
    *
    * @param slot its slot in the {@link SharedPage}
    * @param incarnations how many times a program has already been started under this name
+   * @param knownProbes the start-up refusals that those programs survived, to which this machine
+   *     adds
    */
   LinuxMachine(
       Setup setup,
@@ -55,6 +59,7 @@ final class LinuxMachine implements NodeMachine {
       int incarnations,
       ProgramFile program,
       FileSystemView view,
+      Set<String> knownProbes,
       Worlds worlds)
       throws IOException {
     this.setup = setup;
@@ -64,6 +69,7 @@ final class LinuxMachine implements NodeMachine {
     this.incarnations = incarnations;
     this.program = program;
     this.view = view;
+    this.knownProbes = knownProbes;
     this.worlds = worlds;
     this.clock = new LinuxClock(setup.clock());
     FileMetadata.normalizePermissions(setup.folder());
@@ -101,6 +107,7 @@ final class LinuxMachine implements NodeMachine {
             surroundings.scheduler()::nowNanos,
             setup.log(),
             status -> surroundings.scheduler().post(() -> exited(incarnation, status)));
+    started.refusals().addKnownProbes(knownProbes);
     node = started;
     missed = null;
     disk.onProgramStart();
@@ -142,6 +149,7 @@ final class LinuxMachine implements NodeMachine {
       world.onTracerThread(() -> world.lifecycle().killAll(last));
       onProgramExit();
       missed = last.refusals().possibleCause();
+      knownProbes.addAll(last.refusals().survivedProbes());
     }
   }
 

@@ -16,9 +16,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Runs any Linux program as a node of a simulated cluster. */
@@ -51,6 +53,7 @@ public final class LinuxPrograms implements NodePrograms {
     private @Nullable LinuxWorld world;
     private final List<LinuxMachine> machines = new ArrayList<>();
     private final Map<String, PrivateDirectories> directories = new LinkedHashMap<>();
+    private final Map<String, Set<String>> knownProbes = new LinkedHashMap<>();
     private final List<String> names = new ArrayList<>();
 
     LinuxMachines(Surroundings surroundings, LoopbackNetwork network) {
@@ -109,6 +112,7 @@ public final class LinuxPrograms implements NodePrograms {
               incarnations,
               program,
               view(setup, program),
+              knownProbes.computeIfAbsent(setup.node(), _ -> new LinkedHashSet<>()),
               () -> world(beside));
       machines.add(created);
       return created;

@@ -1,9 +1,13 @@
 package dev.faultline.harness.linux.task;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +50,9 @@ public final class Refusals {
   /** The refusals by their description, most recent last. */
   private final SequencedMap<String, Refusal> refusals = new LinkedHashMap<>();
 
+  /** The start-up refusals that earlier programs under the same name have survived. */
+  private final Set<String> knownProbes = new LinkedHashSet<>();
+
   private long reads;
 
   /** Creates an empty record. {@code isCommand} is set for a test command instead of a server. */
@@ -71,11 +78,28 @@ public final class Refusals {
     reads++;
   }
 
+  /** Returns the refusals that the program met before its first network read, and has survived. */
+  public List<String> survivedProbes() {
+    return refusals.entrySet().stream()
+        .filter(each -> each.getValue().first.reads == 0 && isSurvived(each.getValue().first))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /**
+   * Takes the {@link #survivedProbes} of earlier starts. They cannot explain why this start fails.
+   */
+  public void addKnownProbes(Collection<String> probes) {
+    knownProbes.addAll(probes);
+  }
+
   /** Returns the most recent refusal that could have caused an exit now, or null. */
   public @Nullable String possibleCause() {
     for (Map.Entry<String, Refusal> each : refusals.reversed().entrySet()) {
       Refusal refusal = each.getValue();
-      if (!isSurvived(refusal.count >= ROUTINE_COUNT ? refusal.first : refusal.latest)) {
+      boolean isKnownProbe = refusal.latest.reads == 0 && knownProbes.contains(each.getKey());
+      if (!isKnownProbe
+          && !isSurvived(refusal.count >= ROUTINE_COUNT ? refusal.first : refusal.latest)) {
         return each.getKey();
       }
     }

@@ -77,4 +77,18 @@ class RefusalsTest {
     command.countNetworkRead();
     assertThat(command.possibleCause()).isNull();
   }
+
+  @Test
+  void aProbeThatAnEarlierStartSurvivedDoesNotExcuseAFailedRestart() {
+    server.add("probe");
+    serve(200, 3_000);
+    server.add("needed");
+    Refusals restarted = new Refusals(() -> nowNanos, /* isCommand= */ false);
+    restarted.addKnownProbes(server.survivedProbes());
+
+    restarted.add("probe");
+    assertThat(restarted.possibleCause()).isNull();
+    restarted.add("needed");
+    assertThat(restarted.possibleCause()).isEqualTo("needed");
+  }
 }
