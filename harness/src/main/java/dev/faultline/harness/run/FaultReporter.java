@@ -118,7 +118,7 @@ final class FaultReporter implements FaultLog {
 
   @Override
   public void stopped(FaultRecord probed) {
-    FaultRecord fault = halted.stopped(probed);
+    FaultRecord fault = halted.stopped(probed, scheduler.nowNanos());
     active.remove(fault.id());
     record("stop", fault);
     people.accept(outcome(fault));

@@ -10,12 +10,12 @@ import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.rules.NamedOperation;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -25,48 +25,44 @@ import java.util.stream.Collectors;
  */
 final class HaltedNodes {
 
-  private static final long NOT_IN_PLACE = Long.MAX_VALUE;
-
   /** A fault that stops or restarts the processes of its targets. */
   private static final class Halt {
     final List<String> targets;
-
-    /** The targets that no other such fault shares. The other fault may briefly start a node. */
-    final Set<String> watched = new LinkedHashSet<>();
-
+    final boolean isKillOrPause;
     final Map<String, Integer> answers = new TreeMap<>();
-    long sinceNanos = NOT_IN_PLACE;
 
-    Halt(List<String> targets) {
+    /** Whether its targets must be silent. Not while it is being injected or removed. */
+    boolean silences;
+
+    Halt(List<String> targets, boolean isKillOrPause) {
       this.targets = targets;
+      this.isKillOrPause = isKillOrPause;
     }
   }
 
   private final Map<String, Halt> active = new LinkedHashMap<>();
 
+  /**
+   * When a fault was last injected or removed on each node. The node may have run just before: a
+   * killed node that is also paused is started, and then paused again.
+   */
+  private final Map<String, Long> changedNanos = new HashMap<>();
+
   void started(FaultRecord fault) {
     FaultKind kind = fault.fault().kind();
     boolean halts = kind == StandardFault.KILL || kind == StandardFault.PAUSE;
     boolean restarts = kind == StandardFault.MEMBER || kind instanceof CustomFault;
-    if (fault.effect() != Effect.PENDING || !(halts || restarts)) {
-      return;
+    if (fault.effect() == Effect.PENDING && (halts || restarts)) {
+      active.put(fault.id(), new Halt(fault.targets(), halts));
     }
-    Halt halt = new Halt(fault.targets());
-    if (halts) {
-      halt.watched.addAll(halt.targets);
-    }
-    for (Halt other : active.values()) {
-      halt.targets.forEach(other.watched::remove);
-      other.targets.forEach(halt.watched::remove);
-    }
-    active.put(fault.id(), halt);
   }
 
   /** Starts counting the operations that are invoked after {@code nowNanos}. */
   void placed(String id, long nowNanos) {
     Halt halt = active.get(id);
     if (halt != null) {
-      halt.sinceNanos = nowNanos;
+      halt.silences = halt.isKillOrPause;
+      halt.targets.forEach(node -> changedNanos.put(node, nowNanos));
     }
   }
 
@@ -74,7 +70,7 @@ final class HaltedNodes {
   void removing(String id) {
     Halt halt = active.get(id);
     if (halt != null) {
-      halt.watched.clear();
+      halt.silences = false;
     }
   }
 
@@ -82,11 +78,12 @@ final class HaltedNodes {
     if (active.isEmpty() || !finished.wasServed() || !needsServer(finished.operation())) {
       return;
     }
-    for (Halt halt : active.values()) {
-      if (finished.invokedNanos() > halt.sinceNanos) {
-        halt.watched.stream()
-            .filter(node -> node.equals(finished.node()) || node.equals(finished.finalNode()))
-            .forEach(node -> halt.answers.merge(node, 1, Integer::sum));
+    for (String node : new TreeSet<>(List.of(finished.node(), finished.finalNode()))) {
+      List<Halt> halts =
+          active.values().stream().filter(halt -> halt.targets.contains(node)).toList();
+      if (halts.stream().allMatch(halt -> halt.silences)
+          && finished.invokedNanos() > changedNanos.getOrDefault(node, Long.MAX_VALUE)) {
+        halts.forEach(halt -> halt.answers.merge(node, 1, Integer::sum));
       }
     }
   }
@@ -99,9 +96,13 @@ final class HaltedNodes {
   }
 
   /** Returns {@code fault}, marked as ineffective if one of its targets kept answering. */
-  FaultRecord stopped(FaultRecord fault) {
+  FaultRecord stopped(FaultRecord fault, long nowNanos) {
     Halt halt = active.remove(fault.id());
-    if (halt == null || halt.answers.isEmpty()) {
+    if (halt == null) {
+      return fault;
+    }
+    halt.targets.forEach(node -> changedNanos.put(node, nowNanos));
+    if (halt.answers.isEmpty()) {
       return fault;
     }
     return fault.with(

@@ -7,6 +7,7 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
@@ -28,6 +29,7 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -228,6 +230,21 @@ class RunLifecycleTest {
             unknown ->
                 assertThat(unknown.reason())
                     .containsPattern("had no effect: n2 answered \\d+ operations while killed"));
+  }
+
+  @Test
+  void overlappingKillsAndPausesAreCheckedToo() throws Exception {
+    clients.dependsOnNode = true;
+    Fault pause = new Fault(StandardFault.PAUSE, Target.ONE, List.of("n2"));
+    lead(
+        new FaultPlan(
+            List.of(
+                KILL_ONE.steps().getFirst(),
+                new FaultStep(
+                    "f2", new Trigger.At(Duration.ofSeconds(1)), Duration.ofSeconds(4), pause))));
+    assertThat(FaultWindows.of(history.build()).windows())
+        .extracting(FaultWindow::effect)
+        .containsExactly(FaultWindow.Effect.INEFFECTIVE, FaultWindow.Effect.INEFFECTIVE);
   }
 
   @Test
