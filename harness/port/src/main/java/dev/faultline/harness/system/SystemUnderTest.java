@@ -106,7 +106,7 @@ public interface SystemUnderTest extends SystemDriver {
   }
 
   /**
-   * Returns the command that starts a node as a foreground process. The process need not watch for
+   * Returns the command that starts a node, which may daemonize. The process need not watch for
    * its parent's exit if the operating system can terminate it with its parent.
    *
    * @throws EnvironmentException if the executable is not on this machine; the message explains how
