@@ -42,6 +42,14 @@ public record LeaderTimeline(List<Term> terms) {
     return new LeaderTimeline(terms);
   }
 
+  /**
+   * Returns whether the terms' numbers are meaningful. A system without terms reports the same
+   * number for every leader, and showing it would suggest two leaders in one term.
+   */
+  public boolean isNumbered() {
+    return terms.size() < 2 || terms.stream().map(Term::number).distinct().count() > 1;
+  }
+
   private static long deposed(FaultWindows nemesis, Phase leader) {
     Map<String, Json> office = leader.value().members();
     return nemesis.phases().stream()
@@ -98,10 +106,11 @@ public record LeaderTimeline(List<Term> terms) {
         + (nobodySince ? "; no new leader was seen since" : "");
   }
 
-  private static String describe(Term term, long fromNanos, long toNanos) {
+  private String describe(Term term, long fromNanos, long toNanos) {
     String seen = ", seen from " + NumberText.roundedSeconds(term.fromNanos());
     String killed = ", killed at " + NumberText.roundedSeconds(term.killedNanos());
-    return "%s, term %s".formatted(term.node(), term.number())
+    return term.node()
+        + (isNumbered() ? ", term " + term.number() : "")
         + (term.fromNanos() <= fromNanos ? "" : seen)
         + (term.killedNanos() > toNanos ? "" : killed);
   }

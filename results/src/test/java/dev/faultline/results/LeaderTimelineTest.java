@@ -35,6 +35,13 @@ class LeaderTimelineTest {
     assertThat(read(TWO_LEADERS).untilNanos(0)).isEqualTo(200);
   }
 
+  @Test
+  void termsAreNotShownIfEveryLeaderReportsTheSameOne() {
+    assertThat(read(TWO_LEADERS).between(200, 300)).isEqualTo("n2, term 2");
+    assertThat(read(TWO_LEADERS.replace("\"term\":2", "\"term\":1")).between(200, 300))
+        .isEqualTo("n2");
+  }
+
   private LeaderTimeline read(String history) {
     return LeaderTimeline.of(FaultWindows.of(Runs.history(scratch, history)));
   }

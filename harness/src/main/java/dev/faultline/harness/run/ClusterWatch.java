@@ -48,6 +48,7 @@ final class ClusterWatch {
   private final Map<String, NodeStatus> leading = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
   private boolean watching;
+  private boolean lacksTerms;
   private @Nullable String abandoned;
 
   ClusterWatch(Scheduler scheduler, Cluster cluster) {
@@ -174,6 +175,7 @@ final class ClusterWatch {
     if (leader.isPresent() && !succeeds(found, leader.get(), view)) {
       return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
+    lacksTerms = leader.isPresent() && leader.get().term() == found.term();
     leader = Optional.of(found);
     if (watching) {
       leading.put(found.node(), found);
@@ -196,6 +198,11 @@ final class ClusterWatch {
             && view.statuses().stream()
                 .filter(NodeStatus::claimsLeadership)
                 .noneMatch(status -> status.node().equals(last.node())));
+  }
+
+  /** Returns whether the current leader reports the same term as its predecessor. */
+  boolean lacksTerms() {
+    return lacksTerms;
   }
 
   void stopWatching() {

@@ -385,7 +385,11 @@ final class RunLifecycle {
   private void newLeader(NodeStatus leader) {
     long now = scheduler.nowNanos();
     recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
-    tell(leader.node() + " is leader in term " + leader.term());
+    tell(describe(leader));
+  }
+
+  private String describe(NodeStatus leader) {
+    return leader.node() + " is leader" + (watch.lacksTerms() ? "" : " in term " + leader.term());
   }
 
   private void tell(String what) {
@@ -405,10 +409,7 @@ final class RunLifecycle {
                 ends.getOrDefault(EventType.FAIL, 0L),
                 ends.getOrDefault(EventType.INFO, 0L)),
             faults.active(),
-            watch
-                .leader()
-                .map(leader -> leader.node() + " is leader in term " + leader.term())
-                .orElse("no known leader")));
+            watch.leader().map(this::describe).orElse("no known leader")));
     scheduler.after(PROGRESS_EVERY.toNanos(), this::showProgress);
   }
 }

@@ -201,7 +201,7 @@ public final class RunPage {
           long until = leadership.untilNanos(i);
           return new RunStory.Lead(
               term.node(),
-              term.number(),
+              leadership.isNumbered() ? term.number() : null,
               term.fromNanos() / 1_000,
               until == Long.MAX_VALUE ? null : until / 1_000);
         })

@@ -78,9 +78,9 @@ record RunStory(
 
   /**
    * A period in which a node was observed to be leader. {@code to} is null if the period did not
-   * end. Periods of different terms may overlap.
+   * end. Periods of different terms may overlap. {@code term} is null if the system has no terms.
    */
-  record Lead(String node, long term, long from, @Nullable Long to) {}
+  record Lead(String node, @Nullable Long term, long from, @Nullable Long to) {}
 
   record Step(String at, String what) {}
 

@@ -111,6 +111,9 @@ class Operations {
 /** Whether a fault took effect, or may have: the effect of a "pending" fault was never determined. */
 const acted = fault => fault.effect === "effective" || fault.effect === "pending";
 
+/** Names a leader's term after the given words. Some systems have no terms. */
+const termOf = (lead, words) => lead.term == null ? "" : `${words} term ${lead.term}`;
+
 /** The selected operation, shared by all sections of the page. Its index is kept in the URL fragment. */
 const choice = {
   row: -1,

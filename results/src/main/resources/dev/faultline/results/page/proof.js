@@ -142,14 +142,14 @@ class Proof {
     const leads = this.leads.filter(lead => lead.node === lane.name);
     for (const lead of leads) {
       const from = x(lead.from), to = x(lead.to ?? Infinity);
-      svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: "var(--lead-wash)" }, $("title", {}, `${lead.node} was leader in term ${lead.term}, first observed at ${seconds(lead.from)}`)));
+      svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: "var(--lead-wash)" }, $("title", {}, `${lead.node} was leader${termOf(lead, " in")}, first observed at ${seconds(lead.from)}`)));
     }
     for (const fault of this.faults.filter(fault => fault.nodes.includes(lane.name))) {
       const from = x(fault.from), to = x(fault.to ?? Infinity);
       svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: `url(#${hatch})` }, $("title", {}, fault.words)));
     }
     svg.append($("text", { x: 0, y: lane.y + 18, "font-weight": 650 }, lane.name));
-    if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, `term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
+    if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, leads[0].term == null ? "leader" : `term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
     for (const row of this.others.filter(row => this.laneOf(row) === lane.name)) {
       const from = x(ops.start[row]), to = x(ops.end(row));
       svg.append($("rect", { class: "other", x: from, y: lane.y + lane.height - 6, width: Math.max(2, to - from), height: 3, onclick: () => choice.choose(row) }, $("title", {}, `${ops.words(row)}, ${OUTCOMES[ops.outcome[row]]}`)));
@@ -208,10 +208,10 @@ class Proof {
       if (fault.to !== null && fault.to >= this.from - margin && fault.to <= this.to + margin) add(fault.to, "", fault.ended, "fault");
     }
     const next = story.leaders.find(lead => lead.from > this.to);
-    for (const lead of [...this.leads, next].filter(Boolean)) add(lead.from, lead.node, `observed as leader in term ${lead.term}`, "lead");
+    for (const lead of [...this.leads, next].filter(Boolean)) add(lead.from, lead.node, `observed as leader${termOf(lead, " in")}`, "lead");
     // If the end of a term was not recorded, it extends to the start of the next term. That is not a real event.
     const ended = lead => lead.to !== null && lead.to <= this.to + margin && !story.leaders.some(next => next.from === lead.to);
-    for (const lead of this.leads.filter(ended)) add(lead.to, lead.node, `no longer leader of term ${lead.term}`, "lead");
+    for (const lead of this.leads.filter(ended)) add(lead.to, lead.node, `no longer leader${termOf(lead, " of")}`, "lead");
     lines.sort((a, b) => a.at - b.at);
     this.items = new Map();
     const list = $("ol", { tabindex: 0, "aria-label": "Events in time order" }, lines.map(line => {

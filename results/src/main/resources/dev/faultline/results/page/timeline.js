@@ -147,7 +147,7 @@ class Timeline {
       this.fill(this.begin, this.end, middle - .5, 1, c.faint);
       for (const lead of story.leaders.filter(lead => lead.node === node)) {
         const span = this.fill(lead.from, lead.to ?? this.end, middle - high / 2, high, c.lead);
-        if (span) this.label([`leader, term ${lead.term}`, `term ${lead.term}`], span[0], span[1], middle + 4, c.page);
+        if (span) this.label(lead.term == null ? ["leader"] : [`leader, term ${lead.term}`, `term ${lead.term}`], span[0], span[1], middle + 4, c.page);
       }
       for (const fault of story.faults.filter(fault => acted(fault) && fault.nodes.includes(node))) {
         const down = { kill: "down", pause: "paused", member: "removed" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
@@ -381,7 +381,7 @@ class Timeline {
   tell(x) {
     const { m } = this, time = this.time(x), bin = Math.min(m.bins - 1, Math.max(0, Math.floor((time - this.a) / m.step))), middle = this.quantile(bin, .5);
     const lead = story.leaders.findLast(lead => lead.from <= time), faults = story.faults.filter(fault => fault.effect !== "skipped" && fault.from <= time && (fault.to ?? Infinity) >= time);
-    this.told.textContent = [`${seconds(time)}${clocked(time)}`, lead && (time <= (lead.to ?? Infinity) ? `${lead.node} is leader in term ${lead.term}` : "no known leader"),
+    this.told.textContent = [`${seconds(time)}${clocked(time)}`, lead && (time <= (lead.to ?? Infinity) ? `${lead.node} is leader${termOf(lead, " in")}` : "no known leader"),
       `${m.good[bin]} ok and ${m.bad[bin]} failed or unknown in ${lasting(m.step)}`, middle !== null && `p50 latency ${lasting(middle)}`, faults.map(fault => fault.words).join("; ")].filter(Boolean).join(" · ");
   }
 

@@ -106,8 +106,8 @@ public interface SystemUnderTest extends SystemDriver {
   }
 
   /**
-   * Returns the command that starts a node, which may daemonize. The process need not watch for
-   * its parent's exit if the operating system can terminate it with its parent.
+   * Returns the command that starts a node, which may daemonize. The process need not watch for its
+   * parent's exit if the operating system can terminate it with its parent.
    *
    * @throws EnvironmentException if the executable is not on this machine; the message explains how
    *     to install it
