@@ -2,6 +2,7 @@ package dev.faultline.harness;
 
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -24,6 +25,8 @@ public final class TextFile {
 
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
+  private static final int MAX_MEGABYTES = 64;
+
   private TextFile() {}
 
   /**
@@ -42,14 +45,28 @@ public final class TextFile {
    * Returns the text of {@code file}.
    *
    * @throws java.nio.file.NoSuchFileException if there is no such file
-   * @throws UnreadableException if it is a directory, or is not valid text in a supported encoding
+   * @throws UnreadableException if it is a directory, is larger than 64 MB, or is not valid text in
+   *     a supported encoding
    * @throws IOException if it cannot be read
    */
   public static String read(Path file) throws IOException {
+    return read(file, MAX_MEGABYTES);
+  }
+
+  /** Like {@link #read(Path)}, but rejects a file that is larger than {@code maxMegabytes}. */
+  static String read(Path file, int maxMegabytes) throws IOException {
     if (Files.isDirectory(file)) {
       throw new UnreadableException(file + " is a directory; expected a file");
     }
-    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    ByteBuffer bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = ByteBuffer.wrap(in.readNBytes(maxMegabytes << 20));
+      if (in.read() >= 0) {
+        throw new UnreadableException(
+            "%s exceeds the limit of %d MB; check that it is the right file"
+                .formatted(file, maxMegabytes));
+      }
+    }
     Charset encoding = isUtf16(bytes) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     CharsetDecoder decoder = encoding.newDecoder();
     try {

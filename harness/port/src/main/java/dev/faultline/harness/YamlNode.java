@@ -161,10 +161,10 @@ public sealed interface YamlNode {
    * merge key {@code <<} adds those keys of other mappings that a mapping lacks.
    *
    * @throws IOException if the file cannot be read
-   * @throws UserError if it is not valid YAML, or has a duplicate key
+   * @throws UserError if it is not valid YAML, has a duplicate key, or is too large or too deep
    */
   static YamlNode read(Path file) throws IOException {
-    return parse(file, TextFile.read(file));
+    return parse(file, TextFile.read(file, YamlReader.MAX_MEGABYTES));
   }
 
   /** Parses {@code content} as {@code read} does; {@code file} is used only in error messages. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,10 +43,32 @@ final class YamlReader {
   /** YAML's merge key, which adds the entries of other mappings. */
   private static final String MERGE = "<<";
 
+  /** The size limit of a file. The parser rejects larger documents too, but only slowly. */
+  static final int MAX_MEGABYTES = 3;
+
+  /**
+   * Limits on the document after its aliases are expanded, so that code can traverse it
+   * recursively. A few lines of aliases can otherwise stand for billions of values.
+   */
+  private static final int MAX_DEPTH = 100;
+
+  private static final int MAX_VALUES = 200_000;
+  private static final int MAX_CHARACTERS = 16_000_000;
+
+  /** An anchored value, with its nesting depth and its size after expansion. */
+  private record Anchored(YamlNode node, int depth, long values, long characters) {}
+
   private final Path file;
   private final String text;
   private final YAMLParser yaml;
-  private final Map<String, YamlNode> anchors = new LinkedHashMap<>();
+  private final Map<String, Anchored> anchors = new LinkedHashMap<>();
+
+  /** The nesting depth of the current value, and the greatest one within it so far. */
+  private int depth;
+
+  private int deepest;
+  private long values;
+  private long characters;
 
   private YamlReader(Path file, String text, YAMLParser yaml) {
     this.file = file;
@@ -136,7 +159,7 @@ final class YamlReader {
 
   private YamlNode value() {
     if (yaml.isCurrentAlias()) {
-      YamlNode named = anchors.get(yaml.getString());
+      Anchored named = anchors.get(yaml.getString());
       if (named == null) {
         throw new UserError(
             where(),
@@ -144,14 +167,45 @@ final class YamlReader {
                 + yaml.getString()
                 + "' before this value");
       }
-      return named;
+      count(depth + named.depth(), named.values(), named.characters());
+      return named.node();
     }
     @Nullable String anchor = anchor();
+    int deepestBefore = deepest;
+    long valuesBefore = values;
+    long charactersBefore = characters;
+    deepest = 0;
+    count(++depth, 1, yaml.currentToken().isScalarValue() ? yaml.getStringLength() : 0);
     YamlNode value = plainValue();
+    depth--;
     if (anchor != null) {
-      anchors.put(anchor, value);
+      anchors.put(
+          anchor,
+          new Anchored(
+              value, deepest - depth, values - valuesBefore, characters - charactersBefore));
     }
+    deepest = Math.max(deepest, deepestBefore);
     return value;
+  }
+
+  /** Adds to the size of the expanded document, and rejects it if it exceeds a limit. */
+  private void count(int depthReached, long moreValues, long moreCharacters) {
+    deepest = Math.max(deepest, depthReached);
+    values += moreValues;
+    characters += moreCharacters;
+    if (deepest > MAX_DEPTH) {
+      throw new UserError(
+          where(), "values are nested deeper than the limit of " + MAX_DEPTH + " levels");
+    }
+    if (values > MAX_VALUES || characters > MAX_CHARACTERS) {
+      throw new UserError(
+          where(),
+          String.format(
+              Locale.ROOT,
+              "with its aliases expanded, the file exceeds the limit of %,d values or %,d characters",
+              MAX_VALUES,
+              MAX_CHARACTERS));
+    }
   }
 
   /**
@@ -264,7 +318,9 @@ final class YamlReader {
     return where(file, yaml.currentTokenLocation());
   }
 
-  private static String where(Path file, TokenStreamLocation place) {
-    return file + ":" + place.getLineNr() + ":" + place.getColumnNr();
+  private static String where(Path file, @Nullable TokenStreamLocation place) {
+    return place == null
+        ? file.toString()
+        : file + ":" + place.getLineNr() + ":" + place.getColumnNr();
   }
 }

@@ -15,6 +15,32 @@ class YamlNodeTest {
   @TempDir Path directory;
 
   @Test
+  void oversizedDocumentsAreRejectedAtALimit() {
+    assertThatThrownBy(() -> read("a: " + "[".repeat(100_000))).hasMessageContaining("100 levels");
+    assertThatThrownBy(() -> read(aliases(200, 1))).hasMessageContaining("100 levels");
+    assertThatThrownBy(() -> read(aliases(10, 9))).hasMessageContaining("200,000 values");
+    assertThatThrownBy(
+            () -> read("a: &a " + "x".repeat(100_000) + "\nb: [" + "*a,".repeat(200) + "]"))
+        .hasMessageContaining("16,000,000 characters");
+    assertThatThrownBy(() -> read("#".repeat(4 << 20))).hasMessageContaining("limit of 3 MB");
+  }
+
+  @Test
+  void aliasesWithinTheLimitsAreAccepted() throws Exception {
+    assertThat(read(aliases(90, 1)).entries()).hasSize(91);
+    assertThat(read(aliases(4, 9)).entries()).hasSize(5);
+  }
+
+  /** Returns {@code levels} lists, each with {@code width} aliases of the previous one. */
+  private static String aliases(int levels, int width) {
+    StringBuilder text = new StringBuilder("a0: &a0 x\n");
+    for (int i = 1; i <= levels; i++) {
+      text.append("a%d: &a%d [%s]\n".formatted(i, i, ("*a" + (i - 1) + ", ").repeat(width)));
+    }
+    return text.toString();
+  }
+
+  @Test
   void anAliasStandsForWhatItsAnchorMarksAndMergedKeysForThoseThatAreMissing() throws Exception {
     YamlNode.Mapping read =
         read(
