@@ -33,6 +33,11 @@ public record CheckResult(
   /** The display name of a result that reports violations of the simulator's invariants. */
   public static final String INVARIANTS = "invariants";
 
+  /**
+   * The key in {@code details} that marks a result {@linkplain #withoutEvidence without evidence}.
+   */
+  public static final String MISSING_EVIDENCE = "missingEvidence";
+
   public CheckResult {
     findings = List.copyOf(findings);
   }
@@ -60,13 +65,16 @@ public record CheckResult(
       }
       without = why;
     }
-    return inconclusive(doubt.what() + " (otherwise the result would be: " + without + ")");
-  }
-
-  /** Returns an UNKNOWN result for {@code reason}, with the same details but without findings. */
-  public CheckResult inconclusive(String reason) {
+    String reason = doubt.what() + " (otherwise the result would be: " + without + ")";
     return new CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
+  }
+
+  /** Returns an UNKNOWN result because the clients did not observe what {@code reason} names. */
+  public CheckResult withoutEvidence(String reason) {
+    Json.Obj marked = details.with(MISSING_EVIDENCE, Json.of(true));
+    return new CheckResult(
+        checker, Verdict.unknown(reason), reason, List.of(), marked, elapsedNanos, peakBytes);
   }
 
   /** Returns the findings that are violations, most severe first. */

@@ -184,7 +184,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   /** Returns {@code result}, or UNKNOWN if it is VALID and the visited events lack the evidence. */
   public CheckResult require(CheckResult result) {
     return result.verdict() instanceof Verdict.Valid
-        ? missing().map(result::inconclusive).orElse(result)
+        ? missing().map(result::withoutEvidence).orElse(result)
         : result;
   }
 

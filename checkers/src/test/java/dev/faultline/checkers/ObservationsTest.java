@@ -138,6 +138,7 @@ class ObservationsTest {
     CheckResult inParts =
         LargeHistory.survey(file, Set.of(), Budget.standard())
             .check(new LinearizabilityChecker(Models.named("register").orElseThrow()));
+    assertThat(inParts.details().members()).containsKey(CheckResult.MISSING_EVIDENCE);
     assertThat(inParts.summary()).startsWith("no final read succeeded");
 
     Script script = new Script().key(null).did(0, "txn", "[[\"append\",1,1]]");

@@ -150,7 +150,12 @@ public record FinishedRun(
           "The cluster did not recover in time. Check the node logs in the report, or allow more"
               + " time (--recovery 2m).");
     }
-    if (onlyTheCheckFellShort()) {
+    if (results.stream()
+        .anyMatch(result -> result.details().members().containsKey(CheckResult.MISSING_EVIDENCE))) {
+      advice.add(
+          "The clients could not read the data back. Check the errors in the report, and the read"
+              + " request in the system file.");
+    } else if (onlyTheCheckFellShort()) {
       advice.add(
           "The history is complete, but checking it did not finish. Raise check-time in the run's"
               + " scenario.yaml and use the recheck command, or run again with fewer operations"

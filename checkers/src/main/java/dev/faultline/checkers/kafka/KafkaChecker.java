@@ -6,6 +6,7 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -123,20 +124,22 @@ public record KafkaChecker(List<String> settings) implements Checker {
                 Counted.of(polled, "message"),
                 Counted.of(partitions.logs.size(), "log"),
                 remarks.isEmpty() ? "" : "; " + String.join("; ", remarks));
-    if (undecided == null) {
-      undecided =
-          new UnreadTail(history, settings.contains(LATEST))
-              .check(partitions.logs.values(), operations);
-    }
+    String unread =
+        new UnreadTail(history, settings.contains(LATEST))
+            .check(partitions.logs.values(), operations);
     String missing = missing(operations, polled);
-    return new Judgement(complaints.findings(), claim, missing == null ? undecided : missing)
-        .with("keys", partitions.logs.size())
-        .with("polled", polled)
-        .with("neverPolled", unseen)
-        .with("duplicates", duplicates)
-        .with("jumpsOfSubscribers", consumers.jumps)
-        .with("anomalies", complaints.counts())
-        .by(NAME, startNanos);
+    CheckResult result =
+        new Judgement(complaints.findings(), claim, missing == null ? undecided : missing)
+            .with("keys", partitions.logs.size())
+            .with("polled", polled)
+            .with("neverPolled", unseen)
+            .with("duplicates", duplicates)
+            .with("jumpsOfSubscribers", consumers.jumps)
+            .with("anomalies", complaints.counts())
+            .by(NAME, startNanos);
+    return unread != null && result.verdict() instanceof Verdict.Valid
+        ? result.withoutEvidence(unread)
+        : result;
   }
 
   /**
