@@ -2,6 +2,7 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

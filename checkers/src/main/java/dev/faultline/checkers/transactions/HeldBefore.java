@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

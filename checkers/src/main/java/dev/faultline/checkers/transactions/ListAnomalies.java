@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

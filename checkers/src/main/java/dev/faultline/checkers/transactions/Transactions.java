@@ -1,6 +1,7 @@
 package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

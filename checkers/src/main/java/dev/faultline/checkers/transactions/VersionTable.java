@@ -4,6 +4,7 @@ import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.history.ValuePool;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.ValuePool;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
