@@ -87,16 +87,31 @@ public final class CombinedVerdict {
 
   /** Returns the checker for {@code candidate}. */
   public static Checker checker(Candidate candidate) {
+    return checker(candidate, /* showsOrder= */ false);
+  }
+
+  /**
+   * Returns the checker for {@code candidate}.
+   *
+   * @param showsOrder whether a checker of transactions reports the order of a valid history
+   */
+  public static Checker checker(Candidate candidate, boolean showsOrder) {
     return switch (candidate) {
       case Candidate.Linearizable(String name, String unused) ->
           new LinearizabilityChecker(Models.named(name).orElseThrow());
       case Candidate.Special(Checker own, String unused) -> own;
       case Candidate.Transactional(Workload workload, String unused) ->
           switch (workload) {
-            case APPEND -> new TransactionChecker(workload, TransactionOptions.standard());
-            case WR -> new RegisterTransactionChecker();
+            case APPEND -> transactions(workload, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
+            case WR -> new RegisterTransactionChecker(showsOrder);
           };
     };
+  }
+
+  private static Checker transactions(
+      Workload workload, ConsistencyModel model, boolean showsOrder) {
+    TransactionChecker checker = new TransactionChecker(workload, TransactionOptions.of(model));
+    return showsOrder ? checker.withOrder() : checker;
   }
 
   private static CheckResult unrecognised(Recognition recognition) {
@@ -149,11 +164,18 @@ public final class CombinedVerdict {
    */
   private static final class RegisterTransactionChecker implements Checker {
 
-    private final Checker byDependencies =
-        new TransactionChecker(Workload.WR, TransactionOptions.standard());
+    private final Checker byDependencies;
+    private final Checker bySessions;
+    private final Checker bySearch;
 
-    private final Checker bySearch =
-        new LinearizabilityChecker(Models.named("multi-register").orElseThrow());
+    RegisterTransactionChecker(boolean showsOrder) {
+      byDependencies = transactions(Workload.WR, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
+      bySessions =
+          transactions(Workload.WR, ConsistencyModel.STRONG_SESSION_SERIALIZABLE, showsOrder);
+      LinearizabilityChecker search =
+          new LinearizabilityChecker(Models.named("multi-register").orElseThrow());
+      bySearch = showsOrder ? search.withOrder() : search;
+    }
 
     @Override
     public String name() {
@@ -173,9 +195,7 @@ public final class CombinedVerdict {
     @Override
     public CheckResult check(Recording recording, Budget budget) {
       if (!recording.history().hasRealTimeOrder()) {
-        return new TransactionChecker(
-                Workload.WR, TransactionOptions.of(ConsistencyModel.STRONG_SESSION_SERIALIZABLE))
-            .check(recording, budget);
+        return bySessions.check(recording, budget);
       }
       CheckResult result = byDependencies.check(recording, budget);
       if (!hasProblems(result)) {

@@ -2,6 +2,7 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.Dependency;
+import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,28 +47,58 @@ final class CycleDiagram {
   private final Transactions transactions;
   private final Cycle cycle;
   private final CycleExplainer story;
-  private final Svg svg = new Svg();
+  private final Svg svg;
+
+  /** The y coordinate of the top edge. Several cycles may share one document. */
+  private final double origin;
+
+  private double width;
+  private double bottom;
   private final List<DiagramRow> rows = new ArrayList<>();
 
   /** The wrapped label of the arrow that leaves each row. */
   private final List<List<String>> reasons = new ArrayList<>();
 
-  private CycleDiagram(CycleExplainer story) {
+  private CycleDiagram(CycleExplainer story, Svg svg, double origin) {
+    this.svg = svg;
+    this.origin = origin;
     this.transactions = story.dependencies().transactions();
     this.cycle = story.cycle();
     this.story = story;
   }
 
   static String of(CycleExplainer story) {
-    return new CycleDiagram(story).draw();
+    String name = CommonName.of(story);
+    Anomaly anomaly = story.cycle().anomaly();
+    String title = name == null ? anomaly.word() : anomaly.titled(name);
+    return of(title, List.of(story), List.of(title));
   }
 
-  private String draw() {
+  /** Draws {@code cycles} one below the other, each under the heading at the same index. */
+  static String of(String title, List<CycleExplainer> cycles, List<String> headings) {
+    Svg svg = new Svg();
+    cycles.stream()
+        .map(CycleExplainer::cycle)
+        .flatMapToInt(cycle -> IntStream.range(0, cycle.length()).map(cycle::kind))
+        .distinct()
+        .forEach(kind -> svg.arrowHead(marker(kind), colour(kind)));
+    double width = 0;
+    double bottom = 0;
+    for (int i = 0; i < cycles.size(); i++) {
+      CycleDiagram diagram = new CycleDiagram(cycles.get(i), svg, bottom);
+      diagram.draw(headings.get(i));
+      width = Math.max(width, diagram.width);
+      bottom = diagram.bottom;
+    }
+    return svg.document(width + RIGHT, bottom, title);
+  }
+
+  private void draw(String heading) {
     int length = cycle.length();
     List<DiagramRow> flat =
         IntStream.range(0, length).mapToObj(place -> row(place, /* top */ 0)).toList();
     double widest = Math.max(WIDTH, flat.stream().mapToDouble(DiagramRow::reach).max().orElse(0));
-    double top = TOP_GAP;
+    double top = origin + TOP_GAP;
     for (int place = 0; place < length; place++) {
       double left = labelLeft(place, flat.get(place), flat.get((place + 1) % length));
       int most = Math.max(FEWEST_CHARACTERS, (int) ((widest - left) / Svg.CHARACTER_WIDTH));
@@ -75,14 +106,8 @@ final class CycleDiagram {
       rows.add(row(place, top));
       top += DiagramRow.HEIGHT + GAP + LINE * (reasons.getLast().size() - 1);
     }
-    String name = CommonName.of(story);
-    String title = name == null ? cycle.anomaly().word() : cycle.anomaly().titled(name);
-    svg.text(LEFT, TITLE, "#000", title, title);
-    IntStream.range(0, length)
-        .map(cycle::kind)
-        .distinct()
-        .forEach(kind -> svg.arrowHead(marker(kind), colour(kind)));
-    double width = LEFT + Svg.width(title);
+    svg.text(LEFT, origin + TITLE, "#000", heading, heading);
+    width = LEFT + Svg.width(heading);
     for (DiagramRow row : rows) {
       row.draw(svg);
       width = Math.max(width, row.reach());
@@ -90,11 +115,17 @@ final class CycleDiagram {
     for (int place = 0; place < length; place++) {
       width = Math.max(width, arrow(place));
     }
-    return svg.document(width + RIGHT, top + BOTTOM, title);
+    bottom = top + BOTTOM;
   }
 
   private DiagramRow row(int place, double top) {
-    return new DiagramRow(transactions, cycle.node(place), place, concerned(place), LEFT, top);
+    return new DiagramRow(
+        transactions,
+        cycle.node(place),
+        story.members().indexOf(cycle.node(place)),
+        concerned(place),
+        LEFT,
+        top);
   }
 
   /**
@@ -150,7 +181,7 @@ final class CycleDiagram {
     double fromY = isOfData ? from.boxBottom() : from.bottom();
     double toY = isOfData ? to.boxTop() : to.top;
     double below = from.bottom() + GAP / 2.0;
-    double above = TITLE + (TOP_GAP - TITLE) / 2.0;
+    double above = origin + TITLE + (TOP_GAP - TITLE) / 2.0;
     double[] straight = {fromX, fromY, fromX, below, toX, below, toX, toY};
     double[] way = {fromX, fromY, fromX, below, LANE, below, LANE, above, toX, above, toX, toY};
     svg.arrow(colour(kind), marker(kind), closes(place) ? way : straight);
@@ -216,7 +247,7 @@ final class CycleDiagram {
     /**
      * Lays out a row.
      *
-     * @param place the transaction's zero-based position in the cycle
+     * @param place the transaction's zero-based number, which gives its name
      * @param concerned the micro-operations that are endpoints of arrows
      * @param left the x coordinate of the row's left edge
      * @param top the y coordinate of the row's top edge

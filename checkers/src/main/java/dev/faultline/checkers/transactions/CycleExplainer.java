@@ -4,6 +4,7 @@ import dev.faultline.checkers.Times;
 import dev.faultline.checkers.transactions.Dependencies.Reason;
 import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.Dependency;
+import dev.faultline.checkers.transactions.search.Refutation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -12,19 +13,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Explains a dependency cycle edge by edge, citing the micro-operations that order each transaction
- * before the next. The transactions are named T1, T2 and so on, in cycle order.
+ * before the next.
+ *
+ * @param members the transactions that are named T1, T2 and so on
+ * @param steps the cause of each edge, or null if the edges are in the dependency graph
  */
-record CycleExplainer(Dependencies dependencies, Cycle cycle) {
+record CycleExplainer(
+    Dependencies dependencies,
+    Cycle cycle,
+    List<Integer> members,
+    @Nullable List<Refutation.Step> steps) {
 
   private static final int LONG_FORK = 4;
   private static final int MAX_EDGES_IN_SENTENCE = 3;
 
-  private Transactions transactions() {
-    return dependencies.transactions();
+  /** Explains a cycle of the dependency graph, and names its transactions in cycle order. */
+  CycleExplainer(Dependencies dependencies, Cycle cycle) {
+    this(
+        dependencies,
+        cycle,
+        IntStream.range(0, cycle.length()).mapToObj(cycle::node).toList(),
+        null);
   }
 
-  List<Integer> members() {
-    return IntStream.range(0, cycle.length()).mapToObj(cycle::node).toList();
+  private Transactions transactions() {
+    return dependencies.transactions();
   }
 
   /**
@@ -32,7 +45,11 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
    * or real-time edge.
    */
   @Nullable Reason reason(int place) {
-    return dependencies.reason(cycle.node(place), cycle.node(place + 1), cycle.kind(place));
+    if (steps == null) {
+      return dependencies.reason(cycle.node(place), cycle.node(place + 1), cycle.kind(place));
+    }
+    Refutation.Step step = steps.get(place);
+    return step.fromOperation() < 0 ? null : new Reason(step.fromOperation(), step.toOperation());
   }
 
   private Reason dataReason(int place) {
@@ -40,7 +57,7 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
   }
 
   private String name(int place) {
-    return "T" + (place % cycle.length() + 1);
+    return nameOf(cycle.node(place));
   }
 
   /** Returns one line for each edge of the cycle. */
@@ -108,7 +125,7 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
                   wrote(dataReason(place).toOperation()),
                   a,
                   wrote(dataReason(place).fromOperation()),
-                  order(dataReason(place)));
+                  order(place));
       case Dependency.WR -> b + " saw " + a + "'s " + change(dataReason(place).fromOperation());
       default ->
           "%s read %s and missed %s's %s%s"
@@ -117,7 +134,7 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
                   state(dataReason(place).fromOperation()),
                   b,
                   change(dataReason(place).toOperation()),
-                  order(dataReason(place)));
+                  order(place));
     };
   }
 
@@ -125,7 +142,12 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
    * Returns a parenthetical that explains how the version order is known, or an empty string if
    * none is needed.
    */
-  private String order(Reason reason) {
+  private String order(int place) {
+    Reason reason = dataReason(place);
+    if (steps != null
+        && (steps.get(place).isAssumed() || transactions().length(reason.fromOperation()) == 0)) {
+      return "";
+    }
     String order =
         Objects.requireNonNull(dependencies.order())
             .why(reason.fromOperation(), reason.toOperation(), this::nameOf);
@@ -137,8 +159,8 @@ record CycleExplainer(Dependencies dependencies, Cycle cycle) {
    * invocation.
    */
   private String nameOf(int t) {
-    int place = members().indexOf(t);
-    return place >= 0 ? name(place) : "#" + transactions().get(t).invocation();
+    int index = members.indexOf(t);
+    return index >= 0 ? "T" + (index + 1) : "#" + transactions().get(t).invocation();
   }
 
   /**

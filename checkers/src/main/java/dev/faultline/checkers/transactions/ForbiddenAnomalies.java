@@ -32,6 +32,11 @@ final class ForbiddenAnomalies {
     models.forEach(model -> all.addAll(ModelLattice.prohibited(model)));
   }
 
+  /** Forbids {@code anomaly} too, which must not be a cycle. */
+  void add(Anomaly anomaly) {
+    all.add(anomaly);
+  }
+
   boolean contains(Anomaly anomaly) {
     return all.contains(anomaly);
   }
@@ -75,15 +80,5 @@ final class ForbiddenAnomalies {
                 .map(Anomaly::word))
         .sorted()
         .toList();
-  }
-
-  /**
-   * Returns whether a requested model forbids fractured reads while {@code G-single-item} is not
-   * forbidden. In that case the check does not cover everything that the model forbids.
-   */
-  boolean overlooksFracturedReads() {
-    return !all.contains(Anomaly.G_SINGLE_ITEM)
-        && models.stream()
-            .anyMatch(model -> ModelLattice.implies(model, ConsistencyModel.READ_ATOMIC));
   }
 }

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Collects errors in the history itself, such as malformed transactions, as opposed to anomalies of
@@ -51,22 +50,24 @@ final class HistoryProblems {
    */
   void addRepeated(Transactions transactions) {
     VersionTable versions = transactions.versions;
-    Map<Integer, Integer> repeated = new TreeMap<>(versions.writtenAgain());
+    Map<Integer, Integer> repeated = versions.writtenAgain();
     if (transactions.workload == Workload.WR && !repeated.isEmpty()) {
       Set<Integer> read = new HashSet<>();
       transactions.forEachRead(operation -> read.add(transactions.value(operation)));
       repeated.keySet().retainAll(read);
     }
     repeated.forEach((version, again) -> {
-      int t = transactions.transactionOf(again);
+      int second = Math.max(again, versions.write(version));
+      int first = Math.min(again, versions.write(version));
+      int t = transactions.transactionOf(second);
       add(
           transactions.get(t).invocation(),
-          again - transactions.first(t),
+          second - transactions.first(t),
           "value %s of key %s is written more than once, first by event #%d: values must be unique so that each read identifies its write"
               .formatted(
                   versions.text(version),
                   versions.keyName(versions.keyOf(version)),
-                  transactions.get(transactions.writer(version)).invocation()));
+                  transactions.get(transactions.transactionOf(first)).invocation()));
     });
   }
 

@@ -113,6 +113,60 @@ final class ListAnomalies {
         transactions.transactionOf(other));
   }
 
+  /**
+   * Finds lists in which an element does not follow the one that its transaction appended before.
+   */
+  static void findReorderedAppends(
+      Transactions transactions, ListOrders orders, AnomalyCollector found) {
+    VersionTable versions = transactions.versions;
+    for (int key = 0; key < versions.keys(); key++) {
+      int[] order = orders.order(key);
+      for (int i = 0; i < order.length && !orders.isDoubtful(key); i++) {
+        int earlier = versions.isCommitted(order[i]) ? appendBefore(transactions, order[i]) : -1;
+        if (earlier >= 0 && (i == 0 || order[i - 1] != earlier)) {
+          reordered(transactions, earlier, order[i], i, found);
+          return; // Finding the reader takes a pass over the history, so one example must do.
+        }
+      }
+    }
+  }
+
+  /** Returns the element that the writer of {@code version} appended just before it, or -1. */
+  private static int appendBefore(Transactions transactions, int version) {
+    int write = transactions.versions.write(version);
+    for (int op = write - 1; op >= transactions.first(transactions.writer(version)); op--) {
+      if (transactions.isWrite(op) && transactions.key(op) == transactions.key(write)) {
+        return transactions.value(op);
+      }
+    }
+    return -1;
+  }
+
+  private static void reordered(
+      Transactions transactions, int earlier, int version, int index, AnomalyCollector found) {
+    VersionTable versions = transactions.versions;
+    int read =
+        IntStream.range(0, transactions.operations())
+            .filter(op -> transactions.key(op) == versions.keyOf(version))
+            .filter(op -> transactions.isRead(op) && transactions.length(op) > index)
+            .findFirst()
+            .orElseThrow();
+    int reader = transactions.transactionOf(read);
+    int writer = transactions.writer(version);
+    found.add(
+        Anomaly.INCOMPATIBLE_ORDER,
+        versions.keyOf(version),
+        key ->
+            "T1 read %s as %s, but %s appended %s directly after %s"
+                .formatted(
+                    key,
+                    TransactionText.seen(transactions, read),
+                    reader == writer ? "T1" : "T2",
+                    versions.text(version),
+                    versions.text(earlier)),
+        IntStream.of(reader, writer).distinct().boxed().toArray(Integer[]::new));
+  }
+
   private void dirtyUpdates(int key) {
     int aborted = -1;
     for (int version : orders.order(key)) {

@@ -102,8 +102,9 @@ final class RegisterOrders implements VersionOrder {
     int to = transactions.transactionOf(second);
     int before = transactions.value(first);
     int after = transactions.value(second);
+    List<Step> direct = known.way(before, after, version -> !isLeftBehind(version));
     return new VersionOrderExplainer(sources, t -> t == from || t == to, names)
-        .why(before, after, known.way(before, after, version -> !isLeftBehind(version)));
+        .why(before, after, direct.isEmpty() ? known.way(before, after, version -> true) : direct);
   }
 
   RegisterOrders assuming(Set<VersionSource> promised) {

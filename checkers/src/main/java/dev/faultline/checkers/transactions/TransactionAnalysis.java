@@ -11,6 +11,7 @@ import dev.faultline.checkers.transactions.graph.DependencyGraph;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import dev.faultline.checkers.transactions.models.ModelLattice;
+import dev.faultline.checkers.transactions.search.Refutation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Analyzes a history of transactions. It first finds the anomalies that need no graph, then builds
- * the dependency graph and searches it for cycles.
+ * the dependency graph and searches it for cycles. This is the fast pass, which is sound but
+ * incomplete. {@link #searchOrders} completes it.
  */
 final class TransactionAnalysis {
 
@@ -33,19 +35,6 @@ final class TransactionAnalysis {
    */
   private static final List<Anomaly> READ_SKEWS =
       List.of(Anomaly.G0, Anomaly.G1C, Anomaly.G_SINGLE_ITEM);
-
-  /**
-   * The cycle classes with several anti-dependencies, which some models allow while forbidding
-   * simpler cycles.
-   */
-  private static final Set<Anomaly> SKEWS =
-      EnumSet.of(
-          Anomaly.G_NONADJACENT_ITEM,
-          Anomaly.G_NONADJACENT_ITEM_PROCESS,
-          Anomaly.G_NONADJACENT_ITEM_REALTIME,
-          Anomaly.G2_ITEM,
-          Anomaly.G2_ITEM_PROCESS,
-          Anomaly.G2_ITEM_REALTIME);
 
   final Transactions transactions;
   private final TransactionOptions options;
@@ -75,6 +64,8 @@ final class TransactionAnalysis {
   private final Map<Anomaly, List<Cycle>> cycles = new EnumMap<>(Anomaly.class);
   final DependencyGraph graph;
   private int components;
+  private @Nullable OrderCheck orders;
+  private boolean isSearchSkipped;
 
   /**
    * Analyzes the history using only the observations and the guarantees declared in {@code
@@ -86,6 +77,7 @@ final class TransactionAnalysis {
     this.deadline = deadline;
     this.promise = null;
     this.forbidden = new ForbiddenAnomalies(options.models(), options.anomalies());
+    transactions.versions.assumeNoAbortedReads(forbidden.contains(Anomaly.G1A));
     this.found = new AnomalyCollector(transactions.versions, options.examples());
     ReadAnomalies reads = new ReadAnomalies(transactions, found);
     this.dependencies =
@@ -102,10 +94,6 @@ final class TransactionAnalysis {
     search();
     if (Collections.disjoint(counts.keySet(), READ_SKEWS)) {
       reads.findUnrepeatableReads();
-      countInstances();
-    }
-    if (broken().isEmpty()) {
-      tryOrders();
       countInstances();
     }
     certain.addAll(counts.keySet());
@@ -238,28 +226,47 @@ final class TransactionAnalysis {
   }
 
   /**
-   * If only allowed cycles were found, looks for two unordered writes that create a forbidden cycle
-   * in either order.
+   * Completes this analysis with the search for an order, unless it has found a violation or cannot
+   * interpret the history.
    */
-  private void tryOrders() {
-    VersionOrder order = dependencies.order();
-    if (order == null
-        || Collections.disjoint(counts.keySet(), SKEWS)
-        || !forbidden.contains(Anomaly.G_SINGLE_ITEM)
-        || deadline.isOver()) {
+  void searchOrders(long memoryBytes) {
+    if (!broken().isEmpty() || transactions.problems.count() > 0 || deadline.struck()) {
       return;
     }
-    UnorderedWrites unordered =
-        new UnorderedWrites(
-            transactions,
-            order,
-            new CycleSearch(graph, forbidden.orders(), deadline),
-            forbidden::contains,
-            found);
-    List<int[]> all = inTime(() -> graph.components(deadline));
-    if (all != null) {
-      all.forEach(unordered::find);
+    if (dependencies.order() instanceof ListOrders lists) {
+      ListAnomalies.findReorderedAppends(transactions, lists, found);
+      countInstances();
     }
+    if (options.models().contains(ConsistencyModel.REPEATABLE_READ)) {
+      // Adya's levels presuppose that a transaction reads its own writes.
+      forbidden.add(Anomaly.INTERNAL);
+    }
+    if (broken().isEmpty()) {
+      orders = new OrderCheck(this, deadline, memoryBytes);
+      orders.run(options);
+      Refutation refutation = orders.refutation();
+      if (refutation != null) {
+        counts.put(refutation.anomaly(), 1);
+      }
+    }
+    certain.addAll(counts.keySet());
+  }
+
+  /** Records that the user chose the fast pass alone, which cannot show a history to be valid. */
+  void skipOrderSearch() {
+    isSearchSkipped = true;
+  }
+
+  @Nullable Refutation refutation() {
+    return orders == null ? null : orders.refutation();
+  }
+
+  OrderCheck.@Nullable Witness witness() {
+    return orders == null ? null : orders.witness();
+  }
+
+  boolean forbids(Anomaly anomaly) {
+    return forbidden.contains(anomaly);
   }
 
   Verdict verdict() {
@@ -274,7 +281,11 @@ final class TransactionAnalysis {
               + "; the first: "
               + problems.lines().getFirst());
     }
-    if (deadline.struck()) {
+    String undecided = orders == null ? null : orders.undecided();
+    if (undecided != null) {
+      return Verdict.unknown(undecided);
+    }
+    if (orders == null && deadline.struck()) {
       return Verdict.unknown(
           "the check timed out while searching for cycles; give the check more time");
     }
@@ -286,7 +297,10 @@ final class TransactionAnalysis {
       return Verdict.unknown(
           "this checker cannot detect violations of " + String.join(", ", irrefutable));
     }
-    return Verdict.valid();
+    return isSearchSkipped
+        ? Verdict.unknown(
+            "the fast pass found no anomaly, but it is incomplete: it does not search for an order of the writes")
+        : Verdict.valid();
   }
 
   Set<Anomaly> broken() {
@@ -304,20 +318,16 @@ final class TransactionAnalysis {
   }
 
   /**
-   * Returns whether a requested model forbids fractured reads, which this analysis did not check.
-   */
-  boolean overlooksFracturedReads() {
-    return forbidden.overlooksFracturedReads();
-  }
-
-  /**
    * Returns the models that the anomalies rule out. Models that do not imply the assumed guarantee
    * are ruled out only by anomalies found without it.
    */
   ModelLattice.Impossible impossible() {
-    return promise == null
-        ? ModelLattice.impossible(certain)
-        : ModelLattice.impossible(certain, counts.keySet(), promise.weakest());
+    if (promise != null) {
+      return ModelLattice.impossible(certain, counts.keySet(), promise.weakest());
+    }
+    return transactions.versions.hasResolvedRetries()
+        ? ModelLattice.impossible(Set.of(), certain, ConsistencyModel.READ_COMMITTED)
+        : ModelLattice.impossible(certain);
   }
 
   int components() {

@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
  * Checks whether a history of transactions satisfies a consistency model, by default strict
  * serializability.
  *
- * <p>See the package documentation for the algorithm. Memory use is linear in the size of the
- * history. The time budget bounds the search for witness cycles, which very rarely reaches it.
+ * <p>See the package documentation for the algorithm. The verdict is VALID if an order of the
+ * transactions was found and replayed, and UNKNOWN if the search for one exceeds the budget.
  */
 public final class TransactionChecker implements Checker {
 
@@ -35,13 +35,41 @@ public final class TransactionChecker implements Checker {
    */
   public static final String CUT_OFF_AFTER = "cutOffAfter";
 
+  /**
+   * The name of the result detail that spells out a short {@linkplain #withOrder order}, one
+   * transaction per line.
+   */
+  public static final String ORDER_LINES = "orderLines";
+
   private final Workload workload;
   private final TransactionOptions options;
+  private final boolean searches;
+  private final boolean showsOrder;
 
   /** Creates a checker for histories of {@code workload}, configured by {@code options}. */
   public TransactionChecker(Workload workload, TransactionOptions options) {
+    this(workload, options.normalized(), /* searches= */ true, /* showsOrder= */ false);
+  }
+
+  private TransactionChecker(
+      Workload workload, TransactionOptions options, boolean searches, boolean showsOrder) {
     this.workload = workload;
     this.options = options;
+    this.searches = searches;
+    this.showsOrder = showsOrder;
+  }
+
+  /**
+   * Returns a checker that only looks for cycles among the dependencies that the reads reveal. That
+   * is incomplete, so its verdict is INVALID or UNKNOWN.
+   */
+  public TransactionChecker fastPassOnly() {
+    return new TransactionChecker(workload, options, /* searches= */ false, showsOrder);
+  }
+
+  /** Returns a checker that adds the order of a valid history to the details of its result. */
+  public TransactionChecker withOrder() {
+    return new TransactionChecker(workload, options, searches, /* showsOrder= */ true);
   }
 
   @Override
@@ -94,10 +122,16 @@ public final class TransactionChecker implements Checker {
 
   private TransactionAnalysis analyse(Transactions transactions, long startNanos, Budget budget) {
     Deadline deadline = new Deadline(startNanos + budget.time().toNanos());
-    return TransactionAnalysis.of(transactions, options, deadline);
+    TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, deadline);
+    if (searches) {
+      analysis.searchOrders(budget.memoryBytes());
+    } else {
+      analysis.skipOrderSearch();
+    }
+    return analysis;
   }
 
   private CheckResult report(TransactionAnalysis analysis, long startNanos) {
-    return new TransactionReport(analysis, options).result(NAME, startNanos);
+    return new TransactionReport(analysis, options).result(NAME, startNanos, showsOrder);
   }
 }

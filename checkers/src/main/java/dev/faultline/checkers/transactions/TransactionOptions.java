@@ -2,6 +2,8 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
+import dev.faultline.checkers.transactions.models.ModelLattice;
+import dev.faultline.checkers.transactions.search.Level;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -49,6 +51,28 @@ public record TransactionOptions(
   /** Returns options that check {@code model} without additional assumptions about keys. */
   public static TransactionOptions of(ConsistencyModel model) {
     return new TransactionOptions(Set.of(model), Set.of(), false, false, false, EXAMPLES);
+  }
+
+  /**
+   * Returns equivalent options in the terms that the checker decides. For transactions, {@code
+   * causal} is causal consistency with sessions. An anomaly that defines a weak level stands for
+   * that level.
+   */
+  TransactionOptions normalized() {
+    Set<ConsistencyModel> all = new LinkedHashSet<>(models);
+    if (all.remove(ConsistencyModel.CAUSAL)) {
+      all.add(ConsistencyModel.STRONG_SESSION_CAUSAL);
+    }
+    for (Anomaly anomaly : anomalies) {
+      if (anomaly.compareTo(Anomaly.OTV) >= 0) {
+        all.addAll(
+            ModelLattice.impossible(Set.of(anomaly)).not().stream()
+                .filter(model -> Level.of(model).filter(Level::isWeak).isPresent())
+                .toList());
+      }
+    }
+    return new TransactionOptions(
+        all, anomalies, linearizableKeys, sequentialKeys, wfrKeys, examples);
   }
 
   Set<VersionSource> vouchedFor() {

@@ -48,6 +48,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     for (int event = 0; event < history.size(); event++) {
       reader.event(event, history.event(event), null);
     }
+    reader.transactions.hasOnlySessionOrder = !history.hasRealTimeOrder();
     if (history.isCutOff()) {
       reader.cutOff();
     }

@@ -9,6 +9,9 @@ import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import dev.faultline.checkers.transactions.models.ModelLattice;
+import dev.faultline.checkers.transactions.search.Level;
+import dev.faultline.checkers.transactions.search.Refutation;
+import dev.faultline.checkers.transactions.search.Schedule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -18,7 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,9 @@ final class TransactionReport {
 
   /** The name of the result detail that lists the allowed anomalies found. */
   static final String ALLOWED = "allowedAnomalies";
+
+  /** The largest order that is spelled out, in addition to the list of invocations. */
+  private static final int MAX_ORDER_LINES = 50;
 
   /** Anomalies whose first transaction is the one with the impossible read. */
   private static final Set<Anomaly> WRONG_READS =
@@ -58,6 +66,7 @@ final class TransactionReport {
     this.broken = analysis.broken();
     explainInstances();
     explainCycles();
+    explainRefutation();
   }
 
   private void explainInstances() {
@@ -81,6 +90,28 @@ final class TransactionReport {
       Finding finding =
           add(cycle.anomaly(), claim, null, story.members(), story.proof(), story.staleReader());
       diagrams.put(finding, CycleDiagram.of(story));
+    }
+  }
+
+  private void explainRefutation() {
+    Refutation refutation = analysis.refutation();
+    if (refutation == null) {
+      return;
+    }
+    Anomaly anomaly = refutation.anomaly();
+    RefutationExplainer explainer = new RefutationExplainer(analysis.dependencies, refutation);
+    String name = explainer.commonName();
+    Finding finding =
+        add(
+            anomaly,
+            headline(anomaly, name, explainer.sentence()),
+            null,
+            refutation.members(),
+            explainer.proof(),
+            explainer.staleReader());
+    String diagram = explainer.diagram(name == null ? anomaly.title() : anomaly.titled(name));
+    if (diagram != null) {
+      diagrams.put(finding, diagram);
     }
   }
 
@@ -137,13 +168,17 @@ final class TransactionReport {
   }
 
   CheckResult result(String checker, long startNanos) {
+    return result(checker, startNanos, /* showsOrder= */ false);
+  }
+
+  CheckResult result(String checker, long startNanos, boolean showsOrder) {
     Verdict verdict = analysis.verdict();
     return new CheckResult(
         checker,
         verdict,
         summary(verdict),
         ordered(),
-        details(verdict),
+        details(verdict, showsOrder),
         System.nanoTime() - startNanos,
         analysis.transactions.sizeBytes());
   }
@@ -177,7 +212,7 @@ final class TransactionReport {
               Counted.of(analysis.transactions.count(), "transaction"),
               Counted.of(analysis.graph.edges(), "dependency", "dependencies"),
               heldBefore(),
-              analysis.overlooksFracturedReads() ? "; fractured reads were not checked" : "");
+              ignoredSessions());
     };
   }
 
@@ -193,6 +228,57 @@ final class TransactionReport {
         : "; " + Counted.of(keys, "key") + " already had a value when the history began";
   }
 
+  /** Warns users of Plume, PolySI and AWDIT, whose models of the same names include sessions. */
+  private String ignoredSessions() {
+    boolean checksSessions =
+        options.models().stream()
+            .anyMatch(model ->
+                ModelLattice.implies(model, ConsistencyModel.STRONG_SESSION_READ_UNCOMMITTED));
+    return analysis.transactions.hasOnlySessionOrder && !checksSessions
+        ? "; session order was not checked, which takes a strong-session-… model"
+        : "";
+  }
+
+  /**
+   * Adds the order of a valid history: the index of each transaction's invocation in commit order
+   * and, under snapshot isolation, the number of commits in its snapshot.
+   */
+  private void addOrder(Map<String, Json> details) {
+    OrderCheck.Witness witness = analysis.witness();
+    if (witness == null) {
+      return;
+    }
+    Schedule schedule = witness.schedule();
+    details.put(
+        "orders",
+        new Json.Obj(Map.of("", each(schedule, place -> Json.of(invocation(schedule, place))))));
+    if (witness.level().reads() == Level.Reads.SNAPSHOT) {
+      details.put("snapshots", each(schedule, place -> Json.of(schedule.snapshot(place))));
+    }
+    if (schedule.size() <= MAX_ORDER_LINES) {
+      details.put(
+          TransactionChecker.ORDER_LINES,
+          each(schedule, place -> Json.of(orderLine(schedule, place))));
+    }
+  }
+
+  private static Json each(Schedule schedule, IntFunction<Json> value) {
+    return new Json.Array(IntStream.range(0, schedule.size()).mapToObj(value).toList());
+  }
+
+  private int invocation(Schedule schedule, int place) {
+    return analysis.transactions.get(schedule.transaction(place)).invocation();
+  }
+
+  private String orderLine(Schedule schedule, int place) {
+    int snapshot = schedule.snapshot(place);
+    String line = labels.describe(schedule.transaction(place));
+    if (snapshot == place) {
+      return line;
+    }
+    return line + ", snapshot before #" + invocation(schedule, snapshot) + " commits";
+  }
+
   private String promised() {
     return options.models().isEmpty()
         ? "none of " + options.anomalies().stream().map(Anomaly::word).sorted().toList()
@@ -203,7 +289,7 @@ final class TransactionReport {
     return models.stream().map(ConsistencyModel::word).collect(Collectors.joining(", "));
   }
 
-  private Json.Obj details(Verdict verdict) {
+  private Json.Obj details(Verdict verdict, boolean showsOrder) {
     Map<String, Json> details = new LinkedHashMap<>();
     details.put("workload", Json.of(analysis.transactions.workload.word()));
     details.put("models", names(options.models().stream().sorted().toList()));
@@ -222,6 +308,9 @@ final class TransactionReport {
     Integer cutOffAfter = analysis.transactions.cutOffAfter();
     if (cutOffAfter != null) {
       details.put(TransactionChecker.CUT_OFF_AFTER, Json.of(cutOffAfter));
+    }
+    if (showsOrder && verdict instanceof Verdict.Valid) {
+      addOrder(details);
     }
     return new Json.Obj(details);
   }

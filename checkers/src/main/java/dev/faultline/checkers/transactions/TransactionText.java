@@ -20,7 +20,7 @@ record TransactionText(Transactions transactions) {
         .toList();
   }
 
-  private String describe(int t) {
+  String describe(int t) {
     return circumstances(t) + ": " + transaction(transactions, t) + " " + fate(t);
   }
 

@@ -53,6 +53,9 @@ final class Transactions {
 
   private @Nullable Integer cutOffAfter;
 
+  /** Whether the order of events is meaningful only within each process. */
+  boolean hasOnlySessionOrder;
+
   Transactions(Workload workload) {
     this.workload = workload;
   }
@@ -68,7 +71,7 @@ final class Transactions {
   void addWrite(int key, Json value) {
     for (int before = firsts.get(count() - 1); before < keys.size(); before++) {
       if (isWrite(before) && key(before) == key) {
-        versions.overwrote(value(before));
+        versions.overwrote(before, value(before));
       }
     }
     int version = versions.version(key, versions.values.encode(value));
@@ -148,7 +151,7 @@ final class Transactions {
     return owners.get(operation);
   }
 
-  /** Returns the first transaction that wrote {@code version}, which must have a writer. */
+  /** Returns the transaction that wrote {@code version}, which must have a writer. */
   int writer(int version) {
     return owners.get(versions.write(version));
   }

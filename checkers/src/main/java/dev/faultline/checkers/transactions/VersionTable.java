@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -51,7 +51,12 @@ final class VersionTable {
   private final BitSet intermediate = new BitSet();
 
   /** For each version that was written more than once, the second write. */
-  private final SortedMap<Integer, Integer> again = new TreeMap<>();
+  private final NavigableMap<Integer, Integer> again = new TreeMap<>();
+
+  /** For each version that a failed transaction and another both wrote, a failed write. */
+  private final NavigableMap<Integer, Integer> retried = new TreeMap<>();
+
+  private boolean resolvesRetries = true;
 
   int keys() {
     return names.size();
@@ -149,38 +154,61 @@ final class VersionTable {
     if (isGarbage(version)) {
       writes.set(version, operation);
       failed.set(version, hasFailed);
+    } else if (hasFailed) {
+      retried.putIfAbsent(version, operation);
+    } else if (failed.get(version)) {
+      retried.putIfAbsent(version, writes.get(version));
+      writes.set(version, operation);
+      failed.clear(version);
+      intermediate.clear(version);
     } else {
       again.putIfAbsent(version, operation);
     }
   }
 
-  /** Marks {@code version} as intermediate: its transaction wrote the same key again. */
-  void overwrote(int version) {
-    intermediate.set(version);
+  /**
+   * Sets whether a read of a value that a failed transaction also wrote is attributed to the other
+   * writer. That is sound only if aborted reads are forbidden. Otherwise the value is ambiguous.
+   */
+  void assumeNoAbortedReads(boolean assumed) {
+    resolvesRetries = assumed;
   }
 
-  /** Returns the first micro-operation that wrote {@code version}, which must have a writer. */
+  boolean hasResolvedRetries() {
+    return resolvesRetries && !retried.isEmpty();
+  }
+
+  /** Records that the transaction of {@code operation}, a write, wrote the same key again. */
+  void overwrote(int operation, int version) {
+    if (writes.get(version) == operation) {
+      intermediate.set(version);
+    }
+  }
+
+  /** Returns the write of {@code version}: the first that did not fail, or else the first. */
   int write(int version) {
     return writes.get(version);
   }
 
-  /** Returns the versions that were written more than once, each with its second write. */
-  SortedMap<Integer, Integer> writtenAgain() {
-    return again;
+  /** Returns the ambiguous versions, each with a write other than {@link #write}. */
+  NavigableMap<Integer, Integer> writtenAgain() {
+    NavigableMap<Integer, Integer> all = new TreeMap<>(again);
+    if (!resolvesRetries) {
+      retried.forEach(all::putIfAbsent);
+    }
+    return all;
   }
 
   boolean isAmbiguous(int version) {
-    return !again.isEmpty() && again.containsKey(version);
+    return (!again.isEmpty() && again.containsKey(version))
+        || (!resolvesRetries && !retried.isEmpty() && retried.containsKey(version));
   }
 
   boolean isIntermediate(int version) {
     return intermediate.get(version);
   }
 
-  /**
-   * Returns whether {@code version} was written exactly once, by a transaction that may have
-   * committed.
-   */
+  /** Returns whether {@code version} has exactly one writer that may have committed. */
   boolean isCommitted(int version) {
     return !isGarbage(version) && !failed.get(version) && !isAmbiguous(version);
   }

@@ -26,6 +26,9 @@ final class BruteForceIsolation {
   enum Level {
     READ_UNCOMMITTED,
     READ_COMMITTED,
+    MONOTONIC_ATOMIC_VIEW,
+    READ_ATOMIC,
+    CAUSAL,
     SNAPSHOT_ISOLATION,
     SERIALIZABLE
   }
@@ -125,6 +128,11 @@ final class BruteForceIsolation {
           switch (level) {
             case READ_UNCOMMITTED -> true;
             case READ_COMMITTED -> states.showCommitted(txn);
+            case MONOTONIC_ATOMIC_VIEW -> states.showCommitted(txn) && seesAllVisible(txn);
+            case READ_ATOMIC, CAUSAL ->
+                states.showCommitted(txn)
+                    && states.isInternallyConsistent(txn)
+                    && seesAllVisible(txn);
             case SNAPSHOT_ISOLATION, SERIALIZABLE -> states.showAtOnce(txn);
           };
       if (!fits) {
@@ -136,6 +144,45 @@ final class BruteForceIsolation {
       started.remove(txn);
       conflicts.remove(txn);
       return found;
+    }
+
+    /** Returns whether no read of {@code txn} is older than a transaction that is visible to it. */
+    private boolean seesAllVisible(Txn txn) {
+      for (int i = 0; i < txn.ops.size() && txn.outcome == EventType.OK; i++) {
+        Op read = txn.ops.get(i);
+        for (Txn other : done) {
+          if (!read.write && isVisible(other, txn, i) && states.misses(read, other)) {
+            return false;
+          }
+        }
+      }
+      return true;
+    }
+
+    private boolean isVisible(Txn other, Txn txn, int index) {
+      if (level == Level.MONOTONIC_ATOMIC_VIEW) {
+        return observes(txn.ops.subList(0, index), other);
+      }
+      return (txn.outcome == EventType.OK && observes(txn.ops, other))
+          || order.places(other, txn)
+          || (level == Level.CAUSAL
+              && done.stream()
+                  .filter(between -> between != other && between != txn)
+                  .filter(between ->
+                      (txn.outcome == EventType.OK && observes(txn.ops, between))
+                          || order.places(between, txn))
+                  .anyMatch(between -> isVisible(other, between, 0)));
+    }
+
+    private boolean observes(List<Op> ops, Txn writer) {
+      return ops.stream()
+          .filter(read -> !read.write && !read.seen.isEmpty())
+          .anyMatch(read ->
+              writer.ops.stream()
+                  .anyMatch(write ->
+                      workload == Workload.APPEND
+                          ? write.write && read.sees(write)
+                          : write.isWriteOf(read.key, read.seen.getLast())));
     }
 
     private boolean tryCommit(Txn txn) {

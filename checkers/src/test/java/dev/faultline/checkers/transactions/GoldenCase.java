@@ -171,7 +171,11 @@ record GoldenCase(Json.Obj json) {
   }
 
   TransactionAnalysis analyse() {
-    return analyse(isWhole() ? fromHistory() : fromCompletions(events()));
+    return analyse(transactions());
+  }
+
+  Transactions transactions() {
+    return isWhole() ? fromHistory() : fromCompletions(events());
   }
 
   /** Analyses the history as taken in from its end, which turns every tie the other way. */

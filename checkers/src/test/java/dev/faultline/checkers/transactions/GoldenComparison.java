@@ -116,6 +116,7 @@ final class GoldenComparison {
 
   private static Set<String> words(Collection<ConsistencyModel> models) {
     return models.stream()
+        .filter(GoldenData::isKnownToElle)
         .map(ConsistencyModel::word)
         .map(word -> word.equals("strict-serializable") ? "strong-serializable" : word)
         .collect(Collectors.toSet());

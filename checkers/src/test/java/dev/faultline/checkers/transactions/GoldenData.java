@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,6 +13,11 @@ import java.util.Optional;
 public final class GoldenData {
 
   private GoldenData() {}
+
+  /** Returns whether Elle has {@code model}. It lacks the session variants of the weak levels. */
+  public static boolean isKnownToElle(ConsistencyModel model) {
+    return model.compareTo(ConsistencyModel.STRONG_SESSION_MONOTONIC_ATOMIC_VIEW) < 0;
+  }
 
   /** Returns the file called {@code name}, if it is there. */
   public static Optional<Path> file(String name) {

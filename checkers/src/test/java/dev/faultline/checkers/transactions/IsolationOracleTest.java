@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,11 +27,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Holds verdicts against what trying every order says. INVALID must mean that there is no order;
- * where every version's place is known, no order must mean INVALID.
+ * Compares verdicts with a search through every order. From read committed upwards, VALID must mean
+ * that there is an order and INVALID that there is none. Read uncommitted is complete only where
+ * the place of every version is known.
  *
- * <p>A normal build compares 3,000 histories, on all processors; {@code
- * -Dfaultline.oracle.histories} says how many of each workload instead.
+ * <p>A normal build compares a few thousand histories, on all processors. {@code
+ * -Dfaultline.oracle.histories} sets the number for each workload.
  */
 class IsolationOracleTest {
 
@@ -43,18 +45,21 @@ class IsolationOracleTest {
   private static final int FEW = Math.max(100, HISTORIES / 50);
 
   private static final int MAX_TRANSACTIONS = 4;
+  private static final int MAX_REPLICATED = 6;
 
   /**
    * The rarest anomaly, two writers of two registers in one another's midst, is in one of these.
    */
-  private static final int HISTORIES_TO_DIRTY_WRITE = 1500;
+  private static final int HISTORIES_TO_DIRTY_WRITE = 2500;
 
   private static final long FIRST_SEED = 20_251_123L;
 
-  private record Promise(Level level, Order order) {}
+  private static final Verdict NOTHING_TESTED =
+      Verdict.unknown("no transaction depends on another, so nothing was tested");
 
-  private static final Map<ConsistencyModel, Promise> MODELS =
-      new EnumMap<>(ConsistencyModel.class);
+  record Promise(Level level, Order order) {}
+
+  static final Map<ConsistencyModel, Promise> MODELS = new EnumMap<>(ConsistencyModel.class);
 
   static {
     promise(
@@ -77,15 +82,25 @@ class IsolationOracleTest {
         ConsistencyModel.SERIALIZABLE,
         ConsistencyModel.STRONG_SESSION_SERIALIZABLE,
         ConsistencyModel.STRICT_SERIALIZABLE);
+    promise(
+        Level.MONOTONIC_ATOMIC_VIEW,
+        ConsistencyModel.MONOTONIC_ATOMIC_VIEW,
+        ConsistencyModel.STRONG_SESSION_MONOTONIC_ATOMIC_VIEW);
+    promise(
+        Level.READ_ATOMIC,
+        ConsistencyModel.READ_ATOMIC,
+        ConsistencyModel.STRONG_SESSION_READ_ATOMIC);
+    promise(Level.CAUSAL, ConsistencyModel.CAUSAL_CERONE, ConsistencyModel.STRONG_SESSION_CAUSAL);
     // Without predicates there is no phantom, which alone it allows.
     MODELS.put(ConsistencyModel.REPEATABLE_READ, new Promise(Level.SERIALIZABLE, Order.NONE));
   }
 
-  private static void promise(
-      Level level, ConsistencyModel plain, ConsistencyModel session, ConsistencyModel strong) {
-    MODELS.put(plain, new Promise(level, Order.NONE));
-    MODELS.put(session, new Promise(level, Order.SESSION));
-    MODELS.put(strong, new Promise(level, Order.REAL_TIME));
+  /** Registers the variants of {@code level}, without order, with sessions and with real time. */
+  private static void promise(Level level, ConsistencyModel... variants) {
+    List<Order> orders = List.of(Order.NONE, Order.SESSION, Order.REAL_TIME);
+    for (int i = 0; i < variants.length; i++) {
+      MODELS.put(variants[i], new Promise(level, orders.get(i)));
+    }
   }
 
   /** How often the checker and the oracle agreed on one model. */
@@ -93,7 +108,7 @@ class IsolationOracleTest {
     int valid;
     int invalid;
 
-    /** No order, but the checker cannot know, for some version's place is unknown. */
+    /** Histories with ambiguous values, and misses of read uncommitted. */
     int unknowable;
 
     void add(Tally other) {
@@ -138,22 +153,24 @@ class IsolationOracleTest {
       long seed = FIRST_SEED + i;
       Isolation isolation = isolations[i % isolations.length];
       SimulatedDatabase database = new SimulatedDatabase(new Random(seed), isolation, workload);
-      List<Txn> all = database.run(MAX_TRANSACTIONS);
+      Random random = new Random(~seed);
+      List<Txn> all =
+          i % 3 == 0
+              ? new ReplicatedDatabase(random, workload, 2 + random.nextInt(2), 0.4)
+                  .run(3 + random.nextInt(MAX_REPLICATED - 2))
+              : database.run(MAX_TRANSACTIONS);
       Oracle oracle = new Oracle(database, workload, all);
       MODELS.forEach((model, promise) ->
           compare(
               new Trial(database, workload, all, model, promise),
-              oracle.isPossible(promise.level(), promise.order()),
+              () -> oracle.isPossible(promise.level(), promise.order()),
               tallies.computeIfAbsent(model, _ -> new Tally()),
               workload + " " + isolation + " seed " + seed + " " + model.word()));
     }
     return tallies;
   }
 
-  /**
-   * Tries every order of one history, no more often than it must: an order that is right in real
-   * time is so for sessions, and one for sessions is one if nothing need be kept.
-   */
+  /** Tries every order of one history, unless a stronger model is known to hold. */
   private static final class Oracle {
     private final SimulatedDatabase database;
     private final Workload workload;
@@ -167,12 +184,14 @@ class IsolationOracleTest {
     }
 
     boolean isPossible(Level level, Order order) {
+      // Strict serializability, which is cheap to try, implies every other model.
+      if (tried(Level.SERIALIZABLE, Order.REAL_TIME)) {
+        return true;
+      }
       return switch (order) {
         case REAL_TIME -> tried(level, order);
-        case NONE -> isPossible(level, Order.REAL_TIME) || tried(level, order);
-        case SESSION ->
-            isPossible(level, Order.REAL_TIME)
-                || (isPossible(level, Order.NONE) && tried(level, order));
+        case NONE -> isPossible(level, Order.SESSION) || tried(level, order);
+        case SESSION -> tried(level, order);
       };
     }
 
@@ -191,18 +210,21 @@ class IsolationOracleTest {
       ConsistencyModel model,
       Promise promise) {
 
-    boolean isRefuted() {
-      return verdict(database.transactions(all), TransactionOptions.of(model))
-          instanceof Verdict.Invalid;
+    /** Returns whether two transactions that may have committed wrote the same value. */
+    boolean isAmbiguous() {
+      List<List<Integer>> writes =
+          all.stream()
+              .filter(txn -> txn.outcome != EventType.FAIL)
+              .flatMap(txn -> txn.ops.stream())
+              .filter(op -> op.write)
+              .map(op -> List.of(op.key, op.value))
+              .toList();
+      return Set.copyOf(writes).size() < writes.size();
     }
 
-    /** Tells whether the place of all that may matter is known. */
+    /** Returns whether the fast pass must find every violation of read uncommitted. */
     boolean isOrderKnown() {
-      if (!isEveryValueWrittenOnce()
-          || (model == ConsistencyModel.REPEATABLE_READ && forgetsOwnWrites())) {
-        return false;
-      }
-      if (promise.level() == Level.READ_UNCOMMITTED && all.stream().anyMatch(this::mayBeAborted)) {
+      if (!isEveryValueWrittenOnce() || all.stream().anyMatch(this::mayBeAborted)) {
         return false;
       }
       if (workload == Workload.WR) {
@@ -212,29 +234,13 @@ class IsolationOracleTest {
                 .allMatch(txn -> txn.outcome == EventType.FAIL || revisions.isPlaced(txn));
       }
       // Lists that branch say more than this level asks for, and nothing of which branch is true.
-      return (isEveryAppendSeen() || hasTwoOrders())
-          && (promise.level() != Level.READ_UNCOMMITTED || agreeButForAborted());
+      return unseen().isEmpty() && agreeButForAborted();
     }
 
     /** Tells whether {@code txn} was seen, and nothing tells whether it was aborted later. */
     private boolean mayBeAborted(Txn txn) {
       return txn.outcome == EventType.INFO
           && txn.ops.stream().anyMatch(op -> op.write && reads().anyMatch(read -> read.sees(op)));
-    }
-
-    /** Tells whether a transaction did not read what it had written, which no cycle shows. */
-    private boolean forgetsOwnWrites() {
-      return all.stream()
-          .filter(txn -> txn.outcome == EventType.OK)
-          .anyMatch(txn ->
-              IntStream.range(0, txn.ops.size())
-                  .anyMatch(i -> {
-                    Op op = txn.ops.get(i);
-                    List<Integer> own = txn.writtenBefore(i);
-                    return !op.write
-                        && !own.isEmpty()
-                        && (op.seen.isEmpty() || !op.seen.getLast().equals(own.getLast()));
-                  }));
     }
 
     /** Tells whether of any two who wrote one key, one came after the other, as must be kept. */
@@ -256,21 +262,6 @@ class IsolationOracleTest {
       return all.stream()
           .flatMap(txn -> txn.ops.stream())
           .allMatch(op -> !op.write || ToldRevisions.isWrittenOnce(all, op));
-    }
-
-    private boolean isEveryAppendSeen() {
-      return unseen().isEmpty();
-    }
-
-    /**
-     * Tells whether all is known but which of two transactions came first, so that both are tried.
-     */
-    private boolean hasTwoOrders() {
-      List<Op> unseen = unseen();
-      return promise.level() == Level.SNAPSHOT_ISOLATION
-          && all.stream().allMatch(txn -> txn.outcome != EventType.INFO)
-          && unseen.size() == 2
-          && unseen.getFirst().key == unseen.getLast().key;
     }
 
     private List<Op> unseen() {
@@ -312,15 +303,27 @@ class IsolationOracleTest {
     }
   }
 
-  private static void compare(Trial trial, boolean possible, Tally tally, String what) {
-    if (trial.isRefuted()) {
-      assertThat(possible).as("false alarm: " + what).isFalse();
+  private static void compare(Trial trial, BooleanSupplier oracle, Tally tally, String what) {
+    Transactions transactions = trial.database().transactions(trial.all());
+    Verdict verdict = verdict(transactions, TransactionOptions.of(trial.model()));
+    Level level = trial.promise().level();
+    if (trial.isAmbiguous()
+        && level.compareTo(Level.READ_COMMITTED) > 0
+        && level.compareTo(Level.CAUSAL) <= 0) {
+      tally.unknowable++; // Visibility is defined only if each read identifies its write.
+    } else if (verdict instanceof Verdict.Invalid) {
+      assertThat(oracle.getAsBoolean()).as("false alarm: " + what).isFalse();
       tally.invalid++;
-    } else if (possible) {
-      tally.valid++;
-    } else {
+    } else if (level == Level.READ_UNCOMMITTED && !oracle.getAsBoolean()) {
       assertThat(trial.isOrderKnown()).as("missed: " + what).isFalse();
       tally.unknowable++;
+    } else if (transactions.problems.count() > 0) {
+      assertThat(trial.isAmbiguous() || level == Level.READ_UNCOMMITTED).as(what).isTrue();
+      tally.unknowable++;
+    } else {
+      assertThat(oracle.getAsBoolean()).as("missed: " + what).isTrue();
+      assertThat(verdict).as(what).isIn(Verdict.valid(), NOTHING_TESTED);
+      tally.valid++;
     }
   }
 
@@ -379,7 +382,11 @@ class IsolationOracleTest {
   }
 
   private static Verdict verdict(Transactions transactions, TransactionOptions options) {
-    return TransactionAnalysis.of(transactions, options, new Deadline(Long.MAX_VALUE / 2))
-        .verdict();
+    TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, Deadline.never());
+    analysis.searchOrders(Long.MAX_VALUE);
+    if (analysis.refutation() != null) {
+      assertThat(new TransactionReport(analysis, options).result("", 0).violations()).isNotEmpty();
+    }
+    return analysis.verdict();
   }
 }

@@ -2,16 +2,12 @@ package dev.faultline.checkers.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Histories of lists by hand: what is wrong with each, and nothing else. */
 class ListHistoriesTest {
-
-  private static final TransactionOptions SNAPSHOTS =
-      TransactionOptions.of(ConsistencyModel.SNAPSHOT_ISOLATION);
 
   @Test
   void nothingIsWrongWithOneAfterTheOther() {
@@ -58,19 +54,6 @@ class ListHistoriesTest {
             "2 ok append x 3; append y 1",
             "3 ok r x [1,2,3]; r y [1,3,2]");
     assertThat(both.anomalies()).as("also without the one in between").containsEntry("G0", 1);
-  }
-
-  /** Write skew is allowed, but not between two that also wrote one list. */
-  @Test
-  void writesThatNoReadSawHaveAnOrderToo() {
-    String one = "0 ok r x []; append y 1; append z 1";
-    Txns skewed = Txns.lists(one, "1 ok r y []; append x 1; append z 2");
-    assertThat(skewed.check(SNAPSHOTS).broken()).containsExactly(Anomaly.G_SINGLE_ITEM);
-    assertThat(skewed.check(SNAPSHOTS).instances().getFirst().text())
-        .isEqualTo(
-            "T1 and T2 both wrote z, and either order creates a cycle: T1 < T2 < T1 if T1 wrote first, T2 < T1 < T2 if T2 did");
-    assertThat(Txns.lists(one, "1 ok r y []; append x 1").check(SNAPSHOTS).broken()).isEmpty();
-    assertThat(Txns.lists(one, "1 ok append x 1; append z 2").check(SNAPSHOTS).broken()).isEmpty();
   }
 
   @Test

@@ -116,6 +116,35 @@ final class ObservableStates {
             });
   }
 
+  /** Returns whether each read of {@code txn} agrees with its earlier reads and writes. */
+  boolean isInternallyConsistent(Txn txn) {
+    Map<Integer, List<Integer>> known = new HashMap<>();
+    for (int i = 0; i < txn.ops.size() && txn.outcome == EventType.OK; i++) {
+      Op op = txn.ops.get(i);
+      List<Integer> expected = known.get(op.key);
+      if (op.write) {
+        List<Integer> list = new ArrayList<>(expected == null ? present(op.key) : expected);
+        list.add(op.value);
+        known.put(op.key, list);
+      } else if (expected != null && !isSame(op.seen, expected)) {
+        return false;
+      } else {
+        known.put(op.key, op.seen);
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether {@code read} returned a state from before a write of {@code installed}. */
+  boolean misses(Op read, Txn installed) {
+    List<Integer> present = present(read.key);
+    int seen = read.seen.isEmpty() ? -1 : present.indexOf(read.seen.getLast());
+    boolean isOwnWrite = !read.seen.isEmpty() && seen < 0;
+    return !isOwnWrite
+        && installed.ops.stream()
+            .anyMatch(op -> op.writes(read.key) && present.indexOf(op.value) > seen);
+  }
+
   private List<Integer> present(int key) {
     return states.element().getOrDefault(key, List.of());
   }

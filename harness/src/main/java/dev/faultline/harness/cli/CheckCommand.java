@@ -111,7 +111,10 @@ final class CheckCommand extends FaultlineCommand {
           "Also write the history to FILE: as EDN if its name ends in .edn, otherwise as NDJSON.")
   @Nullable Path export;
 
-  @Option(names = "--order", description = "Also print a linearization of each key that has one.")
+  @Option(
+      names = "--order",
+      description =
+          "Also print the order that explains a valid history: a linearization of each key, or the commit order of transactions.")
   boolean order;
 
   @Option(names = "--within-key", hidden = true, description = "Ignored.")
@@ -145,7 +148,7 @@ final class CheckCommand extends FaultlineCommand {
   private @Nullable Checker asked() {
     if (transactions != null) {
       refuseForTransactions();
-      return transactions.checker();
+      return order ? transactions.checker().withOrder() : transactions.checker();
     }
     String name = checker == null ? Checkers.LINEARIZABLE : checker;
     if (name.equals(Checkers.TRANSACTIONS)) {
@@ -165,8 +168,12 @@ final class CheckCommand extends FaultlineCommand {
   }
 
   private HistoryCheck check(@Nullable Checker asked) {
-    if (order && asked != null && !(asked instanceof LinearizabilityChecker)) {
-      throw new UserError("--order", "requires the linearizable checker, not " + asked.name());
+    if (order
+        && transactions == null
+        && asked != null
+        && !(asked instanceof LinearizabilityChecker)) {
+      throw new UserError(
+          "--order", "requires the linearizable or transactions checker, not " + asked.name());
     }
     return new HistoryCheck(
         reading.format(),
@@ -188,8 +195,6 @@ final class CheckCommand extends FaultlineCommand {
       useless = "--model";
     } else if (!keys.isEmpty()) {
       useless = "--keys";
-    } else if (order) {
-      useless = "--order";
     }
     if (useless != null) {
       throw new UserError(

@@ -13,6 +13,7 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.results.FindingEvidence;
@@ -106,12 +107,16 @@ record CheckScreen(PrintWriter out, int width) {
   private void showTransactions(String summary, List<Finding> violations) {
     for (Finding finding : violations.stream().limit(MAX_TRANSACTION_FINDINGS).toList()) {
       showClaim(summary, finding);
-      finding.lines().forEach(line -> wrap("    ", line));
+      finding.lines().forEach(line -> wrap("    " + indentation(line), line));
     }
     int more = violations.size() - MAX_TRANSACTION_FINDINGS;
     if (more > 0) {
       out.println("  … and " + more + " more; use --json to see all");
     }
+  }
+
+  private static String indentation(String line) {
+    return " ".repeat(line.length() - line.stripLeading().length());
   }
 
   private void showClaim(String summary, Finding finding) {
@@ -122,7 +127,12 @@ record CheckScreen(PrintWriter out, int width) {
 
   void showOrders(CheckResult result, @Nullable History history) {
     Map<String, Json> details = result.details().members();
-    if (details.get("orders") instanceof Json.Obj(Map<String, Json> orders)) {
+    if (details.get(TransactionChecker.ORDER_LINES) instanceof Json.Array(List<Json> lines)) {
+      out.println("  order:");
+      for (Json line : lines) {
+        ScreenText.fold("    " + ((Json.Text) line).value(), width).forEach(out::println);
+      }
+    } else if (details.get("orders") instanceof Json.Obj(Map<String, Json> orders)) {
       long operations = orders.values().stream().mapToLong(order -> places(order).size()).sum();
       orders.forEach((key, order) -> {
         List<Integer> places = places(order);
@@ -136,6 +146,10 @@ record CheckScreen(PrintWriter out, int width) {
           out.println(lead + " " + JsonWriter.toString(order));
         }
       });
+    }
+    if (!details.containsKey(TransactionChecker.ORDER_LINES)
+        && details.get("snapshots") instanceof Json.Array snapshots) {
+      out.println("  commits in each snapshot: " + JsonWriter.toString(snapshots));
     }
     if (details.get("keysWithoutOrder") instanceof Json.Array(List<Json> keys)) {
       for (Json key : keys) {

@@ -15,13 +15,13 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.CheckProgress;
 import dev.faultline.checkers.linearizability.LargeHistory;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
-import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
 import dev.faultline.checkers.recognition.Recogniser;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.revisions.ReportedWatches;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
+import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.harness.UserError;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the user-specified meanings of event fields, by field name
  * @param keys the keys to check; all if empty
  * @param asked the checker that the user selected; if null, checkers are detected from the history
- * @param showsOrders whether to also report a linearization of each key's operations
+ * @param showsOrders whether to also report the order that explains a valid history
  */
 record HistoryCheck(
     Optional<HistoryFormat> format,
@@ -128,18 +128,16 @@ record HistoryCheck(
     return showsOrders ? search.withOrder() : search;
   }
 
-  /**
-   * Returns the checker for {@code candidate}. Only the linearizability search produces an order,
-   * so it replaces the transaction checker when orders are requested.
-   */
   private Checker checker(Candidate candidate, CheckProgress display) {
-    Checker checker =
-        showsOrders && candidate instanceof Candidate.Transactional
-            ? new LinearizabilityChecker(Models.named("multi-register").orElseThrow())
-            : CombinedVerdict.checker(candidate);
+    Checker checker = CombinedVerdict.checker(candidate, showsOrders);
     return checker instanceof LinearizabilityChecker searching
         ? search(searching, display)
         : checker;
+  }
+
+  private TransactionChecker transactions(Workload workload) {
+    TransactionChecker checker = new TransactionChecker(workload, TransactionOptions.standard());
+    return showsOrders ? checker.withOrder() : checker;
   }
 
   private Checked inMemory(HistorySource given, CheckProgressPrinter display) throws IOException {
@@ -239,8 +237,7 @@ record HistoryCheck(
                       case Checker unused
                           when candidate
                               instanceof Candidate.Transactional(var kind, var unused2) ->
-                          new TransactionChecker(kind, TransactionOptions.standard())
-                              .check(given.file(), left);
+                          transactions(kind).check(given.file(), left);
                       case Checker whole ->
                           whole.check(
                               HistoryImport.read(given.file(), format, order, members), left);

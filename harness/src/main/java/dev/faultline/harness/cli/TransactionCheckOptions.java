@@ -60,6 +60,12 @@ final class TransactionCheckOptions {
   boolean wfrKeys;
 
   @Option(
+      names = "--fast-pass",
+      description =
+          "Only look for cycles among known dependencies, without searching for an order of the writes. This is incomplete, so the verdict is INVALID or UNKNOWN.")
+  boolean fastPass;
+
+  @Option(
       names = "--svg",
       paramLabel = "DIR",
       description = "Draw each reported dependency cycle as an SVG file in DIR.")
@@ -96,15 +102,17 @@ final class TransactionCheckOptions {
     if (promised.isEmpty() && forbidden.isEmpty()) {
       promised.add(ConsistencyModel.STRICT_SERIALIZABLE);
     }
-    return new TransactionChecker(
-        chosen,
-        new TransactionOptions(
-            promised,
-            forbidden,
-            linearizableKeys,
-            sequentialKeys,
-            wfrKeys,
-            TransactionOptions.EXAMPLES));
+    TransactionChecker checker =
+        new TransactionChecker(
+            chosen,
+            new TransactionOptions(
+                promised,
+                forbidden,
+                linearizableKeys,
+                sequentialKeys,
+                wfrKeys,
+                TransactionOptions.EXAMPLES));
+    return fastPass ? checker.fastPassOnly() : checker;
   }
 
   /** The names of all consistency models, for help and completion. */

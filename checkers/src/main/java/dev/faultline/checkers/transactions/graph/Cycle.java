@@ -20,6 +20,35 @@ public final class Cycle {
     this.kinds = kinds.clone();
   }
 
+  /** Creates a cycle of the narrowest class that its {@code kinds} of edges belong to. */
+  public static Cycle classified(int[] nodes, int[] kinds) {
+    int all = IntStream.of(kinds).reduce(0, (one, other) -> one | other);
+    long misses = IntStream.of(kinds).filter(kind -> kind == Dependency.RW).count();
+    boolean areAdjacent =
+        IntStream.range(0, kinds.length)
+            .anyMatch(i -> (kinds[i] & kinds[(i + 1) % kinds.length]) == Dependency.RW);
+    CycleClass.Form form =
+        (all & Dependency.REALTIME) != 0
+            ? CycleClass.Form.REAL_TIME
+            : (all & Dependency.PROCESS) != 0
+                ? CycleClass.Form.PROCESS_ORDER
+                : CycleClass.Form.DATA;
+    CycleClass narrowest;
+    if (misses == 0) {
+      narrowest = (all & Dependency.WR) == 0 ? CycleClass.writes(form) : CycleClass.reads(form);
+    } else if (misses == 1) {
+      narrowest = CycleClass.single(form);
+    } else {
+      narrowest = areAdjacent ? CycleClass.any(form) : CycleClass.nonadjacent(form);
+    }
+    return new Cycle(narrowest.anomaly(), nodes, kinds);
+  }
+
+  /** Returns the number of anti-dependencies in this cycle. */
+  public long antiDependencies() {
+    return IntStream.of(kinds).filter(kind -> kind == Dependency.RW).count();
+  }
+
   public Anomaly anomaly() {
     return anomaly;
   }

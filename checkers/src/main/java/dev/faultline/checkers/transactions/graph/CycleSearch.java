@@ -4,11 +4,9 @@ import dev.faultline.checkers.transactions.graph.CycleClass.Form;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ModelLattice;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Finds the classes of cycles in a strongly connected component, with a shortest cycle of each.
@@ -36,29 +34,6 @@ public record CycleSearch(DependencyGraph graph, int orders, Deadline deadline) 
       // Return the cycles found so far.
     }
     return found.stream().map(cycle -> cycle.of(component)).toList();
-  }
-
-  /**
-   * Returns the cycles that {@link #search} would find with an additional write-write edge from
-   * {@code first} to {@code second}. Both transactions must be in {@code component}.
-   */
-  public List<Cycle> searchWith(int[] component, int first, int second) {
-    List<Cycle> found = new ArrayList<>();
-    try {
-      DependencyGraph part = graph.among(component, deadline);
-      int from = Arrays.binarySearch(component, first);
-      int to = Arrays.binarySearch(component, second);
-      search(part.with(from, to, Dependency.WW), found);
-    } catch (Deadline.OutOfTimeException unused) {
-      // Return the cycles found so far.
-    }
-    return found.stream().map(cycle -> cycle.of(component)).toList();
-  }
-
-  /** Estimates the number of edges that {@link #searchWith} examines. */
-  public long cost(int[] component) {
-    return (long) Form.values().length
-        * IntStream.of(component).mapToLong(node -> graph.end(node) - graph.start(node) + 1).sum();
   }
 
   private void search(DependencyGraph component, List<Cycle> found) {

@@ -290,17 +290,6 @@ public final class DependencyGraph {
         deadline);
   }
 
-  /** Returns this graph with one more edge. */
-  DependencyGraph with(int from, int to, int more) {
-    Builder all = new Builder(transactions);
-    all.nodes = nodes();
-    for (int node = 0; node < nodes(); node++) {
-      visit(node, all::add);
-    }
-    all.add(from, to, more);
-    return all.build();
-  }
-
   /**
    * Returns the subgraph induced by the ascending {@code members}, with each node renumbered to its
    * index in that array.

@@ -59,7 +59,7 @@ public enum Anomaly implements Finding.Kind {
   G_NONADJACENT_ITEM_REALTIME("G-nonadjacent-item-realtime"),
   G2_ITEM_REALTIME("G2-item-realtime"),
 
-  // The rest are never reported directly: they generalize the anomalies above, or require predicate
+  // These are never reported directly: they generalize the anomalies above, or require predicate
   // reads.
   G1("G1"),
   G1_PROCESS("G1-process"),
@@ -80,7 +80,18 @@ public enum Anomaly implements Finding.Kind {
   G_SI("G-SI"),
   G_SIB("G-SIb"),
   G_UPDATE("G-update"),
-  PREDICATE_READ_MISS("predicate-read-miss");
+  PREDICATE_READ_MISS("predicate-read-miss"),
+
+  // The special cases of read skew that define the weak levels. Only the search reports them.
+  /** Observed transaction vanishes: a read misses a write of a transaction observed earlier. */
+  OTV("OTV"),
+  /** A transaction observed some writes of another, and missed others. */
+  FRACTURED_READ("fractured-read"),
+  /** A transaction missed a write that a chain of reads leads to. */
+  CAUSALITY_VIOLATION("causality-violation"),
+  OTV_PROCESS("OTV-process"),
+  FRACTURED_READ_PROCESS("fractured-read-process"),
+  CAUSALITY_VIOLATION_PROCESS("causality-violation-process");
 
   private final String word;
 
@@ -93,7 +104,7 @@ public enum Anomaly implements Finding.Kind {
    * special case of it.
    */
   public boolean isFound() {
-    return compareTo(G2_ITEM_REALTIME) <= 0;
+    return compareTo(G2_ITEM_REALTIME) <= 0 || compareTo(OTV) >= 0;
   }
 
   /** Returns the name used in the literature, such as {@code G-single-item}. */
@@ -116,6 +127,11 @@ public enum Anomaly implements Finding.Kind {
       case GARBAGE_READ -> "Garbage read";
       case WRITE_SKEW -> "Write skew";
       case PREDICATE_READ_MISS -> "Predicate read miss";
+      case OTV, OTV_PROCESS -> titled("Observed transaction vanishes");
+      case FRACTURED_READ -> "Fractured read";
+      case FRACTURED_READ_PROCESS -> titled("Fractured or stale read");
+      case CAUSALITY_VIOLATION -> "Causality violation";
+      case CAUSALITY_VIOLATION_PROCESS -> titled("Causality violation");
       case G1A, G1B -> titled("Dirty read");
       case G0, G0_PROCESS, G0_REALTIME -> titled("Write cycle");
       case G1C, G1C_PROCESS, G1C_REALTIME -> titled("Circular information flow");
@@ -190,6 +206,12 @@ public enum Anomaly implements Finding.Kind {
       case G2_ITEM_REALTIME -> List.of(G2_REALTIME);
       case G2 -> List.of(G2_PROCESS);
       case G2_PROCESS -> List.of(G2_REALTIME);
+      case OTV -> List.of(FRACTURED_READ, OTV_PROCESS);
+      case OTV_PROCESS -> List.of(FRACTURED_READ_PROCESS);
+      case FRACTURED_READ -> List.of(CAUSALITY_VIOLATION, FRACTURED_READ_PROCESS);
+      case FRACTURED_READ_PROCESS -> List.of(CAUSALITY_VIOLATION_PROCESS);
+      case CAUSALITY_VIOLATION -> List.of(G_SINGLE_ITEM, CAUSALITY_VIOLATION_PROCESS);
+      case CAUSALITY_VIOLATION_PROCESS -> List.of(G_SINGLE_ITEM_PROCESS);
       default -> List.of();
     };
   }

@@ -44,7 +44,10 @@ public enum ConsistencyModel {
   WRITES_FOLLOW_READS("writes-follow-reads"),
   MONOTONIC_READS("monotonic-reads"),
   MONOTONIC_WRITES("monotonic-writes"),
-  READ_YOUR_WRITES("read-your-writes");
+  READ_YOUR_WRITES("read-your-writes"),
+  STRONG_SESSION_MONOTONIC_ATOMIC_VIEW("strong-session-monotonic-atomic-view"),
+  STRONG_SESSION_READ_ATOMIC("strong-session-read-atomic"),
+  STRONG_SESSION_CAUSAL("strong-session-causal");
 
   private final String word;
 
@@ -97,8 +100,11 @@ public enum ConsistencyModel {
           List.of(REPEATABLE_READ, UPDATE_SERIALIZABLE, SNAPSHOT_ISOLATION, VIEW_SERIALIZABLE);
       case STRONG_SESSION_READ_COMMITTED ->
           List.of(READ_COMMITTED, STRONG_SESSION_READ_UNCOMMITTED);
-      case STRONG_SESSION_SNAPSHOT_ISOLATION ->
-          List.of(SNAPSHOT_ISOLATION, STRONG_SESSION_READ_COMMITTED);
+      case STRONG_SESSION_SNAPSHOT_ISOLATION -> List.of(SNAPSHOT_ISOLATION, STRONG_SESSION_CAUSAL);
+      case STRONG_SESSION_MONOTONIC_ATOMIC_VIEW ->
+          List.of(MONOTONIC_ATOMIC_VIEW, STRONG_SESSION_READ_COMMITTED);
+      case STRONG_SESSION_READ_ATOMIC -> List.of(READ_ATOMIC, STRONG_SESSION_MONOTONIC_ATOMIC_VIEW);
+      case STRONG_SESSION_CAUSAL -> List.of(CAUSAL_CERONE, STRONG_SESSION_READ_ATOMIC);
       case STRONG_SESSION_SERIALIZABLE -> List.of(SERIALIZABLE, STRONG_SESSION_SNAPSHOT_ISOLATION);
       case STRONG_READ_UNCOMMITTED -> List.of(STRONG_SESSION_READ_UNCOMMITTED);
       case STRONG_READ_COMMITTED -> List.of(STRONG_READ_UNCOMMITTED, STRONG_SESSION_READ_COMMITTED);
@@ -136,7 +142,12 @@ public enum ConsistencyModel {
       case CURSOR_STABILITY -> List.of(Anomaly.G_CURSOR, Anomaly.LOST_UPDATE);
       case MONOTONIC_VIEW -> List.of(Anomaly.G_MONOTONIC);
       case MONOTONIC_SNAPSHOT_READ -> List.of(Anomaly.G_MSR);
-      case READ_ATOMIC -> List.of(Anomaly.INTERNAL, Anomaly.FUTURE_READ);
+      case MONOTONIC_ATOMIC_VIEW -> List.of(Anomaly.OTV);
+      case READ_ATOMIC -> List.of(Anomaly.INTERNAL, Anomaly.FUTURE_READ, Anomaly.FRACTURED_READ);
+      case CAUSAL_CERONE -> List.of(Anomaly.CAUSALITY_VIOLATION);
+      case STRONG_SESSION_MONOTONIC_ATOMIC_VIEW -> List.of(Anomaly.OTV_PROCESS);
+      case STRONG_SESSION_READ_ATOMIC -> List.of(Anomaly.FRACTURED_READ_PROCESS);
+      case STRONG_SESSION_CAUSAL -> List.of(Anomaly.CAUSALITY_VIOLATION_PROCESS);
       case UPDATE_ATOMIC -> List.of(Anomaly.LOST_UPDATE);
       case CONSISTENT_VIEW -> List.of(Anomaly.G_SINGLE);
       case FORWARD_CONSISTENT_VIEW -> List.of(Anomaly.G_SIB);

@@ -62,12 +62,13 @@ class ModelLatticeTest {
   @Test
   void everyModelProhibitsWhatTheTableSays() throws IOException {
     Map<String, Json> table = table("modelProhibits");
-    assertThat(table).hasSize(ConsistencyModel.values().length);
+    assertThat(table).hasSameSizeAs(models(List.of(ConsistencyModel.values())));
     table.forEach((name, prohibited) -> {
       ConsistencyModel model = ConsistencyModel.named(name).orElseThrow();
       Set<String> ours =
           ModelLattice.prohibited(model).stream()
               .filter(anomaly -> anomaly != Anomaly.GARBAGE_READ) // Not looked for by Elle.
+              .filter(anomaly -> anomaly.compareTo(Anomaly.OTV) < 0) // Nor are the weak levels'.
               .map(Anomaly::word)
               .collect(Collectors.toCollection(TreeSet::new));
       assertThat(ours).as(name).isEqualTo(known(prohibited));
@@ -124,7 +125,7 @@ class ModelLatticeTest {
   }
 
   private static Set<ConsistencyModel> models(List<ConsistencyModel> models) {
-    return Set.copyOf(models);
+    return models.stream().filter(GoldenData::isKnownToElle).collect(Collectors.toSet());
   }
 
   private static Set<ConsistencyModel> models(Json words) {

@@ -1,0 +1,168 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
+import dev.faultline.checkers.transactions.graph.IntList;
+import dev.faultline.checkers.transactions.search.CommittedHistory;
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * Extracts the input of the search from a history that is free of aborted, intermediate and garbage
+ * reads.
+ *
+ * <p>An indeterminate transaction is committed if one of its writes was read. Otherwise it is left
+ * out. That loses no solution, because an order that explains all reads still does so without a
+ * transaction that no one observed.
+ */
+final class CommittedTransactions {
+
+  private static final int NONE = -1;
+
+  private final Transactions transactions;
+  private final VersionTable versions;
+  private final boolean lists;
+  private final CommittedHistory.Builder history;
+
+  /** The number of each committed transaction in {@link #history}. */
+  private final int[] numbers;
+
+  /** For each version of a committed transaction, the write of that transaction to its key. */
+  private final int[] writes;
+
+  private CommittedTransactions(Transactions transactions) {
+    this.transactions = transactions;
+    this.versions = transactions.versions;
+    this.lists = transactions.workload == Workload.APPEND;
+    this.history = new CommittedHistory.Builder(lists, versions.keys());
+    this.numbers = new int[transactions.count()];
+    this.writes = new int[versions.count()];
+    Arrays.fill(writes, NONE);
+  }
+
+  static CommittedHistory of(Transactions transactions, VersionOrder order) {
+    return new CommittedTransactions(transactions).extract(order);
+  }
+
+  private CommittedHistory extract(VersionOrder order) {
+    BitSet observed = observedWriters();
+    for (int t = 0; t < transactions.count(); t++) {
+      if (transactions.get(t).isOk() || observed.get(t)) {
+        addWithWrites(t);
+      }
+    }
+    for (int op = 0; op < transactions.operations(); op++) {
+      if (transactions.isRead(op)) {
+        addRead(op);
+      }
+    }
+    if (order instanceof ListOrders listOrders) {
+      for (int key = 0; key < versions.keys(); key++) {
+        addListOrder(key, listOrders);
+      }
+    } else {
+      addRegisterOrders(order);
+    }
+    return history.build();
+  }
+
+  private BitSet observedWriters() {
+    BitSet observed = new BitSet();
+    for (int op = 0; !lists && op < transactions.operations(); op++) {
+      if (transactions.isRead(op) && versions.isCommitted(transactions.value(op))) {
+        observed.set(transactions.writer(transactions.value(op)));
+      }
+    }
+    for (int key = 0; lists && key < versions.keys(); key++) {
+      IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
+      for (int i = 0; i < trunk.size(); i++) {
+        if (versions.isCommitted(trunk.get(i))) {
+          observed.set(transactions.writer(trunk.get(i)));
+        }
+      }
+    }
+    return observed;
+  }
+
+  private void addWithWrites(int t) {
+    Transaction transaction = transactions.get(t);
+    numbers[t] =
+        history.addTransaction(
+            t,
+            transaction.process(),
+            transaction.invocation(),
+            transaction.isOk() ? transaction.completion() : CommittedHistory.NEVER);
+    // The writes by key and, within a key, the last one first.
+    long[] sorted = new long[transactions.end(t) - transactions.first(t)];
+    int count = 0;
+    for (int op = transactions.first(t); op < transactions.end(t); op++) {
+      if (transactions.isWrite(op)) {
+        sorted[count++] = (long) transactions.key(op) << Integer.SIZE | (Integer.MAX_VALUE - op);
+      }
+    }
+    Arrays.sort(sorted, 0, count);
+    int key = NONE;
+    int write = NONE;
+    for (int i = 0; i < count; i++) {
+      int op = Integer.MAX_VALUE - (int) sorted[i];
+      if (transactions.key(op) != key) {
+        key = transactions.key(op);
+        write = history.addWrite(key, op);
+      }
+      writes[transactions.value(op)] = write;
+    }
+  }
+
+  /** Adds {@code read} without its own transaction's writes, unless nothing else remains. */
+  private void addRead(int read) {
+    int t = transactions.transactionOf(read);
+    int length = transactions.length(read);
+    while (length > 0 && isWrittenBy(t, transactions.seen(read, length - 1))) {
+      length--;
+    }
+    if (length == 0 && (lists || transactions.length(read) == 0)) {
+      history.addRead(numbers[t], transactions.key(read), read);
+    } else if (length > 0) {
+      history.addRead(numbers[t], writeOf(transactions.seen(read, length - 1)), read);
+    }
+  }
+
+  private boolean isWrittenBy(int t, int version) {
+    return !versions.isGarbage(version) && transactions.writer(version) == t;
+  }
+
+  /** Returns the write of {@code version}, or {@link #NONE} if its transaction did not commit. */
+  private int writeOf(int version) {
+    return versions.isInitial(version) || versions.wasHeldBefore(version)
+        ? versions.keyOf(version)
+        : writes[version];
+  }
+
+  private void addListOrder(int key, ListOrders order) {
+    int last = key;
+    for (int version : order.order(key)) {
+      if (writeOf(version) != last) {
+        history.addOrder(last, writeOf(version));
+        last = writeOf(version);
+      }
+    }
+    for (int version : order.unseen(key)) {
+      if (!versions.isIntermediate(version) && writes[version] != NONE && writes[version] != last) {
+        history.addOrder(last, writes[version]);
+      }
+    }
+  }
+
+  /** Adds the order that is known from revisions and from guarantees that the user declared. */
+  private void addRegisterOrders(VersionOrder order) {
+    for (int version = 0; version < writes.length; version++) {
+      boolean isInstalled = versions.isInitial(version) || order.isLeftBehind(version);
+      if (isInstalled && writeOf(version) != NONE) {
+        for (int later : order.next(version)) {
+          if (writes[later] != NONE) {
+            history.addOrder(writeOf(version), writes[later]);
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.Deadline.OutOfTimeException;
+import dev.faultline.checkers.transactions.models.Anomaly;
+import dev.faultline.checkers.transactions.models.ConsistencyModel;
+import dev.faultline.checkers.transactions.models.ModelLattice;
+import dev.faultline.checkers.transactions.search.CommittedHistory;
+import dev.faultline.checkers.transactions.search.Level;
+import dev.faultline.checkers.transactions.search.OrderSearch;
+import dev.faultline.checkers.transactions.search.Outcome;
+import dev.faultline.checkers.transactions.search.Refutation;
+import dev.faultline.checkers.transactions.search.Schedule;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes a fast pass that found no violation, by searching for an order for each requested
+ * model.
+ *
+ * <p>A model that is a {@link Level} is decided exactly. Any other model holds if a stronger level
+ * holds, and is violated if a weaker level is. Between the two it stays undecided.
+ */
+final class OrderCheck {
+
+  /** An order that was found and replayed. */
+  record Witness(Level level, Schedule schedule) {}
+
+  /**
+   * The models that are not levels, but whose defining anomalies the fast pass finds if the order
+   * of all writes is known.
+   */
+  private static final Set<ConsistencyModel> DECIDED_BY_KNOWN_ORDER =
+      EnumSet.of(ConsistencyModel.CURSOR_STABILITY, ConsistencyModel.CONSISTENT_VIEW);
+
+  private final TransactionAnalysis analysis;
+  private final Deadline deadline;
+  private final long memoryBytes;
+  private final Map<Level, Outcome> outcomes = new EnumMap<>(Level.class);
+  private @Nullable CommittedHistory history;
+
+  private @Nullable Witness witness;
+  private @Nullable Refutation refutation;
+  private @Nullable String undecided;
+
+  OrderCheck(TransactionAnalysis analysis, Deadline deadline, long memoryBytes) {
+    this.analysis = analysis;
+    this.deadline = deadline;
+    this.memoryBytes = memoryBytes;
+  }
+
+  /** Returns the order for the strongest level that was shown to hold, if any. */
+  @Nullable Witness witness() {
+    return witness;
+  }
+
+  /** Returns the proof of a forbidden anomaly, if one was found. */
+  @Nullable Refutation refutation() {
+    return refutation;
+  }
+
+  /** Returns why a requested model could not be decided, or null if all were. */
+  @Nullable String undecided() {
+    return undecided;
+  }
+
+  void run(TransactionOptions options) {
+    for (ConsistencyModel model : options.models().stream().sorted().toList()) {
+      Optional<Level> level = Level.of(model);
+      if (level.isPresent()) {
+        boolean unused = holds(level.get());
+      } else if (ModelLattice.implies(model, ConsistencyModel.READ_COMMITTED)) {
+        bracket(model);
+      }
+    }
+    Set<Anomaly> named = ModelLattice.including(options.anomalies());
+    named.removeIf(anomaly -> !anomaly.isFound());
+    // Only anti-dependencies depend on write orders that the fast pass cannot see.
+    if (named.contains(Anomaly.G_SINGLE_ITEM)
+        && !holdsAbove(level -> ModelLattice.prohibited(level.model()).containsAll(named))
+        && !(isSearchable(Level.READ_COMMITTED) && history().isWriteOrderKnown())) {
+      leaveUndecided(
+          "no forbidden anomaly was found, but the order of some writes is unknown, and the history"
+              + " satisfies no model that excludes these anomalies");
+    }
+  }
+
+  private void bracket(ConsistencyModel model) {
+    if (holdsAbove(level -> ModelLattice.implies(level.model(), model))) {
+      return;
+    }
+    Level below =
+        Stream.of(Level.CAUSAL, Level.READ_ATOMIC)
+            .filter(level -> ModelLattice.implies(model, level.model()))
+            .findFirst()
+            .orElse(Level.READ_COMMITTED);
+    if (holds(below)
+        && !(DECIDED_BY_KNOWN_ORDER.contains(model) && history().isWriteOrderKnown())) {
+      leaveUndecided(
+          "the history is %s but not %s, and this checker cannot decide %s, which lies between them"
+              .formatted(
+                  below.model().word(),
+                  weakest(level -> ModelLattice.implies(level.model(), model))
+                      .orElseThrow()
+                      .model()
+                      .word(),
+                  model.word()));
+    }
+  }
+
+  private static Optional<Level> weakest(Predicate<Level> suffices) {
+    return Stream.of(Level.values()).filter(level -> !level.isWeak()).filter(suffices).findFirst();
+  }
+
+  /** Returns whether the weakest level from snapshot isolation upwards that suffices holds. */
+  private boolean holdsAbove(Predicate<Level> suffices) {
+    return weakest(suffices).filter(this::isSearchable).filter(this::holds).isPresent();
+  }
+
+  /** Returns whether the fast pass found nothing that {@code level} forbids. */
+  private boolean isSearchable(Level level) {
+    return Collections.disjoint(analysis.counts.keySet(), ModelLattice.prohibited(level.model()));
+  }
+
+  /** Decides {@code level}, and records the evidence. Does nothing once a violation is known. */
+  private boolean holds(Level level) {
+    if (refutation != null) {
+      return false;
+    }
+    switch (outcomes.computeIfAbsent(level, this::decide)) {
+      case Schedule schedule -> {
+        if (witness == null || witness.level().compareTo(level) < 0) {
+          witness = new Witness(level, schedule);
+        }
+        return true;
+      }
+      case Refutation found -> refutation = analysis.forbids(found.anomaly()) ? found : null;
+      case Outcome.Undecided(String reason) -> leaveUndecided(reason);
+    }
+    return false;
+  }
+
+  private void leaveUndecided(String reason) {
+    undecided = undecided == null ? reason : undecided;
+  }
+
+  private Outcome decide(Level level) {
+    Outcome outcome = OrderSearch.decide(history(), level, deadline, memoryBytes);
+    if (!(outcome instanceof Schedule schedule)) {
+      return outcome;
+    }
+    String found = "a " + level.model().word() + " order was found, but ";
+    try {
+      Transaction wrong = Replay.firstUnexplained(analysis.transactions, level, schedule, deadline);
+      return wrong == null
+          ? schedule
+          : new Outcome.Undecided(
+              "%sit does not explain transaction #%d; this is a bug in Faultline, please report it"
+                  .formatted(found, wrong.invocation()));
+    } catch (OutOfTimeException unused) {
+      return new Outcome.Undecided(found + "its replay timed out; give the check more time");
+    }
+  }
+
+  private CommittedHistory history() {
+    if (history == null) {
+      history =
+          CommittedTransactions.of(
+              analysis.transactions, Objects.requireNonNull(analysis.dependencies.order()));
+    }
+    return history;
+  }
+}

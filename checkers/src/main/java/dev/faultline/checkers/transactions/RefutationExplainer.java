@@ -1,0 +1,151 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.transactions.search.Refutation;
+import dev.faultline.checkers.transactions.search.Refutation.Assumption;
+import dev.faultline.checkers.transactions.search.Refutation.Case;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains why a set of transactions has no order: for each possible order of their writes, the
+ * cycle that it closes. The transactions are named T1, T2 and so on, in order of completion.
+ */
+record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
+
+  private static final int MAX_CASES = 16;
+  private static final int MAX_KEYS = 4;
+
+  private Transactions transactions() {
+    return dependencies.transactions();
+  }
+
+  private List<Case> shown() {
+    return refutation.cases().subList(0, Math.min(MAX_CASES, refutation.cases().size()));
+  }
+
+  private CycleExplainer explainer(Case each) {
+    return new CycleExplainer(dependencies, each.cycle(), refutation.members(), each.steps());
+  }
+
+  /**
+   * Returns the common name of the anomaly, or null if there is none. It is the name of the longest
+   * cycle of the anomaly's own class, because the other cases merely exclude the remaining orders.
+   */
+  @Nullable String commonName() {
+    return refutation.cases().stream()
+        .filter(each -> each.cycle().anomaly() == refutation.anomaly())
+        .max(Comparator.comparingInt(each -> each.cycle().length()))
+        .map(each -> CommonName.of(explainer(each)))
+        .orElse(null);
+  }
+
+  /** Returns the sentence for the headline. */
+  String sentence() {
+    List<Case> cases = refutation.cases();
+    if (cases.isEmpty()) {
+      return "no order of these %d transactions explains their reads"
+          .formatted(refutation.members().size());
+    }
+    if (cases.size() == 1) {
+      return explainer(cases.getFirst()).sentence();
+    }
+    if (cases.size() == 2 && cases.getFirst().assumptions().size() == 1) {
+      Assumption only = cases.getFirst().assumptions().getFirst();
+      int one = transactions().transactionOf(Math.min(only.earlierWrite(), only.laterWrite()));
+      int other = transactions().transactionOf(Math.max(only.earlierWrite(), only.laterWrite()));
+      return "%s and %s both wrote %s, and either order creates a cycle"
+          .formatted(name(one), name(other), commonKeys(one, other));
+    }
+    return "every order of the writes to %s creates a cycle among %d transactions"
+        .formatted(
+            keys(
+                cases.stream()
+                    .flatMap(each -> each.assumptions().stream())
+                    .mapToInt(assumption -> transactions().key(assumption.earlierWrite()))),
+            refutation.members().size());
+  }
+
+  private String commonKeys(int one, int other) {
+    return keys(writtenKeys(one).filter(key -> writtenKeys(other).anyMatch(each -> each == key)));
+  }
+
+  private IntStream writtenKeys(int t) {
+    return IntStream.range(transactions().first(t), transactions().end(t))
+        .filter(transactions()::isWrite)
+        .map(transactions()::key);
+  }
+
+  private String keys(IntStream keys) {
+    List<String> names =
+        keys.sorted().distinct().mapToObj(transactions().versions::keyName).toList();
+    int listed = names.size() > MAX_KEYS ? MAX_KEYS - 1 : names.size() - 1;
+    String last =
+        names.size() > MAX_KEYS ? (names.size() - listed) + " more keys" : names.getLast();
+    return listed == 0 ? last : String.join(", ", names.subList(0, listed)) + " and " + last;
+  }
+
+  private String name(int t) {
+    return "T" + (refutation.members().indexOf(t) + 1);
+  }
+
+  /** Returns the lines of the proof. */
+  List<String> proof() {
+    List<String> lines = new ArrayList<>();
+    for (Case each : shown()) {
+      if (each.assumptions().isEmpty()) {
+        lines.addAll(explainer(each).proof());
+      } else {
+        lines.add(condition(each) + ":");
+        explainer(each).proof().forEach(line -> lines.add("  " + line));
+      }
+    }
+    int more = refutation.cases().size() - MAX_CASES;
+    if (more > 0) {
+      lines.add("… and %d more cases, each of which closes a cycle".formatted(more));
+    }
+    if (!refutation.isMinimal()) {
+      lines.add("the check reached its limit before it had reduced these to a minimal set");
+    } else if (refutation.cases().isEmpty()) {
+      lines.add("each of them is needed, but the orders of their writes are too many to list");
+    }
+    return lines;
+  }
+
+  private String condition(Case each) {
+    return each.assumptions().stream()
+        .map(assumption ->
+            name(transactions().transactionOf(assumption.earlierWrite()))
+                + " commits before "
+                + name(transactions().transactionOf(assumption.laterWrite())))
+        .collect(Collectors.joining(" and ", "if ", ""));
+  }
+
+  /** Draws the cycles one below the other, or returns null if there are none. */
+  @Nullable String diagram(String title) {
+    if (shown().isEmpty()) {
+      return null;
+    }
+    return CycleDiagram.of(
+        title,
+        shown().stream().map(this::explainer).toList(),
+        shown().stream()
+            .map(each -> each.assumptions().isEmpty() ? title : title + ", " + condition(each))
+            .toList());
+  }
+
+  /** Returns the transaction that misses a write in the cycles, or null unless it is one. */
+  @Nullable Integer staleReader() {
+    List<Integer> readers = new ArrayList<>();
+    for (Case each : refutation.cases()) {
+      Integer reader = explainer(each).staleReader();
+      if (reader != null && !readers.contains(reader)) {
+        readers.add(reader);
+      }
+    }
+    return readers.size() == 1 ? readers.getFirst() : null;
+  }
+}

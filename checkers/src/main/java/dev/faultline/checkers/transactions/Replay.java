@@ -1,0 +1,295 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.IntList;
+import dev.faultline.checkers.transactions.search.Level;
+import dev.faultline.checkers.transactions.search.Level.Reads;
+import dev.faultline.checkers.transactions.search.Schedule;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies a schedule against the definition of its level, before a history is called VALID.
+ *
+ * <p>It applies all writes in the order of the schedule, which gives each key a log, and then
+ * checks that each read returned a state of that log which the level allows. It works on the
+ * micro-operations themselves, and uses nothing that the search inferred.
+ */
+final class Replay {
+
+  private static final int NONE = -1;
+
+  private final Transactions transactions;
+  private final Level level;
+  private final Schedule schedule;
+  private final Deadline deadline;
+
+  /** The position of each transaction in the schedule. */
+  private final int[] position;
+
+  /** The committed transaction before each one in its session. */
+  private final int[] sessionPredecessor;
+
+  /** The writes to each key, in order. */
+  private final List<IntList> logs;
+
+  /** For each write, the length of its key's log after it. For each read, the length it saw. */
+  private final int[] logLength;
+
+  /** For each transaction, the last read for which it was found to be visible. */
+  private final int[] visibleTo;
+
+  private final IntList visible = new IntList();
+
+  private Replay(Transactions transactions, Level level, Schedule schedule, Deadline deadline) {
+    this.transactions = transactions;
+    this.level = level;
+    this.schedule = schedule;
+    this.deadline = deadline;
+    position = filled(transactions.count());
+    sessionPredecessor = filled(transactions.count());
+    visibleTo = filled(transactions.count());
+    logLength = filled(transactions.operations());
+    logs = Stream.generate(IntList::new).limit(transactions.versions.keys()).toList();
+  }
+
+  private static int[] filled(int length) {
+    int[] array = new int[length];
+    Arrays.fill(array, NONE);
+    return array;
+  }
+
+  /**
+   * Returns the first transaction that {@code schedule} does not explain, or null if it explains
+   * all.
+   *
+   * @throws Deadline.OutOfTimeException if {@code deadline} passes
+   */
+  static @Nullable Transaction firstUnexplained(
+      Transactions transactions, Level level, Schedule schedule, Deadline deadline) {
+    Replay replay = new Replay(transactions, level, schedule, deadline);
+    int t = replay.applyWrites();
+    t = t != NONE ? t : replay.checkPrecedence();
+    t = t != NONE ? t : replay.locateReads();
+    t = t != NONE ? t : replay.checkReads();
+    return t == NONE ? null : transactions.get(t);
+  }
+
+  /** Builds the logs. Every acknowledged transaction must commit once, and no failed one. */
+  private int applyWrites() {
+    for (int place = 0; place < schedule.size(); place++) {
+      int t = schedule.transaction(place);
+      int snapshot = schedule.snapshot(place);
+      boolean mayStart = level.reads() == Reads.SNAPSHOT ? snapshot <= place : snapshot == place;
+      if (position[t] != NONE || transactions.get(t).isFailed() || !mayStart) {
+        return t;
+      }
+      position[t] = place;
+      for (int op = transactions.first(t); op < transactions.end(t); op++) {
+        if (transactions.isWrite(op)) {
+          IntList log = logs.get(transactions.key(op));
+          if (!log.isEmpty()
+              && positionOf(log.last()) >= snapshot
+              && positionOf(log.last()) < place) {
+            return t; // The first committer wins.
+          }
+          log.add(op);
+          logLength[op] = log.size();
+        }
+      }
+    }
+    for (int t = 0; t < position.length; t++) {
+      if (position[t] == NONE && transactions.get(t).isOk()) {
+        return t;
+      }
+    }
+    return NONE;
+  }
+
+  private int positionOf(int operation) {
+    return position[transactions.transactionOf(operation)];
+  }
+
+  /** Checks that each snapshot includes the transactions that precede it in time or its session. */
+  private int checkPrecedence() {
+    if (!level.hasRealTimeOrder() && !level.hasSessionOrder()) {
+      return NONE;
+    }
+    // The acknowledged transactions of each session, in order of completion.
+    Map<Integer, IntList> sessions = new HashMap<>();
+    int[] lastPosition = new int[position.length];
+    for (int t = 0; t < position.length; t++) {
+      if (transactions.get(t).isOk()) {
+        IntList session = sessions.computeIfAbsent(session(t), unused -> new IntList());
+        lastPosition[t] =
+            Math.max(position[t], session.isEmpty() ? 0 : lastPosition[session.last()]);
+        session.add(t);
+      }
+    }
+    for (int place = 0; place < schedule.size(); place++) {
+      int t = schedule.transaction(place);
+      IntList session = sessions.get(session(t));
+      int before = session == null ? NONE : lastCompletedBefore(t, session);
+      if (before != NONE && lastPosition[before] >= schedule.snapshot(place)) {
+        return t;
+      }
+      sessionPredecessor[t] = before;
+    }
+    return NONE;
+  }
+
+  /** Real-time order is session order with all transactions in one session. */
+  private int session(int t) {
+    return level.hasRealTimeOrder() ? 0 : transactions.get(t).process();
+  }
+
+  private int lastCompletedBefore(int t, IntList session) {
+    int low = 0;
+    int high = session.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (transactions.get(session.get(middle)).completion() < transactions.get(t).invocation()) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low == 0 ? NONE : session.get(low - 1);
+  }
+
+  /** Finds the state of its key's log that each read returned. */
+  private int locateReads() {
+    VersionTable versions = transactions.versions;
+    // Each list read is a prefix of its trunk, so each trunk is compared with its log only once.
+    int[] held = new int[logs.size()];
+    int[] matching = new int[logs.size()];
+    for (int key = 0; key < logs.size() && transactions.workload == Workload.APPEND; key++) {
+      IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
+      IntList log = logs.get(key);
+      while (held[key] < trunk.size() && versions.wasHeldBefore(trunk.get(held[key]))) {
+        held[key]++;
+      }
+      while (matching[key] < Math.min(log.size(), trunk.size() - held[key])
+          && transactions.value(log.get(matching[key])) == trunk.get(held[key] + matching[key])) {
+        matching[key]++;
+      }
+    }
+    for (int read = 0; read < logLength.length; read++) {
+      if (!transactions.isRead(read)) {
+        continue;
+      }
+      int key = transactions.key(read);
+      if (transactions.workload == Workload.APPEND) {
+        int length = transactions.length(read) - held[key];
+        logLength[read] =
+            transactions.isAlongTrunk(read) && length <= matching[key] ? length : NONE;
+      } else if (versions.isInitial(transactions.value(read))) {
+        logLength[read] = 0;
+      } else if (!versions.isGarbage(transactions.value(read))) {
+        logLength[read] = logLength[versions.write(transactions.value(read))];
+      }
+      if (logLength[read] < 0) {
+        return transactions.transactionOf(read);
+      }
+    }
+    return NONE;
+  }
+
+  private int checkReads() {
+    // For each key, the last write so far. Transactions are visited one after another.
+    int[] lastWrite = filled(logs.size());
+    for (int op = 0; op < logLength.length; op++) {
+      deadline.check();
+      int t = transactions.transactionOf(op);
+      int key = transactions.key(op);
+      if (transactions.isWrite(op)) {
+        lastWrite[key] = op;
+      } else if (transactions.isRead(op)
+          && !isAllowed(t, op, lastWrite[key] >= transactions.first(t) ? lastWrite[key] : NONE)) {
+        return t;
+      }
+    }
+    return NONE;
+  }
+
+  /**
+   * Returns whether the level allows {@code read}.
+   *
+   * @param ownWrite the last write of {@code t} to the same key before it, if any
+   */
+  private boolean isAllowed(int t, int read, int ownWrite) {
+    IntList log = logs.get(transactions.key(read));
+    int seen = logLength[read] == 0 ? NONE : log.get(logLength[read] - 1);
+    int missed = logLength[read] == log.size() ? NONE : log.get(logLength[read]);
+    boolean mustSeeOwnWrite = level.reads() != Reads.COMMITTED && level.reads() != Reads.MONOTONIC;
+    if (ownWrite != NONE && mustSeeOwnWrite) {
+      return seen == ownWrite;
+    }
+    if (seen != NONE && transactions.transactionOf(seen) == t) {
+      return seen < read;
+    }
+    int snapshot = schedule.snapshot(position[t]);
+    if (seen != NONE
+        && (positionOf(seen) >= snapshot
+            || (missed != NONE && positionOf(missed) == positionOf(seen)))) {
+      return false; // Not committed yet, or overwritten by its own transaction.
+    }
+    if (missed == NONE || positionOf(missed) >= snapshot) {
+      return true; // The latest committed state.
+    }
+    return level.reads() == Reads.COMMITTED
+        || (level.isWeak() && !seesWriter(t, read, positionOf(missed)));
+  }
+
+  /**
+   * Returns whether a writer of the key, at position {@code from} or later, is visible to a read.
+   */
+  private boolean seesWriter(int t, int read, int from) {
+    visible.truncate(0);
+    visibleTo[t] = read;
+    addObserved(t, level.reads() == Reads.MONOTONIC ? read : transactions.end(t), read, from);
+    for (int i = 0; i < visible.size(); i++) {
+      int other = visible.get(i);
+      for (int op = transactions.first(other); op < transactions.end(other); op++) {
+        deadline.check();
+        if (transactions.isWrite(op) && transactions.key(op) == transactions.key(read)) {
+          return true;
+        }
+      }
+      if (level.reads() == Reads.CAUSAL) {
+        addObserved(other, transactions.end(other), read, from);
+      }
+    }
+    return false;
+  }
+
+  /** Makes visible what {@code t} observed before the micro-operation {@code end}. */
+  private void addObserved(int t, int end, int read, int from) {
+    for (int op = transactions.first(t); op < end; op++) {
+      IntList log = logs.get(transactions.key(op));
+      int length = transactions.isRead(op) ? logLength[op] : 0;
+      int oldest = transactions.workload == Workload.APPEND ? 0 : Math.max(0, length - 1);
+      for (int i = length - 1; i >= oldest && positionOf(log.get(i)) >= from; i--) {
+        addVisible(transactions.transactionOf(log.get(i)), read);
+      }
+    }
+    int before = level.reads() == Reads.MONOTONIC ? NONE : sessionPredecessor[t];
+    for (; before != NONE && position[before] >= from; before = sessionPredecessor[before]) {
+      addVisible(before, read);
+      if (level.reads() == Reads.CAUSAL) {
+        break; // The rest of the session follows by transitivity.
+      }
+    }
+  }
+
+  private void addVisible(int t, int read) {
+    if (visibleTo[t] != read) {
+      visibleTo[t] = read;
+      visible.add(t);
+    }
+  }
+}

@@ -1,0 +1,296 @@
+package dev.faultline.checkers.transactions.search;
+
+import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * The committed transactions of a history, reduced to what matters for their order: the last write
+ * of each transaction to each key, the reads of other transactions' writes, and the known order of
+ * writes.
+ *
+ * <p>Transactions, keys, reads and writes are numbered densely. The initial state of key {@code k}
+ * is write number {@code k}, which has no writer. This class is immutable.
+ */
+public final class CommittedHistory {
+
+  /** Denotes the absence of a transaction, write or micro-operation. */
+  static final int NONE = -1;
+
+  /** The completion of an indeterminate transaction, which precedes nothing in time. */
+  public static final int NEVER = Integer.MAX_VALUE;
+
+  /** Collects a history: first the transactions with their writes, then the rest. */
+  public static final class Builder {
+
+    private final boolean lists;
+    private final int keys;
+    private final IntList origins = new IntList();
+    private final IntList processes = new IntList();
+    private final IntList invocations = new IntList();
+    private final IntList completions = new IntList();
+    private final IntList firstWrites = new IntList();
+    private final IntList writers = new IntList();
+    private final IntList writeKeys = new IntList();
+    private final IntList writeOperations = new IntList();
+    private final IntList readers = new IntList();
+    private final IntList sources = new IntList();
+    private final IntList readOperations = new IntList();
+    private final IntList earlierWrites = new IntList();
+    private final IntList laterWrites = new IntList();
+
+    /**
+     * Creates a builder for a history of {@code keys} keys.
+     *
+     * @param lists whether the keys are lists, so that a read also observes all earlier writes
+     */
+    public Builder(boolean lists, int keys) {
+      this.lists = lists;
+      this.keys = keys;
+      for (int key = 0; key < keys; key++) {
+        int unused = addWrite(key, NONE);
+      }
+    }
+
+    /**
+     * Adds a transaction and returns its number. Transactions that have a completion must be added
+     * in the order of their completions.
+     *
+     * @param origin the number by which results refer to the transaction
+     * @param invocation the index of its invocation event
+     * @param completion the index of its completion event, or {@link #NEVER}
+     */
+    public int addTransaction(int origin, int process, int invocation, int completion) {
+      origins.add(origin);
+      processes.add(process);
+      invocations.add(invocation);
+      completions.add(completion);
+      firstWrites.add(writers.size());
+      return origins.size() - 1;
+    }
+
+    /**
+     * Adds a write to the latest transaction, and returns its number. The keys of a transaction's
+     * writes must ascend.
+     */
+    public int addWrite(int key, int operation) {
+      writers.add(origins.size() - 1);
+      writeKeys.add(key);
+      writeOperations.add(operation);
+      return writers.size() - 1;
+    }
+
+    /**
+     * Adds a read of the write {@code source}. Reads must be added by transaction, and in program
+     * order within each.
+     */
+    public void addRead(int transaction, int source, int operation) {
+      readers.add(transaction);
+      sources.add(source);
+      readOperations.add(operation);
+    }
+
+    /**
+     * Records that one write precedes another to the same key. In a list, every write must have
+     * exactly one such predecessor: the last write before it that any read observed.
+     */
+    public void addOrder(int earlier, int later) {
+      earlierWrites.add(earlier);
+      laterWrites.add(later);
+    }
+
+    public CommittedHistory build() {
+      return new CommittedHistory(this);
+    }
+  }
+
+  final boolean lists;
+  final int keys;
+  final int size;
+
+  // By transaction. The writes of t are firstWrite[t] up to firstWrite[t + 1], and likewise reads.
+  final int[] origin;
+  final int[] process;
+  final int[] invocation;
+  final int[] completion;
+  final int[] firstWrite;
+  final int[] firstRead;
+
+  // By write.
+  final int[] writer;
+  final int[] key;
+  final int[] writeOperation;
+
+  /** The writes that are known to follow each write. Not transitively closed. */
+  final Adjacency later;
+
+  /** For a write to a list, its predecessor. Otherwise {@link #NONE}. */
+  final int[] previous;
+
+  // By read.
+  final int[] source;
+  final int[] readOperation;
+
+  private CommittedHistory(Builder builder) {
+    lists = builder.lists;
+    keys = builder.keys;
+    size = builder.origins.size();
+    origin = builder.origins.toArray();
+    process = builder.processes.toArray();
+    invocation = builder.invocations.toArray();
+    completion = builder.completions.toArray();
+    writer = builder.writers.toArray();
+    key = builder.writeKeys.toArray();
+    writeOperation = builder.writeOperations.toArray();
+    source = builder.sources.toArray();
+    readOperation = builder.readOperations.toArray();
+    firstWrite = Arrays.copyOf(builder.firstWrites.toArray(), size + 1);
+    firstWrite[size] = writer.length;
+    firstRead = new int[size + 1];
+    for (int read = 0; read < source.length; read++) {
+      firstRead[builder.readers.get(read) + 1]++;
+    }
+    for (int t = 0; t < size; t++) {
+      firstRead[t + 1] += firstRead[t];
+    }
+    later = new Adjacency(writer.length, builder.earlierWrites, builder.laterWrites);
+    previous = new int[writer.length];
+    Arrays.fill(previous, NONE);
+    for (int i = 0; lists && i < builder.laterWrites.size(); i++) {
+      previous[builder.laterWrites.get(i)] = builder.earlierWrites.get(i);
+    }
+  }
+
+  /** Returns whether the known order of the writes to every key is total. */
+  public boolean isWriteOrderKnown() {
+    int[] chain = new int[keys];
+    for (int each = 0; each < keys; each++) {
+      for (int w = each; later.end(w) == later.start(w) + 1; w = later.get(later.start(w))) {
+        chain[each]++;
+      }
+    }
+    return IntStream.of(chain).sum() == writer.length - keys;
+  }
+
+  boolean isInitial(int write) {
+    return write < keys;
+  }
+
+  /** Returns the write of {@code transaction} to {@code wanted}, or {@link #NONE}. */
+  int writeOf(int transaction, int wanted) {
+    int write =
+        Arrays.binarySearch(key, firstWrite[transaction], firstWrite[transaction + 1], wanted);
+    return write < 0 ? NONE : write;
+  }
+
+  /** Returns the predecessor of each transaction in its session, or {@link #NONE}. */
+  int[] sessionPredecessors() {
+    int[] predecessors = new int[size];
+    Map<Integer, Integer> latest = new HashMap<>();
+    for (int t = 0; t < size; t++) {
+      predecessors[t] = latest.getOrDefault(process[t], NONE);
+      if (completion[t] != NEVER) {
+        latest.put(process[t], t);
+      }
+    }
+    // An indeterminate transaction may be listed anywhere, even after its process has moved on.
+    for (int t = 0; t < size; t++) {
+      if (completion[t] == NEVER) {
+        int before = latest.getOrDefault(process[t], NONE);
+        while (before != NONE && completion[before] > invocation[t]) {
+          before = predecessors[before];
+        }
+        predecessors[t] = before;
+      }
+    }
+    return predecessors;
+  }
+
+  /** Adds the transactions whose writes were read by those in {@code members}. */
+  void addSources(BitSet members) {
+    for (int t : members.stream().toArray()) {
+      for (int read = firstRead[t]; read < firstRead[t + 1]; read++) {
+        if (!isInitial(source[read])) {
+          members.set(writer[source[read]]);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the history of {@code members} alone. A read of a register that another transaction
+   * wrote is dropped, and a read of a list loses the elements of other transactions. Every
+   * constraint of the result also holds here, so if the result has no order, neither has this.
+   */
+  CommittedHistory restrictTo(BitSet members) {
+    int[] kept = members.stream().toArray();
+    int[] keptKeys =
+        IntStream.of(kept)
+            .flatMap(t -> IntStream.range(firstWrite[t], firstWrite[t + 1]))
+            .map(write -> key[write])
+            .sorted()
+            .distinct()
+            .toArray();
+    Builder part = new Builder(lists, keptKeys.length);
+    int[] renamed = new int[writer.length];
+    Arrays.fill(renamed, NONE);
+    for (int i = 0; i < keptKeys.length; i++) {
+      renamed[keptKeys[i]] = i;
+    }
+    for (int t : kept) {
+      int unused = part.addTransaction(origin[t], process[t], invocation[t], completion[t]);
+      for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
+        renamed[write] = part.addWrite(renamed[key[write]], writeOperation[write]);
+      }
+    }
+    for (int i = 0; i < kept.length; i++) {
+      for (int read = firstRead[kept[i]]; read < firstRead[kept[i] + 1]; read++) {
+        int write = latestKept(source[read], renamed);
+        if (write != NONE) {
+          part.addRead(i, write, readOperation[read]);
+        }
+      }
+      for (int write = firstWrite[kept[i]]; write < firstWrite[kept[i] + 1]; write++) {
+        if (lists) {
+          part.addOrder(latestKept(previous[write], renamed), renamed[write]);
+        } else {
+          addKeptSuccessors(write, renamed, part);
+        }
+      }
+    }
+    return part.build();
+  }
+
+  /** Returns the new number of {@code write} or, in a list, of its nearest kept predecessor. */
+  private int latestKept(int write, int[] renamed) {
+    int at = write;
+    while (at != NONE && renamed[at] == NONE) {
+      at = previous[at];
+    }
+    return at == NONE ? NONE : renamed[at];
+  }
+
+  /** Carries the known order from {@code write} across the dropped writes. */
+  private void addKeptSuccessors(int write, int[] renamed, Builder part) {
+    BitSet visited = new BitSet();
+    IntList open = new IntList();
+    open.add(write);
+    while (!open.isEmpty()) {
+      int at = open.removeLast();
+      for (int i = later.start(at); i < later.end(at); i++) {
+        int next = later.get(i);
+        if (!visited.get(next)) {
+          visited.set(next);
+          if (renamed[next] == NONE) {
+            open.add(next);
+          } else {
+            part.addOrder(renamed[write], renamed[next]);
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,243 @@
+package dev.faultline.checkers.transactions.search;
+
+import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
+
+import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An acyclic graph that keeps a topological order while labelled edges are added and removed.
+ *
+ * <p>An edge that points backwards can close a cycle only within the stretch of the order between
+ * its ends. That stretch is searched from both ends at once. The side that is exhausted first is
+ * moved past the other end (Marchetti-Spaccamela, Nanni and Rohnert 1996), which leaves the
+ * relative order of all other nodes unchanged. Removing an edge changes no position.
+ */
+final class OrderedGraph {
+
+  /** Receives the nodes that were moved. */
+  @FunctionalInterface
+  interface MoveListener {
+
+    /** Reports that {@code nodes}, in ascending order, moved to later or to earlier positions. */
+    void moved(int[] nodes, boolean later);
+  }
+
+  /** The edges of one direction, and the state of a breadth-first search along them. */
+  private final class Direction {
+    final Adjacency fixed;
+
+    /** For each node, pairs of a neighbour and a label. */
+    final @Nullable IntList[] added;
+
+    final IntList queue = new IntList();
+    final int[] reached;
+    final int[] parent;
+    final int[] parentLabel;
+    int head;
+
+    Direction(Adjacency fixed, int nodes) {
+      this.fixed = fixed;
+      added = new IntList[nodes];
+      reached = new int[nodes];
+      parent = new int[nodes];
+      parentLabel = new int[nodes];
+    }
+
+    void restart() {
+      queue.truncate(0);
+      head = 0;
+    }
+
+    boolean isExhausted() {
+      return head == queue.size();
+    }
+
+    /** Follows the edges of the next node, and stops if they meet the {@code other} search. */
+    void expand(Direction other, IntPredicate usable) {
+      deadline.check();
+      int node = queue.get(head++);
+      for (int i = fixed.start(node); i < fixed.end(node) && meeting == NONE; i++) {
+        visit(fixed.get(i), node, NONE, other);
+      }
+      IntList edges = added[node];
+      for (int i = 0; edges != null && i < edges.size() && meeting == NONE; i += 2) {
+        if (usable.test(edges.get(i + 1))) {
+          visit(edges.get(i), node, edges.get(i + 1), other);
+        }
+      }
+    }
+
+    void visit(int node, int from, int label, Direction other) {
+      if (reached[node] != searches && position[node] >= lower && position[node] <= upper) {
+        reached[node] = searches;
+        parent[node] = from;
+        parentLabel[node] = label;
+        queue.add(node);
+        if (other.reached[node] == searches) {
+          meeting = node;
+        }
+      }
+    }
+
+    void add(int node, int neighbour, int label) {
+      IntList edges = added[node];
+      if (edges == null) {
+        edges = new IntList();
+        added[node] = edges;
+      }
+      edges.add(neighbour);
+      edges.add(label);
+    }
+
+    /** Removes one edge of {@code node} that has {@code label}. */
+    void remove(int node, int label) {
+      IntList edges = added[node];
+      for (int i = edges == null ? 0 : edges.size(); edges != null && i > 0; i -= 2) {
+        if (edges.get(i - 1) == label) {
+          edges.set(i - 1, edges.last());
+          edges.set(i - 2, edges.get(edges.size() - 2));
+          edges.truncate(edges.size() - 2);
+          return;
+        }
+      }
+    }
+
+    void trace(IntList nodes, IntList labels) {
+      for (int node = meeting; node != NONE; node = parent[node]) {
+        nodes.add(node);
+        if (parentLabel[node] != NONE) {
+          labels.add(parentLabel[node]);
+        }
+      }
+    }
+  }
+
+  private final Deadline deadline;
+  private final MoveListener listener;
+  private final int[] order;
+  private final int[] position;
+  private final Direction forward;
+  private final Direction backward;
+  private long addedEdges;
+
+  // The last search: its number, the stretch of the order, and where its two sides met.
+  private int searches;
+  private int lower;
+  private int upper;
+  private int meeting;
+
+  /**
+   * Creates a graph with the edges of {@code fixed}, of which {@code order} is a topological order.
+   */
+  OrderedGraph(Precedence fixed, int[] order, MoveListener listener, Deadline deadline) {
+    this.deadline = deadline;
+    this.listener = listener;
+    this.order = order;
+    position = new int[order.length];
+    for (int place = 0; place < order.length; place++) {
+      position[order[place]] = place;
+    }
+    forward = new Direction(fixed.successors(), order.length);
+    backward = new Direction(fixed.predecessors(), order.length);
+  }
+
+  int position(int node) {
+    return position[node];
+  }
+
+  long addedEdges() {
+    return addedEdges;
+  }
+
+  /**
+   * Returns whether edges from {@code sources} to {@code target} would close a cycle, using only
+   * the added edges whose labels are {@code usable}.
+   */
+  boolean closesCycle(IntList sources, int target, IntPredicate usable) {
+    searches++;
+    meeting = NONE;
+    lower = position[target];
+    upper = lower;
+    for (int i = 0; i < sources.size(); i++) {
+      upper = Math.max(upper, position[sources.get(i)]);
+    }
+    forward.restart();
+    backward.restart();
+    forward.visit(target, NONE, NONE, backward);
+    for (int i = 0; i < sources.size(); i++) {
+      backward.visit(sources.get(i), NONE, NONE, forward);
+    }
+    while (meeting == NONE && !forward.isExhausted() && !backward.isExhausted()) {
+      if (backward.head <= forward.head) {
+        backward.expand(forward, usable);
+      } else {
+        forward.expand(backward, usable);
+      }
+    }
+    return meeting != NONE;
+  }
+
+  /** Appends the nodes and labels of the cycle that {@link #closesCycle} has just found. */
+  void traceCycle(IntList nodes, IntList labels) {
+    forward.trace(nodes, labels);
+    backward.trace(nodes, labels);
+  }
+
+  /** Adds edges from {@code sources} to {@code target}, which must close no cycle. */
+  void add(IntList sources, int target, int label) {
+    if (closesCycle(sources, target, unused -> true)) {
+      throw new IllegalStateException("the edges to node " + target + " close a cycle");
+    }
+    if (upper > lower) {
+      move(backward.isExhausted() ? backward : forward);
+    }
+    for (int i = 0; i < sources.size(); i++) {
+      forward.add(sources.get(i), target, label);
+      backward.add(target, sources.get(i), label);
+    }
+    addedEdges += sources.size();
+  }
+
+  /** Removes edges that {@link #add} added with the same arguments. */
+  void remove(IntList sources, int target, int label) {
+    for (int i = 0; i < sources.size(); i++) {
+      forward.remove(sources.get(i), label);
+      backward.remove(target, label);
+    }
+    addedEdges -= sources.size();
+  }
+
+  /** Moves the nodes that {@code side} reached to the far end of the searched stretch. */
+  private void move(Direction side) {
+    int[] moved = side.queue.toArray();
+    Arrays.setAll(moved, i -> position[moved[i]]);
+    Arrays.sort(moved);
+    Arrays.setAll(moved, i -> order[moved[i]]);
+    boolean later = side == forward;
+    int step = later ? 1 : -1;
+    int free = later ? lower : upper;
+    for (int place = free; place >= lower && place <= upper; place += step) {
+      if (side.reached[order[place]] != searches) {
+        put(order[place], free);
+        free += step;
+      }
+    }
+    for (int i = 0; i < moved.length; i++) {
+      put(moved[i], (later ? free : lower) + i);
+    }
+    listener.moved(moved, later);
+  }
+
+  private void put(int node, int place) {
+    order[place] = node;
+    position[node] = place;
+  }
+
+  int[] order() {
+    return order;
+  }
+}

@@ -1,0 +1,289 @@
+package dev.faultline.checkers.transactions.search;
+
+import static dev.faultline.checkers.transactions.search.CommittedHistory.NEVER;
+import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
+
+import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The graph of what must precede what in every order that satisfies a level.
+ *
+ * <p>Under snapshot isolation a transaction has two nodes, its snapshot and its commit. Under the
+ * other levels they are the same node. The remaining nodes are points in real time, which keep the
+ * number of real-time edges linear.
+ */
+final class Precedence {
+
+  /** The order of completion is no guide if more than one read in this many precedes its write. */
+  private static final int MAX_EARLY_READS_ONE_IN = 4;
+
+  private final CommittedHistory history;
+  private final Deadline deadline;
+
+  /** 1 if a transaction has two nodes, and 0 if it has one. */
+  private final int shift;
+
+  private final IntList sources = new IntList();
+  private final IntList targets = new IntList();
+  private int nodes;
+
+  /** A cycle that the last sort found, as a node on it. */
+  private int onCycle = NONE;
+
+  /** Creates the graph of the read dependencies, the known write order, and the level's order. */
+  Precedence(CommittedHistory history, Level level, Deadline deadline) {
+    this.history = history;
+    this.deadline = deadline;
+    this.shift = level.reads() == Level.Reads.SNAPSHOT ? 1 : 0;
+    this.nodes = history.size << shift;
+    for (int t = 0; t < history.size; t++) {
+      add(snapshot(t), commit(t));
+      for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
+        addVisible(history.writer[history.source[read]], t);
+      }
+      for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
+        for (int i = history.later.start(write); i < history.later.end(write); i++) {
+          addVisible(t, history.writer[history.later.get(i)]);
+        }
+      }
+    }
+    if (level.hasSessionOrder()) {
+      int[] predecessors = history.sessionPredecessors();
+      for (int t = 0; t < history.size; t++) {
+        addVisible(predecessors[t], t);
+      }
+    } else if (level.hasRealTimeOrder()) {
+      addRealTime();
+    }
+  }
+
+  int snapshot(int transaction) {
+    return transaction << shift;
+  }
+
+  int commit(int transaction) {
+    return (transaction << shift) + shift;
+  }
+
+  /** Returns the transaction of {@code node}, or {@code NONE} for a point in time. */
+  int transaction(int node) {
+    return node >> shift < history.size ? node >> shift : NONE;
+  }
+
+  int nodes() {
+    return nodes;
+  }
+
+  /** Adds an edge. Self-loops are ignored. */
+  void add(int from, int to) {
+    deadline.check();
+    if (from != to) {
+      sources.add(from);
+      targets.add(to);
+    }
+  }
+
+  private void addVisible(int earlier, int later) {
+    if (earlier != NONE) {
+      add(commit(earlier), snapshot(later));
+    }
+  }
+
+  private void addRealTime() {
+    long[] invocations = new long[history.size];
+    Arrays.setAll(invocations, t -> (long) history.invocation[t] << Integer.SIZE | t);
+    Arrays.sort(invocations);
+    int moment = NONE;
+    int completed = 0;
+    for (long invocation : invocations) {
+      int t = (int) invocation;
+      int before = moment;
+      for (; completed < history.size; completed++) {
+        int completion = history.completion[completed];
+        if (completion < history.invocation[t]) {
+          moment = moment == before ? nodes++ : moment;
+          add(commit(completed), moment);
+        } else if (completion != NEVER) {
+          break;
+        }
+      }
+      if (before != NONE) {
+        add(before, moment);
+      }
+      if (moment != NONE) {
+        add(moment, snapshot(t));
+      }
+    }
+  }
+
+  Adjacency predecessors() {
+    return new Adjacency(nodes, targets, sources);
+  }
+
+  Adjacency successors() {
+    return new Adjacency(nodes, sources, targets);
+  }
+
+  /**
+   * Returns a topological order that is close to the likely order of execution, or null if there is
+   * a cycle.
+   */
+  int @Nullable [] sort() {
+    return sort(IntStream.of(likelyOrder()).map(this::commit).toArray());
+  }
+
+  /**
+   * Returns the nodes in the order of {@code preferred}, except that the predecessors of a node are
+   * moved before it. Returns null if there is a cycle.
+   */
+  int @Nullable [] sort(int[] preferred) {
+    onCycle = NONE;
+    int[] order = postorder(nodes, predecessors(), preferred);
+    return onCycle == NONE ? order : null;
+  }
+
+  private int[] postorder(int count, Adjacency predecessors, int[] preferred) {
+    int[] order = new int[count];
+    int sorted = 0;
+    int[] next = new int[count];
+    Arrays.fill(next, NONE);
+    boolean[] done = new boolean[count];
+    IntList stack = new IntList();
+    for (int i = 0; i < preferred.length + count; i++) {
+      int root = i < preferred.length ? preferred[i] : i - preferred.length;
+      if (!done[root]) {
+        next[root] = predecessors.start(root);
+        stack.add(root);
+      }
+      while (!stack.isEmpty()) {
+        deadline.check();
+        int node = stack.last();
+        if (next[node] == predecessors.end(node)) {
+          done[node] = true;
+          order[sorted++] = stack.removeLast();
+          continue;
+        }
+        int predecessor = predecessors.get(next[node]++);
+        if (next[predecessor] == NONE) {
+          next[predecessor] = predecessors.start(predecessor);
+          stack.add(predecessor);
+        } else if (!done[predecessor] && onCycle == NONE) {
+          onCycle = predecessor;
+        }
+      }
+    }
+    return order;
+  }
+
+  /**
+   * Guesses the order in which the transactions ran. That is the order of the history, unless many
+   * reads precede their writes in it, as they do in a file that lists one session after another.
+   */
+  private int[] likelyOrder() {
+    int early = 0;
+    int reads = 0;
+    for (int t = 0; t < history.size; t++) {
+      for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
+        int writer = history.writer[history.source[read]];
+        reads += writer != NONE && history.process[writer] != history.process[t] ? 1 : 0;
+        early += writer > t ? 1 : 0;
+      }
+    }
+    return early > reads / MAX_EARLY_READS_ONE_IN
+        ? byDepth()
+        : IntStream.range(0, history.size).toArray();
+  }
+
+  /**
+   * Orders the transactions by the longest chain of reads and session steps that leads to each,
+   * less the longest chain that starts from it.
+   */
+  private int[] byDepth() {
+    IntList earlier = new IntList();
+    IntList later = new IntList();
+    int[] sessions = history.sessionPredecessors();
+    for (int t = 0; t < history.size; t++) {
+      for (int read = history.firstRead[t]; read <= history.firstRead[t + 1]; read++) {
+        int before =
+            read < history.firstRead[t + 1] ? history.writer[history.source[read]] : sessions[t];
+        if (before != NONE) {
+          earlier.add(before);
+          later.add(t);
+        }
+      }
+    }
+    Adjacency predecessors = new Adjacency(history.size, later, earlier);
+    int[] order = postorder(history.size, predecessors, new int[0]);
+    int[] depth = new int[history.size];
+    int[] height = new int[history.size];
+    for (int t : order) {
+      for (int i = predecessors.start(t); i < predecessors.end(t); i++) {
+        depth[t] = Math.max(depth[t], depth[predecessors.get(i)] + 1);
+      }
+    }
+    for (int place = order.length - 1; place >= 0; place--) {
+      int t = order[place];
+      for (int i = predecessors.start(t); i < predecessors.end(t); i++) {
+        height[predecessors.get(i)] = Math.max(height[predecessors.get(i)], height[t] + 1);
+      }
+    }
+    return IntStream.of(order)
+        .mapToLong(t -> (long) (depth[t] - height[t]) << Integer.SIZE | t)
+        .sorted()
+        .mapToInt(packed -> (int) packed)
+        .toArray();
+  }
+
+  /** Returns the nodes of a short cycle, in the direction of its edges, after a failed sort. */
+  int[] cycle() {
+    Adjacency predecessors = predecessors();
+    int[] next = new int[nodes];
+    Arrays.fill(next, NONE);
+    IntList queue = new IntList();
+    queue.add(onCycle);
+    for (int head = 0; next[onCycle] == NONE; head++) {
+      int node = queue.get(head);
+      for (int i = predecessors.start(node); i < predecessors.end(node); i++) {
+        if (next[predecessors.get(i)] == NONE) {
+          next[predecessors.get(i)] = node;
+          queue.add(predecessors.get(i));
+        }
+      }
+    }
+    return IntStream.concat(
+            IntStream.of(onCycle),
+            IntStream.iterate(next[onCycle], node -> node != onCycle, node -> next[node]))
+        .toArray();
+  }
+
+  /** Returns the transactions to which {@code some} nodes belong. */
+  BitSet transactions(int[] some) {
+    BitSet transactions = new BitSet();
+    IntStream.of(some).map(this::transaction).filter(t -> t != NONE).forEach(transactions::set);
+    return transactions;
+  }
+
+  /** Converts a topological {@code order} of the nodes to a schedule of the transactions. */
+  Schedule schedule(int[] order) {
+    int[] commits = new int[history.size];
+    int[] snapshots = new int[history.size];
+    int[] visible = new int[history.size];
+    int committed = 0;
+    for (int node : order) {
+      int t = transaction(node);
+      if (t != NONE && node == snapshot(t)) {
+        visible[t] = committed;
+      }
+      if (t != NONE && node == commit(t)) {
+        commits[committed] = history.origin[t];
+        snapshots[committed++] = visible[t];
+      }
+    }
+    return new Schedule(commits, snapshots);
+  }
+}

@@ -1,0 +1,245 @@
+package dev.faultline.checkers.transactions.search;
+
+import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
+
+import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.history.LongTable;
+import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.IntList;
+import dev.faultline.checkers.transactions.search.Level.Reads;
+import java.util.Arrays;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the levels up to causal consistency, in polynomial time.
+ *
+ * <p>Each of them has one axiom (Biswas and Enea 2019): if a read returns T1's write to a key, and
+ * another writer T2 of that key is visible to the read, then T2 commits before T1. Visibility does
+ * not depend on the commit order, so the level holds exactly if these edges close no cycle.
+ *
+ * <p>Most of the edges are never computed. Given a topological order, a read can violate the axiom
+ * only if its key is overwritten between T1 and the reader, and only that stretch of the order is
+ * searched for visible writers. The edges found are added and the graph is sorted again, until no
+ * read violates the axiom. Every round adds a new edge.
+ */
+final class VisibilitySaturation implements Solver {
+
+  private static final int NOT_OVERWRITTEN = Integer.MAX_VALUE;
+
+  private final CommittedHistory history;
+  private final Level level;
+  private final Deadline deadline;
+  private final Precedence graph;
+
+  /** The predecessor of each transaction in its session. Empty if sessions imply no visibility. */
+  private final int[] sessions;
+
+  /** The reader that caused each added edge. */
+  private final LongTable causes = new LongTable();
+
+  private final int[] position;
+
+  /** For each write, the position of the next transaction that writes its key. */
+  private final int[] overwrittenAt;
+
+  /** The transactions that are visible to the current reader. */
+  private final IntList visible = new IntList();
+
+  /** For each of {@link #visible}, the transaction that observed it. */
+  private final int[] observer;
+
+  /** The number of the last search that reached each transaction, and each write. */
+  private final int[] reached;
+
+  private final int[] writeReached;
+  private int searches;
+  private int added;
+  private int rounds;
+  private int examined;
+  private final BitSet core = new BitSet();
+
+  VisibilitySaturation(CommittedHistory history, Level level, Deadline deadline) {
+    this.history = history;
+    this.level = level;
+    this.deadline = deadline;
+    graph = new Precedence(history, level, deadline);
+    boolean seesSession = level.hasSessionOrder() && level.reads() != Reads.MONOTONIC;
+    sessions = seesSession ? history.sessionPredecessors() : new int[0];
+    position = new int[history.size];
+    observer = new int[history.size];
+    reached = new int[history.size];
+    overwrittenAt = new int[history.writer.length];
+    writeReached = new int[history.writer.length];
+  }
+
+  @Override
+  public @Nullable Schedule solve() {
+    int[] order = graph.sort();
+    while (order != null && level.reads() != Reads.COMMITTED) {
+      int before = added;
+      rounds++;
+      place(order);
+      for (examined = 0; examined < order.length; examined++) {
+        if (!examine(order[examined])) {
+          return null;
+        }
+      }
+      if (added == before) {
+        break;
+      }
+      order = graph.sort(order);
+    }
+    if (order == null) {
+      addCycleToCore();
+      return null;
+    }
+    return graph.schedule(order);
+  }
+
+  private void place(int[] order) {
+    int[] latest = new int[history.keys];
+    Arrays.setAll(latest, key -> key);
+    Arrays.fill(overwrittenAt, NOT_OVERWRITTEN);
+    for (int place = 0; place < order.length; place++) {
+      int t = order[place];
+      position[t] = place;
+      for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
+        overwrittenAt[latest[history.key[write]]] = place;
+        latest[history.key[write]] = write;
+      }
+    }
+  }
+
+  /**
+   * Adds the edges that the reads of {@code reader} require and the current order lacks. Returns
+   * false if it read an initial state although a write to the key was visible.
+   */
+  private boolean examine(int reader) {
+    int from = position[reader];
+    for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
+      from = Math.min(from, overwrittenAt[history.source[read]]);
+    }
+    if (from == position[reader]) {
+      return true;
+    }
+    startSearch();
+    if (level.reads() != Reads.MONOTONIC) {
+      findVisible(reader, from);
+    }
+    for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
+      int source = history.source[read];
+      for (int i = 0; overwrittenAt[source] < position[reader] && i < visible.size(); i++) {
+        deadline.check();
+        int other = visible.get(i);
+        if (position[other] < overwrittenAt[source]
+            || history.writeOf(other, history.key[source]) == NONE) {
+          continue;
+        }
+        if (history.isInitial(source)) {
+          addPathToCore(other, reader);
+          return false;
+        }
+        require(other, history.writer[source], reader);
+      }
+      if (level.reads() == Reads.MONOTONIC) {
+        observe(read, reader, from);
+      }
+    }
+    return true;
+  }
+
+  private void require(int earlier, int later, int reader) {
+    if (causes.get(edge(earlier, later)) == LongTable.NONE) {
+      causes.put(edge(earlier, later), reader);
+      graph.add(earlier, later);
+      added++;
+    }
+  }
+
+  private static long edge(int from, int to) {
+    return (long) from << Integer.SIZE | to;
+  }
+
+  private void startSearch() {
+    searches++;
+    visible.truncate(0);
+  }
+
+  /** Finds the transactions from position {@code from} on that are visible to {@code reader}. */
+  private void findVisible(int reader, int from) {
+    observeAll(reader, from);
+    if (level.reads() == Reads.CAUSAL) {
+      for (int i = 0; i < visible.size(); i++) {
+        observeAll(visible.get(i), from);
+      }
+    } else if (sessions.length > 0) {
+      for (int t = sessions[reader]; t != NONE && position[t] >= from; t = sessions[t]) {
+        reach(t, reader);
+      }
+    }
+  }
+
+  private void observeAll(int t, int from) {
+    for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
+      observe(read, t, from);
+    }
+    if (sessions.length > 0 && sessions[t] != NONE && position[sessions[t]] >= from) {
+      reach(sessions[t], t);
+    }
+  }
+
+  /** Makes the writers of everything that {@code read} returned visible. */
+  private void observe(int read, int reader, int from) {
+    int write = history.source[read];
+    while (write != NONE
+        && !history.isInitial(write)
+        && position[history.writer[write]] >= from
+        && writeReached[write] != searches) {
+      writeReached[write] = searches;
+      reach(history.writer[write], reader);
+      write = history.previous[write];
+    }
+  }
+
+  private void reach(int t, int by) {
+    deadline.check();
+    if (reached[t] != searches) {
+      reached[t] = searches;
+      observer[t] = by;
+      visible.add(t);
+    }
+  }
+
+  private void addCycleToCore() {
+    int[] cycle = graph.cycle();
+    core.or(graph.transactions(cycle));
+    for (int i = 0; i < cycle.length; i++) {
+      int reader = causes.get(edge(cycle[i], cycle[(i + 1) % cycle.length]));
+      if (reader != LongTable.NONE) {
+        startSearch();
+        findVisible(reader, position[cycle[i]]);
+        addPathToCore(cycle[i], reader);
+      }
+    }
+  }
+
+  /** Adds the transactions through which the last search found {@code writer} to be visible. */
+  private void addPathToCore(int writer, int reader) {
+    core.set(reader);
+    for (int t = writer; t != reader; t = observer[t]) {
+      core.set(t);
+    }
+  }
+
+  @Override
+  public BitSet core() {
+    return core;
+  }
+
+  @Override
+  public String progress() {
+    return "it had examined %d of %s in pass %d"
+        .formatted(examined, Counted.of(history.size, "transaction"), Math.max(1, rounds));
+  }
+}
