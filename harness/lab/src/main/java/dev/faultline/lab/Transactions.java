@@ -5,7 +5,9 @@ import dev.faultline.checkers.transactions.Workload;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,12 @@ final class Transactions implements SimulatedObject {
      * Reads lag by a few versions, so the dependency graph forms one large strongly connected
      * component.
      */
-    HUGE
+    HUGE,
+    /**
+     * Like {@link #VALID}, except for one reader that sees one write of each of two transactions
+     * that wrote the same two keys.
+     */
+    TORN
   }
 
   private static final int KEYS = 10;
@@ -59,10 +66,21 @@ final class Transactions implements SimulatedObject {
   private final Workload workload;
   private final Isolation isolation;
   private final Key[] window = new Key[KEYS];
+  private final double blindWrites;
+  private final int tornAt;
+  private final List<List<Step>> tornWriters = new ArrayList<>();
   private long nextKey;
+  private int requests;
 
-  /** Creates a database of lists or of registers, depending on {@code workload}. */
-  Transactions(Workload workload, Isolation isolation) {
+  /**
+   * Creates a database of lists or of registers, depending on {@code workload}.
+   *
+   * @param blindWrites the share of writes before which no read of the same key is inserted
+   * @param tornAt the number of the first transaction of a {@link Isolation#TORN} read
+   */
+  Transactions(Workload workload, Isolation isolation, double blindWrites, int tornAt) {
+    this.blindWrites = blindWrites;
+    this.tornAt = tornAt;
     this.workload = workload;
     this.isolation = isolation;
     Arrays.setAll(window, unused -> new Key(nextKey++));
@@ -70,23 +88,58 @@ final class Transactions implements SimulatedObject {
 
   @Override
   public Request next(SplittableRandom random) {
+    if (isolation == Isolation.TORN && ++requests >= tornAt && requests <= tornAt + 2) {
+      return torn();
+    }
     List<Step> steps = new ArrayList<>();
     for (int left = 1 + random.nextInt(LONGEST); left > 0; left--) {
       int place = Math.min(KEYS - 1, Long.numberOfTrailingZeros(random.nextLong()));
       Key key = window[place];
       Json written = random.nextBoolean() ? Json.of(++key.handedOut) : null;
+      if (written != null && blindWrites < 1 && random.nextDouble() >= blindWrites) {
+        steps.add(new Step(key, null, key.values.size()));
+      }
       steps.add(new Step(key, written, key.values.size()));
       if (key.handedOut == WRITES_PER_KEY) {
         window[place] = new Key(nextKey++);
       }
     }
-    Json asked = new Json.Array(steps.stream().map(step -> told(step, Json.NULL)).toList());
+    Json asked =
+        new Json.Array(steps.stream().map(step -> microOperation(step, Json.NULL)).toList());
     return new Request("txn", null, asked, () -> commit(steps, random));
   }
 
-  private Json told(Step step, Json seen) {
+  /** Returns the next of the two writers and the reader of a torn read. They use two cold keys. */
+  private Request torn() {
+    if (tornWriters.size() < 2) {
+      List<Step> writes =
+          Stream.of(window[KEYS - 1], window[KEYS - 2])
+              .map(key -> new Step(key, Json.of(-requests), 0))
+              .toList();
+      tornWriters.add(writes);
+      Json value =
+          new Json.Array(writes.stream().map(step -> microOperation(step, Json.NULL)).toList());
+      return new Request("txn", null, value, () -> value);
+    }
+    List<Step> seen = List.of(tornWriters.get(0).get(0), tornWriters.get(1).get(1));
+    return new Request(
+        "txn",
+        null,
+        new Json.Array(seen.stream().map(write -> read(write.key, Json.NULL)).toList()),
+        () ->
+            new Json.Array(
+                seen.stream()
+                    .map(write -> read(write.key, Objects.requireNonNull(write.written)))
+                    .toList()));
+  }
+
+  private static Json read(Key key, Json seen) {
+    return Json.array(Json.of("r"), key.name, seen);
+  }
+
+  private Json microOperation(Step step, Json seen) {
     return step.written == null
-        ? Json.array(Json.of("r"), step.key.name, seen)
+        ? read(step.key, seen)
         : Json.array(Json.of(workload.write()), step.key.name, step.written);
   }
 
@@ -100,7 +153,7 @@ final class Transactions implements SimulatedObject {
     }
     List<Json> answers = new ArrayList<>();
     for (Step step : steps) {
-      answers.add(told(step, seen(step, steps.subList(0, answers.size()), random)));
+      answers.add(microOperation(step, seen(step, steps.subList(0, answers.size()), random)));
     }
     writes.forEach(write -> write.key.values.add(write.written));
     return new Json.Array(answers);
@@ -114,7 +167,7 @@ final class Transactions implements SimulatedObject {
     List<Json> values = step.key.values;
     int count =
         switch (isolation) {
-          case VALID -> values.size();
+          case VALID, TORN -> values.size();
           case SI -> step.begun;
           case HUGE -> Math.max(0, values.size() - random.nextInt(MAX_LAG));
         };
