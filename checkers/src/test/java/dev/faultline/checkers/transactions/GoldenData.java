@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where histories with known verdicts lie: in {@code elle/} of the directory that the property
+ * Where histories with known verdicts lie: in subdirectories of the directory that the property
  * {@code faultline.data} or the environment's {@code FAULTLINE_DATA} names. They are of third
  * parties and no part of this project; tests that need them are skipped without.
  */
@@ -19,10 +19,14 @@ public final class GoldenData {
     return model.compareTo(ConsistencyModel.STRONG_SESSION_MONOTONIC_ATOMIC_VIEW) < 0;
   }
 
-  /** Returns the file called {@code name}, if it is there. */
+  /** Returns the file of Elle's called {@code name}, if it is there. */
   public static Optional<Path> file(String name) {
+    return file("elle", name);
+  }
+
+  static Optional<Path> file(String set, String name) {
     String named = System.getProperty("faultline.data", System.getenv("FAULTLINE_DATA"));
     Path directory = named != null ? Path.of(named) : Path.of("..", "..", "shared", "data");
-    return Optional.of(directory.resolve("elle").resolve(name)).filter(Files::isReadable);
+    return Optional.of(directory.resolve(set).resolve(name)).filter(Files::isReadable);
   }
 }

@@ -5,7 +5,9 @@ import dev.faultline.checkers.transactions.SimulatedDatabase.Op;
 import dev.faultline.checkers.transactions.SimulatedDatabase.Txn;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -43,26 +45,24 @@ final class ReplicatedDatabase {
   /** Runs {@code count} transactions, which include aborted, retried and indeterminate ones. */
   List<Txn> run(int count) {
     int processes = 2 + random.nextInt(4);
-    Txn[] open = new Txn[processes];
+    Map<Integer, Txn> open = new HashMap<>();
     List<Txn> all = new ArrayList<>();
     int event = 0;
-    for (int running = 0; all.size() < count || running > 0; ) {
+    while (all.size() < count || !open.isEmpty()) {
       int process = random.nextInt(processes);
-      Txn txn = open[process];
+      Txn txn = open.get(process);
       if (txn == null && all.size() < count) {
         boolean retries = !all.isEmpty() && all.getLast().outcome == EventType.FAIL;
         txn = new Txn(process, retries ? retry(all.getLast()) : operations());
         txn.invocation = event++;
-        open[process] = txn;
+        open.put(process, txn);
         all.add(txn);
-        running++;
       } else if (txn != null && txn.step++ == 0) {
         execute(txn);
       } else if (txn != null) {
         boolean isLost = txn.outcome == EventType.INFO && random.nextBoolean();
         txn.completion = isLost ? Transaction.NEVER : event++;
-        open[process] = null;
-        running--;
+        open.remove(process);
       }
     }
     return all;

@@ -53,6 +53,8 @@ class TransactionCheckTest {
     "--workload=append --anomalies=G-single-realtime, 1",
     "--workload=append --anomalies=G1a, 0",
     "--workload=append --checker=transactions, 1",
+    "--workload=append --fast-pass, 1",
+    "--workload=append --fast-pass --consistency-model=serializable, 2",
   })
   void whatIsAskedForDecidesWhetherAStaleReadIsAllowed(String options, int status)
       throws IOException {
@@ -62,6 +64,17 @@ class TransactionCheckTest {
     if (status == 1) {
       assertThat(ran.out()).contains("G-single-item-realtime").contains("T1").contains("T2");
     }
+  }
+
+  @Test
+  void theOrderOfAValidHistoryIsPrinted() throws IOException {
+    String file = write("stale.ndjson", STALE);
+    String options = "--workload=append --consistency-model=serializable --order";
+    assertThat(check(options, file).out())
+        .containsSubsequence("order:", "[r x []]", "[append x 1]");
+    assertThat(check(options + " --json", file).out()).contains("\"orders\":{\"\":[2,0]}");
+    assertThat(check("--order", write("read.edn", LOST_IN_EDN.formatted("1"))).out())
+        .containsSubsequence("order:", "[w x 1]", "[r x 1]");
   }
 
   /** The reader is behind the writer, which snapshot isolation allows. */
