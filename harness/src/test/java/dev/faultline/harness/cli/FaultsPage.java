@@ -4,8 +4,11 @@ import static dev.faultline.harness.cli.ReferencePage.code;
 import static dev.faultline.harness.cli.ReferencePage.markdown;
 
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.CapabilityTable;
+import dev.faultline.harness.cluster.CapabilityTable.Requirement;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -16,6 +19,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
+import dev.faultline.results.text.ScreenText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,29 +122,54 @@ final class FaultsPage {
         """);
     clocks(page, directory);
     page.heading(2, "Requirements");
-    Map<String, String> requirements = new LinkedHashMap<>();
-    requirements.put(
-        "Variants that target the leader", "The system must report which node is the leader.");
-    requirements.put(
-        "`member`",
-        "The system must define how to [change its membership](system-files.md#membership-changes).");
-    requirements.put(
-        "Network faults through proxies",
-        "The system must not have `peers: direct`. Such a system needs Docker's packet filter, SSH or simulation.");
-    requirements.put("Network faults over SSH", "Root on the hosts.");
-    requirements.put("`disk` on processes", "Linux with `/dev/fuse`, and root or `fusermount3`.");
-    requirements.put(
-        "`disk` in Docker",
-        "Linux with `/dev/fuse`, root, and a container engine on the same machine.");
-    requirements.put("`disk` over SSH", "The same as for processes, and Java, on each host.");
-    requirements.put(
-        "`clock:offset` and `clock:jump` on processes",
-        "libfaketime (on Debian, `apt install faketime`).");
-    requirements.put(
-        "`clock:rate`",
-        "A workload that does not rely on leases, because a correct system would fail it.");
-    page.definitions(requirements);
+    requirements(page);
+    page.text(
+        """
+        `disk` also requires a container engine on the same machine in Docker, and FUSE and Java on each SSH host.
+        `clock:rate` is refused for workloads that rely on leases, because a correct system would fail them.
+        """);
     return page;
+  }
+
+  /** Lists the rows of the capability table that have requirements. */
+  private static void requirements(ReferencePage page) {
+    page.table(
+        List.of("Faults", "Clusters", "Requirement"),
+        CapabilityTable.ROWS.stream()
+            .filter(row -> !row.requirements().isEmpty())
+            .map(row ->
+                List.of(
+                    faults(row.capabilities()),
+                    row.platforms().size() == Platform.values().length
+                        ? "all"
+                        : row.platforms().stream()
+                            .map(FaultsPage::name)
+                            .collect(Collectors.joining(", ")),
+                    ScreenText.listed(
+                        row.requirements().stream().map(Requirement::description).toList())))
+            .toList());
+  }
+
+  /** Names the faults that need any of {@code capabilities}. */
+  private static String faults(List<Capability> capabilities) {
+    if (capabilities.contains(Capability.LEADER)) {
+      return "variants that target the leader";
+    }
+    return Stream.of(StandardFault.values())
+        .flatMap(fault -> fault.variants().stream().map(variant -> new FaultSpec(fault, variant)))
+        .filter(spec -> capabilities.stream().anyMatch(needs(spec)::contains))
+        .map(spec -> code(spec.kind() == StandardFault.CLOCK ? spec : spec.kind().word()))
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String name(Platform platform) {
+    return switch (platform) {
+      case PROCESS, DOCKER, SSH, EXISTING -> platform.kind().word();
+      case IN_PROCESS_SIMULATOR -> "in-process simulator";
+      case JAVA_SIMULATOR -> "Java simulator";
+      case LINUX_SIMULATOR -> "Linux simulator";
+    };
   }
 
   /** Adds a table in which the variants of a fault that are supported alike share a row. */

@@ -6,7 +6,6 @@ import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
-import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -250,8 +248,8 @@ final class HostNode implements ClusterNode {
   }
 
   @Override
-  public Set<Capability> moreCapabilities() {
-    return clockMayBeSet ? Set.of(Capability.CLOCK_SET) : Set.of();
+  public boolean mayChangeHostClock() {
+    return clockMayBeSet;
   }
 
   /** Sets the host's wall clock, which affects every process on the host. */

@@ -46,18 +46,19 @@ public record CapabilityTable(
 
   /** A condition that a cluster must meet for a row to apply. */
   public enum Requirement {
-    STATUS("The system reports which node is the leader."),
-    MEMBERSHIP("The system defines how to change its membership."),
-    ETCD_SERVER("The system is `etcd` or `raft-server`."),
-    PROXIES("`--links proxies`, which is not possible with `peers: direct`."),
-    PACKET_FILTER("`--links packets`, which requires root over SSH."),
-    FUSE("Linux with `/dev/fuse`, and root. For processes, `fusermount3` can replace root."),
-    DATA_DIRECTORY("The image has a data directory."),
-    WALL_CLOCK("The system may read the wall clock."),
-    LIBC_CLOCK("`clock: libc`."),
-    SERVED_CLOCK("`clock: served`."),
-    FAKETIME("libfaketime (on Debian, `apt install faketime`)."),
-    SET_CLOCKS("`--set-clocks`.");
+    STATUS("a system that reports which node is the leader"),
+    MEMBERSHIP(
+        "a system that defines how to [change its membership](system-files.md#membership-changes)"),
+    ETCD_SERVER("`--system etcd` or `--system raft-server`"),
+    PROXIES("`--links proxies`, which `peers: direct` rules out"),
+    PACKET_FILTER("`--links packets`, which requires root over SSH"),
+    FUSE("`/dev/fuse` with root (or, for processes, `fusermount3`)"),
+    DATA_DIRECTORY("an image with a data directory"),
+    WALL_CLOCK("a system that may read the wall clock"),
+    LIBC_CLOCK("`clock: libc`"),
+    SERVED_CLOCK("`clock: served`"),
+    FAKETIME("libfaketime (on Debian, `apt install faketime`)"),
+    SET_CLOCKS("`--set-clocks`");
 
     private final String description;
 
@@ -65,7 +66,7 @@ public record CapabilityTable(
       this.description = description;
     }
 
-    /** Returns a description for the manual, in Markdown. */
+    /** Returns a noun phrase for the reference page on faults, in Markdown. */
     public String description() {
       return description;
     }

@@ -1,10 +1,7 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.nemeses.Capability;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** The ways in which a cluster's nodes can be run. */
 public enum ClusterKind {
@@ -36,10 +33,5 @@ public enum ClusterKind {
       case EXISTING -> List.of(LinkBackend.DIRECT);
       case SIMULATED -> List.of(LinkBackend.SIMULATED);
     };
-  }
-
-  /** Returns the capabilities of a real cluster of this kind. */
-  Set<Capability> capabilities(LinkBackend links, SystemUnderTest system) {
-    return new CapabilityTable(Platform.ofReal(this), links, system, false).capabilities();
   }
 }

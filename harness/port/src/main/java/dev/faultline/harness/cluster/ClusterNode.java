@@ -2,7 +2,6 @@ package dev.faultline.harness.cluster;
 
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.FaultedNode;
-import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A node that runs outside this JVM, across all its restarts. Its methods are idempotent and may
@@ -88,9 +86,9 @@ public interface ClusterNode {
     throw new UnsupportedOperationException("this node has no network of its own");
   }
 
-  /** Returns this node's capabilities beyond those of its kind of cluster. */
-  default Set<Capability> moreCapabilities() {
-    return Set.of();
+  /** Returns whether the user has allowed faults to set the clock of the node's host. */
+  default boolean mayChangeHostClock() {
+    return false;
   }
 
   /** Sets the node's clocks to {@code state}, if they can be controlled externally. */

@@ -16,7 +16,6 @@ import dev.faultline.nemeses.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,9 +153,10 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public Set<Capability> capabilities() {
+    boolean mayChangeClocks = nodes.values().stream().anyMatch(ClusterNode::mayChangeHostClock);
     Set<Capability> capabilities =
-        EnumSet.copyOf(kind.capabilities(layout.links(), layout.system()));
-    nodes.values().forEach(node -> capabilities.addAll(node.moreCapabilities()));
+        new CapabilityTable(Platform.ofReal(kind), layout.links(), layout.system(), mayChangeClocks)
+            .capabilities();
     if (!layout.disksCanFail()) {
       capabilities.remove(Capability.DISK);
     }
