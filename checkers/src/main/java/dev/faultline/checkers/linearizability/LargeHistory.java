@@ -207,15 +207,15 @@ public final class LargeHistory {
     int[] buckets =
         Operations.sorted(
             Survey.BUCKETS, i -> survey.sizes[i] == 0 ? Operation.NEVER : survey.sizes[i]);
-    long most = sizes.mostEvents();
+    long maxSize = sizes.maxEvents();
     int next = 0;
     while (next < buckets.length) {
       limits().check();
-      Part part = part(buckets, next, most);
+      Part part = part(buckets, next, maxSize);
       int count = part.buckets().cardinality();
       boolean fits = fits(part, checker, report);
       if (!fits && count > 1) {
-        most = part.size() / 2;
+        maxSize = part.size() / 2;
         continue;
       }
       if (!fits) {
@@ -227,15 +227,15 @@ public final class LargeHistory {
   }
 
   /**
-   * Returns the longest run of buckets from index {@code next} that has at most {@code most}
+   * Returns the longest run of buckets from index {@code next} that has at most {@code maxSize}
    * events, or a single bucket if that alone has more.
    */
-  private Part part(int[] buckets, int next, long most) {
+  private Part part(int[] buckets, int next, long maxSize) {
     BitSet some = new BitSet(Survey.BUCKETS);
     long size = 0;
     for (int i = next; i < buckets.length; i++) {
       int more = survey.sizes[buckets[i]];
-      if (size > 0 && size + more > most) {
+      if (size > 0 && size + more > maxSize) {
         break;
       }
       some.set(buckets[i]);

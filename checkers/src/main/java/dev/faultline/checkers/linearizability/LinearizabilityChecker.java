@@ -74,9 +74,9 @@ public final class LinearizabilityChecker implements Checker {
     return new LinearizabilityChecker(model, wanted, progress, order, threads, clock);
   }
 
-  /** Returns a copy of this checker that reports its progress to {@code told}. */
-  public LinearizabilityChecker reportingTo(CheckProgress told) {
-    return new LinearizabilityChecker(model, keys, told, order, threads, clock);
+  /** Returns a copy of this checker that reports its progress to {@code listener}. */
+  public LinearizabilityChecker reportingTo(CheckProgress listener) {
+    return new LinearizabilityChecker(model, keys, listener, order, threads, clock);
   }
 
   /**
@@ -89,16 +89,16 @@ public final class LinearizabilityChecker implements Checker {
   }
 
   /**
-   * Returns a copy of this checker that uses at most {@code most} threads. The default is the
+   * Returns a copy of this checker that uses at most {@code maxThreads} threads. The default is the
    * number of available processors.
    *
-   * @throws IllegalArgumentException if {@code most} is less than 1
+   * @throws IllegalArgumentException if {@code maxThreads} is less than 1
    */
-  public LinearizabilityChecker withThreads(int most) {
-    if (most < 1) {
-      throw new IllegalArgumentException("threads must be at least 1, not " + most);
+  public LinearizabilityChecker withThreads(int maxThreads) {
+    if (maxThreads < 1) {
+      throw new IllegalArgumentException("threads must be at least 1, not " + maxThreads);
     }
-    return new LinearizabilityChecker(model, keys, progress, order, most, clock);
+    return new LinearizabilityChecker(model, keys, progress, order, maxThreads, clock);
   }
 
   /**
@@ -164,11 +164,11 @@ public final class LinearizabilityChecker implements Checker {
   /**
    * Checks part of a history and adds the results to {@code report}.
    *
-   * @param told receives progress updates
+   * @param listener receives progress updates
    * @throws BudgetSpentException if time runs out before any operation is examined
    */
-  void checkPart(History part, Limits limits, CheckProgress told, Report report) {
-    new ParallelKeyCheck(part, reportingTo(told), limits, report).check();
+  void checkPart(History part, Limits limits, CheckProgress listener, Report report) {
+    new ParallelKeyCheck(part, reportingTo(listener), limits, report).check();
   }
 
   static CheckResult unknown(Report report, String reason) {

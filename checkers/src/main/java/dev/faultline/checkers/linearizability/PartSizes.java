@@ -26,7 +26,7 @@ record PartSizes(long memoryBytes, long heapBytes, int memoryAnEvent) {
     return new PartSizes(Math.min(budgetBytes, heapBytes / 2), heapBytes, memoryAnEvent);
   }
 
-  long mostEvents() {
+  long maxEvents() {
     return memoryBytes / memoryAnEvent;
   }
 

@@ -351,7 +351,7 @@ class LargeHistoryTest {
   private static String whole(Path file) throws IOException {
     try {
       History history = HistoryReader.read(file);
-      return told(
+      return describe(
               checker(Models.suggestedFor(history))
                   .checkWithEvidence(new Recording(history, null), BUDGET))
           + (history.isCutOff() ? " cut off after " + history.size() : "");
@@ -365,7 +365,7 @@ class LargeHistoryTest {
       LargeHistory history =
           LargeHistory.survey(
               file, Set.of(), BUDGET.time(), sizes(BUDGET, memoryAnEvent), System::nanoTime);
-      return told(history.check(checker(Models.suggestedFor(history.recognition()))))
+      return describe(history.check(checker(Models.suggestedFor(history.recognition()))))
           + (history.isCutOff() ? " cut off after " + history.size() : "");
     } catch (HistoryFormatException e) {
       return "malformed " + e.getMessage();
@@ -376,7 +376,7 @@ class LargeHistoryTest {
     return new LinearizabilityChecker(Models.named(model).orElseThrow()).withOrder();
   }
 
-  private static String told(CheckResult result) {
+  private static String describe(CheckResult result) {
     Map<String, Json> figures = new TreeMap<>(result.details().members());
     return result.verdict().word()
         + " "

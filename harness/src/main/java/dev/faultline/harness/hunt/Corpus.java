@@ -126,12 +126,12 @@ public final class Corpus {
         latestNanos = Math.max(latestNanos, combination.getValue());
       }
     }
-    for (Map.Entry<String, Nearest> own : run.run().nearest().entrySet()) {
-      Nearness now = own.getValue().nearness();
-      Nearness before = nearest.get(own.getKey());
+    for (Map.Entry<String, Nearest> entry : run.run().nearest().entrySet()) {
+      Nearness now = entry.getValue().nearness();
+      Nearness before = nearest.get(entry.getKey());
       if (before == null || before.compareTo(now) < 0) {
-        nearest.put(own.getKey(), now);
-        latestNanos = Math.max(latestNanos, own.getValue().atNanos());
+        nearest.put(entry.getKey(), now);
+        latestNanos = Math.max(latestNanos, entry.getValue().atNanos());
       }
     }
     if (latestNanos >= 0) {

@@ -176,12 +176,13 @@ public final class Hunt {
               return Optional.empty();
             }
             next = Corpus.next(number, part);
-            Seed own = seed.fork("run " + number);
-            Optional<SequencedMap<ScenarioKey<?>, String>> lead = leads.follow(number, own, behind);
+            Seed runSeed = seed.fork("run " + number);
+            Optional<SequencedMap<ScenarioKey<?>, String>> lead =
+                leads.follow(number, runSeed, behind);
             return Optional.of(() ->
                 end.isDone()
                     ? Optional.empty()
-                    : make(number, lead.isPresent() ? lead.get() : drawer.draw(own), given));
+                    : make(number, lead.isPresent() ? lead.get() : drawer.draw(runSeed), given));
           }
 
           @Override

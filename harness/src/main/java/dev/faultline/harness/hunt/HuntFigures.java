@@ -29,7 +29,7 @@ public final class HuntFigures {
   private static final double STEP = Math.log(1.02);
 
   /** The minimum number of runs in each hunt for a comparison. */
-  private static final long FEWEST_RUNS = 20;
+  private static final long MIN_RUNS = 20;
 
   /**
    * The significance threshold of the rank test, in standard deviations. Across all metrics, about
@@ -38,7 +38,7 @@ public final class HuntFigures {
   private static final double BEYOND_CHANCE = 4;
 
   /** The minimum ratio worth reporting, however significant a smaller one may be. */
-  private static final double WORTH_TELLING = 1.05;
+  private static final double MIN_REPORTED_RATIO = 1.05;
 
   /**
    * For each metric, the number of runs per bucket. A bucket stands for the value {@code exp(STEP *
@@ -87,8 +87,8 @@ public final class HuntFigures {
   }
 
   /** Returns whether there are enough runs to serve as the baseline for another hunt. */
-  boolean tell() {
-    return runs.values().stream().anyMatch(values -> count(values) >= FEWEST_RUNS);
+  boolean hasEnoughRuns() {
+    return runs.values().stream().anyMatch(values -> count(values) >= MIN_RUNS);
   }
 
   /**
@@ -99,10 +99,10 @@ public final class HuntFigures {
     List<String> sentences = new ArrayList<>();
     runs.forEach((figure, now) -> {
       SortedMap<Integer, Long> before = earlier.values(figure);
-      if (Math.min(count(now), count(before)) >= FEWEST_RUNS
+      if (Math.min(count(now), count(before)) >= MIN_RUNS
           && deviations(now, before) >= BEYOND_CHANCE) {
         double factor = mean(now) / mean(before);
-        if (factor >= WORTH_TELLING) {
+        if (factor >= MIN_REPORTED_RATIO) {
           sentences.add(
               "%s took %s, up from %s in the previous hunt"
                   .formatted(

@@ -201,7 +201,7 @@ public final class HuntRecord {
    * if it had too few runs.
    */
   void follows(HuntRecord before) {
-    earlier = before.figures.tell() ? before.figures : before.earlier;
+    earlier = before.figures.hasEnoughRuns() ? before.figures : before.earlier;
   }
 
   /** Returns one finding per kind, in order of first occurrence. */

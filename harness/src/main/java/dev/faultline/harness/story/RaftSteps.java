@@ -91,7 +91,7 @@ final class RaftSteps extends NodeSteps {
         }
       }
       case NodeEvent.Sent late when violatesPerMessageInvariant() ->
-          RaftWords.of(late.message())
+          RaftMessageText.of(late.message())
               .ifPresent(words ->
                   addProof(late, "sends %s %s, which is delayed".formatted(late.peer(), words)));
       case IncarnationEvent.HeardLast heard -> onLastMessage(heard);
@@ -128,9 +128,9 @@ final class RaftSteps extends NodeSteps {
             .filter(answer ->
                 answer instanceof RaftMessage.VoteResponse
                     == heard.message() instanceof RaftMessage.VoteRequest)
-            .flatMap(answer -> RaftWords.of(answer).stream())
+            .flatMap(answer -> RaftMessageText.of(answer).stream())
             .toList();
-    RaftWords.of(heard.message())
+    RaftMessageText.of(heard.message())
         .filter(unused -> violatesPerMessageInvariant())
         .ifPresent(words ->
             addProof(

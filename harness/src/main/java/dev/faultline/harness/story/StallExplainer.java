@@ -46,7 +46,7 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
     // The same message to several peers becomes one step, at the time of the last.
     Map<List<String>, List<NodeEvent.Sent>> alike = new LinkedHashMap<>();
     for (NodeEvent.Sent sent : messages) {
-      RaftWords.of(sent.message())
+      RaftMessageText.of(sent.message())
           .filter(unused -> isRelevant(sent, messages))
           .map(words -> List.of(sent.node(), words))
           .ifPresent(key -> alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent));

@@ -68,10 +68,11 @@ public final class KeyEvidence {
         Math.min(
             limits.clock().getAsLong() + SHRINK_TIME.toNanos(),
             limits.deadlineNanos() + GRACE.toNanos());
-    Limits own = new Limits(deadlineNanos, limits.memoryBytes(), limits.clock());
+    Limits keyLimits = new Limits(deadlineNanos, limits.memoryBytes(), limits.clock());
     try {
-      if (!own.isTimeUp() && key.invocations().length * BYTES_AN_OBJECT <= own.memoryBytes()) {
-        Finding finding = shrunk(operations.within(own), completion, shrunk);
+      if (!keyLimits.isTimeUp()
+          && key.invocations().length * BYTES_AN_OBJECT <= keyLimits.memoryBytes()) {
+        Finding finding = shrunk(operations.within(keyLimits), completion, shrunk);
         if (finding.events().size() <= 2 * MAX_OPERATIONS) {
           return finding;
         }
@@ -90,9 +91,10 @@ public final class KeyEvidence {
         operations.space() instanceof RegisterSpace);
   }
 
-  private Finding shrunk(Operations operations, int completion, BiConsumer<Integer, Long> told) {
+  private Finding shrunk(
+      Operations operations, int completion, BiConsumer<Integer, Long> onShrunk) {
     Shrinker.Shrunk shrunk = Shrinker.shrink(operations, completion);
-    told.accept(shrunk.kept().size(), shrunk.states());
+    onShrunk.accept(shrunk.kept().size(), shrunk.states());
     List<Operation> kept = objects(shrunk.kept());
     Operation blocked = kept.get(shrunk.kept().completedBy(completion));
     Wording wording = wording(operations);

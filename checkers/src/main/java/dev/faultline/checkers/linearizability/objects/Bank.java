@@ -38,7 +38,7 @@ public record Bank(String name, Json total, boolean overdraft)
 
   @Override
   public @Nullable Json step(Json known, Call call) {
-    if (!tells(call)) {
+    if (!revealsBalances(call)) {
       return known;
     }
     if (accounts(call).isEmpty()) {
@@ -54,19 +54,19 @@ public record Bank(String name, Json total, boolean overdraft)
    */
   @Override
   public boolean isReadOnly(Call call) {
-    return !tells(call) || accounts(call).isEmpty() || !(total instanceof Json.Null);
+    return !revealsBalances(call) || accounts(call).isEmpty() || !(total instanceof Json.Null);
   }
 
   @Override
   public boolean isBlind(Call call) {
-    return !tells(call);
+    return !revealsBalances(call);
   }
 
   @Override
   public @Nullable String problem(Call call) {
     return switch (call.f()) {
       case READ ->
-          !tells(call) || accounts(call).stream().allMatch(Json.Int.class::isInstance)
+          !revealsBalances(call) || accounts(call).stream().allMatch(Json.Int.class::isInstance)
               ? null
               : "a read of a bank must return an integer balance for every account, not "
                   + JsonWriter.toString(call.result());
@@ -80,51 +80,52 @@ public record Bank(String name, Json total, boolean overdraft)
   public Conclusion decide(Operations operations) {
     int[] completed = operations.byCompletion();
     Json known = total;
-    int teller = -1;
+    int totalRead = -1;
     for (int operation : completed) {
       Call call = operations.callOf(operation);
       Json after = step(known, call);
       if (after != null) {
-        teller = teller < 0 && !after.equals(known) ? operation : teller;
+        totalRead = totalRead < 0 && !after.equals(known) ? operation : totalRead;
         known = after;
       } else if (!accounts(call).isEmpty()
-          || teller < 0
-          || operations.completion(teller) < operations.invocation(operation)) {
-        return contradiction(operations, teller, operation);
+          || totalRead < 0
+          || operations.completion(totalRead) < operations.invocation(operation)) {
+        return contradiction(operations, totalRead, operation);
       }
     }
     return new Ordered(() -> completed);
   }
 
   /**
-   * Describes the illegal {@code read}: a negative balance or a wrong total. {@code teller} is the
-   * read that fixed the total, or -1 if there is none.
+   * Describes the illegal {@code read}: a negative balance or a wrong total. {@code totalRead} is
+   * the read that fixed the total, or -1 if there is none.
    */
-  private Contradiction contradiction(Operations operations, int teller, int read) {
+  private Contradiction contradiction(Operations operations, int totalRead, int read) {
     Call call = operations.callOf(read);
     int invocation = operations.invocation(read);
     if (!isAllowed(call)) {
       long least = balances(call).min().orElseThrow();
       return Contradiction.of(read)
-          .told(
+          .describedAs(
               ObjectAnomaly.OVERDRAFT,
-              wording -> wording.told(invocation, "read a balance of " + least));
+              wording -> wording.describeAt(invocation, "read a balance of " + least));
     }
-    return Contradiction.of(teller < 0 ? read : teller, read)
-        .told(
+    return Contradiction.of(totalRead < 0 ? read : totalRead, read)
+        .describedAs(
             ObjectAnomaly.WRONG_TOTAL,
             wording -> {
-              String found = wording.told(invocation, "read balances that sum to " + sum(call));
-              if (teller < 0) {
+              String found =
+                  wording.describeAt(invocation, "read balances that sum to " + sum(call));
+              if (totalRead < 0) {
                 return found + ", expected " + JsonWriter.toString(total);
               }
-              String other = "read a total of " + sum(operations.callOf(teller));
+              String other = "read a total of " + sum(operations.callOf(totalRead));
               return "%s, but %s; transfers must preserve the total"
-                  .formatted(found, wording.told(operations.invocation(teller), other));
+                  .formatted(found, wording.describeAt(operations.invocation(totalRead), other));
             });
   }
 
-  private boolean tells(Call call) {
+  private boolean revealsBalances(Call call) {
     return call.f().equals(READ)
         && call.answer() == Call.Answer.OK
         && !(call.result() instanceof Json.Null);

@@ -32,9 +32,9 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
   public Conclusion decide(Operations operations) {
     List<Placed> placed = new ArrayList<>();
     for (int i = 0; i < operations.size(); i++) {
-      ChangePosition told = position.apply(operations.callOf(i));
-      if (told != null && !operations.isIndeterminate(i)) {
-        placed.add(new Placed(i, told));
+      ChangePosition reported = position.apply(operations.callOf(i));
+      if (reported != null && !operations.isIndeterminate(i)) {
+        placed.add(new Placed(i, reported));
       }
     }
     placed.sort(

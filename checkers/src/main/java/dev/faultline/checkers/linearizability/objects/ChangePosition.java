@@ -21,7 +21,7 @@ public record ChangePosition(long earliest, long latest, boolean changes, Map<Js
    * The maximum magnitude of a sequence number. Larger ones are ignored, because doubling them
    * could overflow.
    */
-  private static final long MOST = 1L << 61;
+  private static final long MAX_NUMBER = 1L << 61;
 
   public static @Nullable ChangePosition change(long number, Map<Json, Json> seen) {
     return of(number, 0, 0, true, seen);
@@ -45,7 +45,7 @@ public record ChangePosition(long earliest, long latest, boolean changes, Map<Js
 
   private static @Nullable ChangePosition of(
       long number, int first, int last, boolean changes, Map<Json, Json> seen) {
-    return number < -MOST || number > MOST
+    return number < -MAX_NUMBER || number > MAX_NUMBER
         ? null
         : new ChangePosition(2 * number + first, 2 * number + last, changes, seen);
   }

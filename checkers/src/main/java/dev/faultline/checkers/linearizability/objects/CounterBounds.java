@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * observation was invoked, and at most the sum of those invoked before it completed, including
  * indeterminate ones. It must also be at least any value observed earlier in real-time order. A
  * history within these bounds may still be non-linearizable (for arbitrary amounts this is the
- * subset-sum problem). Unless {@code ToldSums} decides it, it is left to the search, which has few
+ * subset-sum problem). Unless {@code SumOrder} decides it, it is left to the search, which has few
  * choices if all amounts are equal. The bounds do not hold if amounts can be negative.
  *
  * <p>With a tenth of the responses lost, this refutes 20,000 operations in 0.04 s, while the search
@@ -37,7 +37,7 @@ final class CounterBounds {
   private static final int CLOSE = 64;
 
   /** The limit on sums, chosen to stay far from overflow. */
-  private static final long MOST = Long.MAX_VALUE / 4;
+  private static final long MAX_SUM = Long.MAX_VALUE / 4;
 
   private static final int NONE = -1;
 
@@ -66,7 +66,7 @@ final class CounterBounds {
     }
     Conclusion bounds = walk();
     return bounds instanceof ObjectAlgorithm.Undecided
-        ? new ToldSums(operations, amounts, sums, sees).decide()
+        ? new SumOrder(operations, amounts, sums, sees).decide()
         : bounds;
   }
 
@@ -76,13 +76,15 @@ final class CounterBounds {
       Call call = operations.callOf(i);
       if (!counter.isReadOnly(call) && call.argument() instanceof Json.Int(long amount)) {
         amounts[i] = amount;
-        if (amount < 0 || amount > MOST - sum) {
+        if (amount < 0 || amount > MAX_SUM - sum) {
           return false;
         }
         sum += amount;
       }
       if (counter.tells(call)) {
-        if (!(counter.sum(call) instanceof Json.Int(long value)) || value < -MOST || value > MOST) {
+        if (!(counter.sum(call) instanceof Json.Int(long value))
+            || value < -MAX_SUM
+            || value > MAX_SUM) {
           return false;
         }
         sees.set(i);
@@ -157,14 +159,15 @@ final class CounterBounds {
   private Contradiction contradiction(int one, int before, int[] additions, boolean tooMuch) {
     IntStream observers = before == NONE ? IntStream.of(one) : IntStream.of(before, one);
     return Contradiction.of(IntStream.concat(IntStream.of(additions), observers).toArray())
-        .told(
+        .describedAs(
             tooMuch ? ObjectAnomaly.COUNT_TOO_HIGH : ObjectAnomaly.COUNT_TOO_LOW,
             wording -> sentence(wording, one, before, sum(additions), tooMuch));
   }
 
   private String sentence(Wording wording, int one, int before, long sum, boolean tooMuch) {
-    String own = amounts[one] == 0 ? "" : " after adding " + amounts[one];
-    String saw = wording.told(operations.invocation(one), "read " + sums[one] + own) + ", ";
+    String ownAddition = amounts[one] == 0 ? "" : " after adding " + amounts[one];
+    String saw =
+        wording.describeAt(operations.invocation(one), "read " + sums[one] + ownAddition) + ", ";
     if (before == NONE && sum == 0 && !tooMuch) {
       return saw + "but the counter starts at 0 and never decreases";
     }
@@ -176,7 +179,7 @@ final class CounterBounds {
         + (tooMuch
             ? "but at most " + sum + " can have been added"
             : "but additions totalling " + sum + " had been acknowledged")
-        + (before == NONE ? "" : " since " + wording.told(earlier, "read " + sums[before]));
+        + (before == NONE ? "" : " since " + wording.describeAt(earlier, "read " + sums[before]));
   }
 
   private boolean precedes(int first, int second) {

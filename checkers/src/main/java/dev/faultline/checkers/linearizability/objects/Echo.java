@@ -27,11 +27,11 @@ public record Echo() implements BuiltInModel<Json> {
 
   @Override
   public @Nullable Json step(Json state, Call call) {
-    Json said =
+    Json echoed =
         call.result() instanceof Json.Obj(Map<String, Json> message) && message.containsKey(ECHO)
             ? message.getOrDefault(ECHO, Json.NULL)
             : call.result();
-    return call.answer() != Call.Answer.OK || said.equals(call.argument()) ? state : null;
+    return call.answer() != Call.Answer.OK || echoed.equals(call.argument()) ? state : null;
   }
 
   @Override

@@ -115,8 +115,10 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     }
     Store after =
         changed ? new Store(store.revision() + 1, Collections.unmodifiableMap(entries)) : store;
-    Json told = revision(call);
-    return told instanceof Json.Null || told.equals(Json.of(after.revision())) ? after : null;
+    Json reported = revision(call);
+    return reported instanceof Json.Null || reported.equals(Json.of(after.revision()))
+        ? after
+        : null;
   }
 
   @Override
@@ -128,7 +130,7 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
   @Override
   public Model<?> specializeTo(List<Call> calls) {
-    return new ToldStore(this, calls);
+    return new SpecializedStore(this, calls);
   }
 
   @Override
@@ -268,7 +270,7 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
    * created them and which values they contained. The search then rejects an indeterminate
    * transaction at the wrong revision immediately, rather than at the next read of the key.
    */
-  static final class ToldStore implements ForwardingModel<Store> {
+  static final class SpecializedStore implements ForwardingModel<Store> {
 
     private final EtcdKv model;
     private final Map<Json, Call> makers = new HashMap<>();
@@ -279,19 +281,19 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
      */
     private final Map<Json, Map<Json, Json>> found = new HashMap<>();
 
-    ToldStore(EtcdKv model, List<Call> calls) {
+    SpecializedStore(EtcdKv model, List<Call> calls) {
       this.model = model;
       Set<Json> put = new HashSet<>();
       calls.forEach(call -> parts(call).forEach(part -> put.add(part.value())));
       for (Call call : calls) {
-        Json told = revision(call);
+        Json reported = revision(call);
         if (parts(call).stream().anyMatch(part -> part.word().equals(PUT))) {
-          makers.put(told, call);
+          makers.put(reported, call);
         } else if (model.isReadOnly(call)) {
           answers(call).stream()
               .filter(answer -> answer.word().equals(GET))
               .forEach(answer -> {
-                found(told, answer);
+                found(reported, answer);
                 // The result may be a stored list value rather than a value with version and
                 // revision.
                 Entry entry = put.contains(answer.value()) ? null : entry(answer.value());

@@ -44,9 +44,9 @@ public record FencedLock() implements Lock<FencedLock.State> {
   @Override
   public Call normalize(Call call, int process) {
     boolean releases = call.f().equals(RELEASE);
-    Json told = releases ? call.argument() : call.result();
-    Json token = FencingToken.in(told);
-    if (told instanceof Json.Int || token == null) {
+    Json carrier = releases ? call.argument() : call.result();
+    Json token = FencingToken.in(carrier);
+    if (carrier instanceof Json.Int || token == null) {
       return call;
     }
     return releases
@@ -107,7 +107,7 @@ public record FencedLock() implements Lock<FencedLock.State> {
 
   @Override
   public Optional<Explanation> explain(Violation violation) {
-    return LockWords.FENCED.explain(violation);
+    return LockViolationText.FENCED.explain(violation);
   }
 
   static @Nullable ChangePosition position(Call call) {

@@ -195,7 +195,7 @@ final class FifoOrder {
    */
   private Contradiction tooFew(Set<Integer> evidence, int value, int take) {
     return Contradiction.of(evidence.stream())
-        .told(
+        .describedAs(
             isTaken(take) ? ObjectAnomaly.OVERTAKEN : ObjectAnomaly.NOT_EMPTY,
             wording ->
                 isTaken(take)
@@ -278,7 +278,7 @@ final class FifoOrder {
         .mapToObj(put ->
             (Conclusion)
                 witness(List.of(put, late))
-                    .told(ObjectAnomaly.OVERTAKEN, wording -> tooEarly(wording, put, late)))
+                    .describedAs(ObjectAnomaly.OVERTAKEN, wording -> tooEarly(wording, put, late)))
         .findFirst()
         .orElse(ObjectAlgorithm.UNDECIDED);
   }
@@ -308,13 +308,13 @@ final class FifoOrder {
     List<Integer> inside = List.copyOf(cover);
     cover.add(take);
     return witness(cover)
-        .told(ObjectAnomaly.NOT_EMPTY, wording -> neverEmpty(wording, take, inside));
+        .describedAs(ObjectAnomaly.NOT_EMPTY, wording -> neverEmpty(wording, take, inside));
   }
 
   /** Describes a {@code take} that found the queue empty although it held a value throughout. */
   private String neverEmpty(Wording wording, int take, List<Integer> inside) {
     String values = inside.stream().sorted().map(this::text).collect(Collectors.joining(", "));
-    return wording.told(operations.invocation(take), "found the queue empty")
+    return wording.describeAt(operations.invocation(take), "found the queue empty")
         + (inside.size() == 1
             ? ", but it held " + values + " the whole time"
             : ", but it held at least one of " + values + " the whole time");
@@ -327,7 +327,7 @@ final class FifoOrder {
   private String tooEarly(Wording wording, int put, int late) {
     return "%s, but %s, enqueued %s before %s, was still in the queue"
         .formatted(
-            wording.told(operations.invocation(partner[late]), "dequeued " + text(late)),
+            wording.describeAt(operations.invocation(partner[late]), "dequeued " + text(late)),
             text(put),
             wording.between(operations.completion(put), operations.invocation(late)),
             text(late));

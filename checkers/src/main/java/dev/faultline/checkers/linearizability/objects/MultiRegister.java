@@ -45,14 +45,14 @@ public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json,
   @Override
   public @Nullable Map<Json, Json> step(Map<Json, Json> state, Call call) {
     Map<Json, Json> after = new HashMap<>(state);
-    boolean told = call.answer() == Call.Answer.OK;
-    for (Json part : parts(told ? call.result() : call.argument())) {
+    boolean hasResult = call.answer() == Call.Answer.OK;
+    for (Json part : parts(hasResult ? call.result() : call.argument())) {
       List<Json> words = ((Json.Array) part).values();
       Json key = words.get(1);
       Json value = words.get(2);
       if (isWrite(words.getFirst())) {
         after.put(key, value);
-      } else if (told && !after.getOrDefault(key, initialValue).equals(value)) {
+      } else if (hasResult && !after.getOrDefault(key, initialValue).equals(value)) {
         return null;
       }
     }

@@ -97,7 +97,7 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
 
   @Override
   public Optional<Explanation> explain(Violation violation) {
-    return LockWords.of(this).explain(violation);
+    return LockViolationText.of(this).explain(violation);
   }
 
   /**
@@ -153,11 +153,12 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
     Map<Json, Deque<Integer>> held = new HashMap<>();
     for (int operation : placed) {
       Call call = operations.callOf(operation);
-      Deque<Integer> own = held.computeIfAbsent(call.argument(), unused -> new ArrayDeque<>());
+      Deque<Integer> acquisitions =
+          held.computeIfAbsent(call.argument(), unused -> new ArrayDeque<>());
       if (call.f().equals(ACQUIRE)) {
-        own.add(operation);
+        acquisitions.add(operation);
       } else {
-        int unused = own.removeLast();
+        int unused = acquisitions.removeLast();
       }
     }
     // Other holders are irrelevant to an illegal release, unless the lock allows only one owner.

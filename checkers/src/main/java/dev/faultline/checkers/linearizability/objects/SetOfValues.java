@@ -133,8 +133,8 @@ public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm 
     }
     boolean truth = state.contains(call.argument()) != call.f().equals(ADD);
     return call.answer() != Call.Answer.OK
-        || !(call.result() instanceof Json.Bool(boolean told))
-        || told == truth;
+        || !(call.result() instanceof Json.Bool(boolean reported))
+        || reported == truth;
   }
 
   private static void change(Set<Json> elements, Call call) {

@@ -86,14 +86,14 @@ final class SetOrder {
     SetOrder order = new SetOrder(operations);
     for (int i = 0; i < operations.size(); i++) {
       Call call = operations.callOf(i);
-      boolean tells = call.answer() == Call.Answer.OK && call.result() instanceof Json.Bool;
+      boolean isUnsupported = call.answer() == Call.Answer.OK && call.result() instanceof Json.Bool;
       switch (call.f()) {
         case SetOfValues.ADD -> order.additions.putIfAbsent(order.number(call.argument()), i);
-        case SetOfValues.CONTAINS -> tells = false;
+        case SetOfValues.CONTAINS -> isUnsupported = false;
         case SetOfValues.READ -> {}
-        default -> tells = true;
+        default -> isUnsupported = true;
       }
-      if (tells) {
+      if (isUnsupported) {
         return ObjectAlgorithm.UNDECIDED;
       }
     }
@@ -220,7 +220,8 @@ final class SetOrder {
     Json value = value(element);
     int answered = operations.completion(seer);
     String found =
-        wording.told(operations.invocation(seer), "read element " + Wording.text(value)) + ", ";
+        wording.describeAt(operations.invocation(seer), "read element " + Wording.text(value))
+            + ", ";
     List<Operation> adds =
         violation.possible().stream()
             .filter(o -> o.call().f().equals(SetOfValues.ADD) && o.call().argument().equals(value))
@@ -250,7 +251,7 @@ final class SetOrder {
           ObjectAnomaly.MISSING_ELEMENT,
           "%s, %s after %s"
               .formatted(
-                  wording.told(asked, "did not see element " + value),
+                  wording.describeAt(asked, "did not see element " + value),
                   wording.between(operations.completion(seer), asked),
                   added ? "its addition was acknowledged" : wording.client(seen) + " saw it"));
     }
@@ -261,8 +262,8 @@ final class SetOrder {
         .findFirst()
         .map(Wording::text)
         .flatMap(other -> {
-          String first = wording.told(seen, "saw " + value + " but not " + other);
-          String second = wording.told(asked, "saw " + other + " but not " + value);
+          String first = wording.describeAt(seen, "saw " + value + " but not " + other);
+          String second = wording.describeAt(asked, "saw " + other + " but not " + value);
           return Explanation.of(
               ObjectAnomaly.LONG_FORK,
               seer < later ? first + ", and " + second : second + ", and " + first);

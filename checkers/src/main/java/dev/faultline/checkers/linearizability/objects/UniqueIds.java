@@ -100,9 +100,11 @@ public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
                     .formatted(
                         violation
                             .wording()
-                            .told(
+                            .describeAt(
                                 again.completion(),
                                 "received ID " + Wording.text(again.call().result())),
-                        violation.wording().told(first.completion(), "had already received"))));
+                        violation
+                            .wording()
+                            .describeAt(first.completion(), "had already received"))));
   }
 }

@@ -226,9 +226,9 @@ public record UnorderedQueue(boolean redelivers)
     String sentence =
         "%s, but it was never delivered, although %s%s"
             .formatted(
-                wording.told(
+                wording.describeAt(
                     first.invocation(), "enqueued " + Wording.text(first.call().argument())),
-                wording.told(drain.invocation(), "drained the queue"),
+                wording.describeAt(drain.invocation(), "drained the queue"),
                 all);
     return new Explanation(ObjectAnomaly.NEVER_TAKEN, sentence, List.of(first, drain));
   }

@@ -69,14 +69,14 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
   private Optional<Explanation> explanation(Violation violation, Json value) {
     Operation blocked = violation.blocked();
     Wording wording = violation.wording();
-    String took = wording.told(blocked.invocation(), "removed " + Wording.text(value)) + ", ";
+    String took = wording.describeAt(blocked.invocation(), "removed " + Wording.text(value)) + ", ";
     long puts = violation.kept().stream().filter(o -> isPut(o.call())).count();
     if (puts > 0) {
       String other =
           violation.kept().stream()
               .filter(o -> !isPut(o.call()) && !o.equals(blocked))
               .findFirst()
-              .map(o -> wording.told(o.invocation(), "had already removed it"))
+              .map(o -> wording.describeAt(o.invocation(), "had already removed it"))
               .orElse("it was removed more often");
       String times = puts == 1 ? "once" : puts + " times";
       return Explanation.of(

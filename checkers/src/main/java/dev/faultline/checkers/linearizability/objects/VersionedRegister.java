@@ -66,16 +66,18 @@ public record VersionedRegister()
 
   @Override
   public @Nullable State step(State state, Call call) {
-    State told = told(call);
+    State reported = reportedState(call);
     Json value =
         REGISTER.step(
             state.value(), new Call(call.f(), call.argument(), seen(call), call.answer()));
     State next = value == null || isReadOnly(call) ? state : new State(state.version() + 1, value);
-    return value != null && (told == null || told.version() == next.version()) ? next : null;
+    return value != null && (reported == null || reported.version() == next.version())
+        ? next
+        : null;
   }
 
   /** Returns the version and value in the result of {@code call}, or null if it has no version. */
-  private static @Nullable State told(Call call) {
+  private static @Nullable State reportedState(Call call) {
     return call.answer() == Call.Answer.OK
             && call.result() instanceof Json.Array(List<Json> pair)
             && pair.size() == 2
@@ -107,16 +109,16 @@ public record VersionedRegister()
    * version.
    */
   private static @Nullable ChangePosition position(Call call) {
-    State told = told(call);
-    if (told == null) {
+    State reported = reportedState(call);
+    if (reported == null) {
       return null;
     }
     return switch (call.f()) {
-      case READ -> ChangePosition.after(told.version(), Map.of(Json.NULL, told.value()));
-      case WRITE -> ChangePosition.change(told.version(), Map.of(Json.NULL, call.argument()));
+      case READ -> ChangePosition.after(reported.version(), Map.of(Json.NULL, reported.value()));
+      case WRITE -> ChangePosition.change(reported.version(), Map.of(Json.NULL, call.argument()));
       default -> {
         Json written = ((Json.Array) call.argument()).values().get(1);
-        yield ChangePosition.change(told.version(), Map.of(Json.NULL, written));
+        yield ChangePosition.change(reported.version(), Map.of(Json.NULL, written));
       }
     };
   }

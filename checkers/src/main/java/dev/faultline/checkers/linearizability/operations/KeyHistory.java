@@ -103,13 +103,13 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
         };
     Json observed =
         answer == Call.Answer.OK ? model.observed(value, history.meta(completion)) : Json.NULL;
-    Call told = new Call(history.f(invocation), history.value(invocation), observed, answer);
-    Call call = normalize(model, told, history.process(invocation));
-    boolean tellsNothing = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
+    Call recorded = new Call(history.f(invocation), history.value(invocation), observed, answer);
+    Call call = normalize(model, recorded, history.process(invocation));
+    boolean isIgnored = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
     return new Operation(
         invocation,
         end == EventType.INFO ? Operation.NEVER : completion,
-        tellsNothing ? Operation.unanswered(call) : call);
+        isIgnored ? Operation.unanswered(call) : call);
   }
 
   /**
@@ -131,13 +131,13 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    * as recorded, tries the function's {@linkplain Synonyms canonical name}.
    */
   public static Call normalize(Model<?> model, Call call, int process) {
-    Call own = model.normalize(call, process);
+    Call normalized = model.normalize(call, process);
     String usual = Synonyms.usual(call.f());
-    if (usual.equals(call.f()) || model.problem(own) == null) {
-      return own;
+    if (usual.equals(call.f()) || model.problem(normalized) == null) {
+      return normalized;
     }
     Json argument = Synonyms.argument(call.f(), call.argument());
     Call other = model.normalize(new Call(usual, argument, call.result(), call.answer()), process);
-    return model.problem(other) == null ? other : own;
+    return model.problem(other) == null ? other : normalized;
   }
 }

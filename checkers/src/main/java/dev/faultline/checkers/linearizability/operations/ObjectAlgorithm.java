@@ -74,7 +74,7 @@ public interface ObjectAlgorithm {
     }
 
     /** Returns a copy that is explained by {@code sentence} and refers to no further operations. */
-    public Contradiction told(ObjectAnomaly kind, Function<Wording, String> sentence) {
+    public Contradiction describedAs(ObjectAnomaly kind, Function<Wording, String> sentence) {
       return explained(violation -> Explanation.of(kind, sentence.apply(violation.wording())));
     }
 

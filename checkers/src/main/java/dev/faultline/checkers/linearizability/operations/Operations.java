@@ -149,9 +149,9 @@ public record Operations(
     long[] keys = new long[count];
     int kept = 0;
     for (int i = 0; i < count; i++) {
-      long own = key.applyAsInt(i);
-      if (own != Operation.NEVER) {
-        keys[kept++] = own << Integer.SIZE | i;
+      long sortKey = key.applyAsInt(i);
+      if (sortKey != Operation.NEVER) {
+        keys[kept++] = sortKey << Integer.SIZE | i;
       }
     }
     Arrays.sort(keys, 0, kept);

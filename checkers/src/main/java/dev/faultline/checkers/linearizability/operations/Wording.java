@@ -40,14 +40,14 @@ public final class Wording {
 
   /** Returns, for example, {@code client 2 read k1=17 at 12.402 s}. */
   public String didAt(Operation operation) {
-    return told(operation.invocation(), did(operation));
+    return describeAt(operation.invocation(), did(operation));
   }
 
   /**
    * Returns a clause of the form "client did at time" for {@code event}, with the verb phrase
    * {@code did}.
    */
-  public String told(int event, String did) {
+  public String describeAt(int event, String did) {
     return client(event) + " " + did + " at " + moment(event);
   }
 
@@ -156,17 +156,17 @@ public final class Wording {
   private String called(Call call) {
     // If the model depends on the process, the argument only identifies the caller.
     boolean asks = call.argument() instanceof Json.Null || model.dependsOnProcess();
-    if (asks && tells(call) && call.f().equals("read")) {
+    if (asks && hasInformativeResult(call) && call.f().equals("read")) {
       return "read " + text(call.result());
     }
     String called = "called " + call.f() + (asks ? "" : " " + text(call.argument()));
     // A refusal has no result to show.
     return call.answer() == Call.Answer.REFUSED
         ? called + " and was refused"
-        : called + (tells(call) ? " and got " + text(call.result()) : "");
+        : called + (hasInformativeResult(call) ? " and got " + text(call.result()) : "");
   }
 
-  private static boolean tells(Call call) {
+  private static boolean hasInformativeResult(Call call) {
     return call.answer() == Call.Answer.OK
         && !(call.result() instanceof Json.Null)
         && !call.result().equals(call.argument());

@@ -133,10 +133,10 @@ final class Frontier {
   }
 
   /**
-   * Adds a configuration. If {@code most} configurations with its state already exist, joins it
+   * Adds a configuration. If {@code maxSize} configurations with its state already exist, joins it
    * with the nearest of them instead. Returns whether a configuration was added.
    */
-  boolean addOrJoin(long[] configuration, int most) {
+  boolean addOrJoin(long[] configuration, int maxSize) {
     int count = 0;
     int nearest = NONE;
     int least = Integer.MAX_VALUE;
@@ -153,7 +153,7 @@ final class Frontier {
         }
       }
     }
-    if (count < most) {
+    if (count < maxSize) {
       return add(configuration);
     }
     long[] joined = Arrays.copyOfRange(words, nearest * stride, (nearest + 1) * stride);

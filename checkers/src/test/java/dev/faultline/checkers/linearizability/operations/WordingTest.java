@@ -60,7 +60,8 @@ class WordingTest {
     List<Operation> operations = OneKey.operations(script);
     Wording wording = new Wording(history, OneKey.model("register"), true);
     assertThat(between(wording, operations.get(0), operations.get(1))).isEqualTo("18 ms");
-    assertThat(wording.told(operations.get(1).invocation(), "tried")).endsWith("tried at 0.020 s");
+    assertThat(wording.describeAt(operations.get(1).invocation(), "tried"))
+        .endsWith("tried at 0.020 s");
     assertThat(wording.failed(operations.get(1))).endsWith(" at 0.021 s");
   }
 

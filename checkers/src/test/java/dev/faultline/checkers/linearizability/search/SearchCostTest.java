@@ -46,7 +46,7 @@ class SearchCostTest {
     Operations operations = operations(history);
     long before = new Timeline(operations).bytes();
     Limits limits = new Limits(ENDLESS, before + room, () -> 0);
-    assertThat(told(Search.run(operations, limits), before)).isEqualTo(result);
+    assertThat(describe(Search.run(operations, limits), before)).isEqualTo(result);
   }
 
   @ParameterizedTest(name = "{0} with {1} looks at the clock")
@@ -66,7 +66,7 @@ class SearchCostTest {
     long before = new Timeline(operations).bytes();
     AtomicInteger left = new AtomicInteger(looks);
     Limits limits = new Limits(1, 1 << 28, () -> left.getAndDecrement() > 0 ? 0 : 1);
-    assertThat(told(Search.run(operations, limits), before)).isEqualTo(result);
+    assertThat(describe(Search.run(operations, limits), before)).isEqualTo(result);
   }
 
   private static Operations operations(String made) {
@@ -83,7 +83,7 @@ class SearchCostTest {
     return OneKey.encoded(history);
   }
 
-  private static String told(SearchResult result, long before) {
+  private static String describe(SearchResult result, long before) {
     String answer =
         switch (result) {
           case SearchResult.Linearizable _ -> "linearizable";

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the membership changes of a simulated cluster. They come from the planned fault that
- * replaces nodes, and concurrently from {@link Operators}. Neither exists for a system with fixed
- * membership.
+ * replaces nodes, and concurrently from {@link ConcurrentReconfiguration}. Neither exists for a
+ * system with fixed membership.
  */
 final class SimulatedMembers implements MemberChanges.Hosts {
 
@@ -30,7 +30,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
 
   private final SimulatedCluster cluster;
   private final @Nullable MemberChanges changes;
-  private final @Nullable Operators operators;
+  private final @Nullable ConcurrentReconfiguration operators;
 
   /** Nodes whose disks are about to be wiped, and that must not start in the meantime. */
   private final Set<String> beingErased = new HashSet<>(); // Never iterated.
@@ -47,7 +47,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
         world.share(WorldFault.OPERATORS) > 0 && amongOthers.apply(true).isPresent();
     this.operators =
         hasOperators
-            ? new Operators(
+            ? new ConcurrentReconfiguration(
                 cluster.nodes(),
                 amongOthers.andThen(Optional::orElseThrow),
                 cluster.ambush::hitAny,
@@ -149,7 +149,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   @Override
   public CompletionStage<Void> erase(String node) {
     SimulatedHost host = cluster.host(node);
-    Operators others = operators;
+    ConcurrentReconfiguration others = operators;
     if (others == null) {
       host.erase();
       return DONE;

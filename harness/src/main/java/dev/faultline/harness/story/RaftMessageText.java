@@ -6,9 +6,9 @@ import dev.faultline.raft.node.Snapshots.SnapshotMessage;
 import java.util.Optional;
 
 /** Describes Raft messages as phrases that can follow "sends" or "receives". */
-final class RaftWords {
+final class RaftMessageText {
 
-  private RaftWords() {}
+  private RaftMessageText() {}
 
   /** Returns the description of {@code message}; empty for messages that stories do not show. */
   static Optional<String> of(Object message) {

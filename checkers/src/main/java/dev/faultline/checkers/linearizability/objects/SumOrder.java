@@ -36,14 +36,14 @@ import java.util.stream.IntStream;
  * }</pre>
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told) {
+record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSum) {
 
   Conclusion decide() {
-    if (!allTell()) {
+    if (!allReturnSums()) {
       return ObjectAlgorithm.UNDECIDED;
     }
     List<Integer> order =
-        told.stream()
+        hasSum.stream()
             .boxed()
             .sorted(
                 Comparator.<Integer>comparingLong(i -> sums[i])
@@ -70,10 +70,10 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
    * Returns whether some addition returned the sum, and every operation that returned no sum is
    * indeterminate.
    */
-  private boolean allTell() {
-    return told.stream().anyMatch(i -> amounts[i] > 0)
+  private boolean allReturnSums() {
+    return hasSum.stream().anyMatch(i -> amounts[i] > 0)
         && IntStream.range(0, operations.size())
-            .allMatch(i -> told.get(i) || operations.isIndeterminate(i));
+            .allMatch(i -> hasSum.get(i) || operations.isIndeterminate(i));
   }
 
   private long before(int operation) {
@@ -82,13 +82,13 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
 
   private Contradiction overlap(int one, int other) {
     return Contradiction.of(one, other)
-        .told(
+        .describedAs(
             ObjectAnomaly.NO_ORDER,
             wording ->
                 "%s and %s; no order of the operations allows both results"
                     .formatted(
-                        wording.told(operations.invocation(one), saw(one)),
-                        wording.told(operations.invocation(other), saw(other))));
+                        wording.describeAt(operations.invocation(one), saw(one)),
+                        wording.describeAt(operations.invocation(other), saw(other))));
   }
 
   private String saw(int operation) {
@@ -100,7 +100,7 @@ record ToldSums(Operations operations, long[] amounts, long[] sums, BitSet told)
   /** Fills the gaps between the observed sums with indeterminate additions. */
   private Conclusion filled(List<Integer> order) {
     int[] free =
-        IntStream.range(0, amounts.length).filter(i -> !told.get(i) && amounts[i] > 0).toArray();
+        IntStream.range(0, amounts.length).filter(i -> !hasSum.get(i) && amounts[i] > 0).toArray();
     boolean areAlike = IntStream.of(free).mapToLong(i -> amounts[i]).distinct().count() <= 1;
     Gaps gaps = new Gaps(amounts);
     List<Integer> all = new ArrayList<>();

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
  * who has removed a node continues until it is a voter again, so a healed cluster regains all its
  * members. This class is confined to the scheduler's thread.
  */
-final class Operators {
+final class ConcurrentReconfiguration {
 
   private static final int MOST = 3;
 
@@ -49,7 +49,7 @@ final class Operators {
    * @param accident pauses a random machine temporarily
    * @param pauseNanos the maximum delay between an operator's steps
    */
-  Operators(
+  ConcurrentReconfiguration(
       List<String> nodes,
       Function<Boolean, Membership> memberships,
       Runnable accident,

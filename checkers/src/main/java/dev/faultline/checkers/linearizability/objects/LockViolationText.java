@@ -27,26 +27,26 @@ import org.jspecify.annotations.Nullable;
  * @param free the phrase for why a release is illegal
  * @param hasTokens whether acquisitions return fencing tokens
  */
-record LockWords(String lock, String it, String taken, String free, boolean hasTokens) {
+record LockViolationText(String lock, String it, String taken, String free, boolean hasTokens) {
 
   /**
    * With this many other operations or more, the message gives their count instead of listing them.
    */
-  private static final int MAX_TOLD = 4;
+  private static final int MAX_LISTED = 4;
 
-  static final LockWords FENCED = ofLock("when it was free", true);
+  static final LockViolationText FENCED = ofLock("when it was free", true);
 
-  private static LockWords ofLock(String free, boolean hasTokens) {
-    return new LockWords("the lock", "it", "when it was not free", free, hasTokens);
+  private static LockViolationText ofLock(String free, boolean hasTokens) {
+    return new LockViolationText("the lock", "it", "when it was not free", free, hasTokens);
   }
 
-  static LockWords of(Semaphore lock) {
+  static LockViolationText of(Semaphore lock) {
     boolean isOne = lock.permits() == 1 || (lock.dependsOnProcess() && lock.owners() == 1);
     if (isOne) {
       return ofLock(lock.dependsOnProcess() ? "without holding it" : "when it was free", false);
     }
     String free = lock.dependsOnProcess() ? "without holding one" : "when none was held";
-    return new LockWords("a permit", "one", "when none was left", free, false);
+    return new LockViolationText("a permit", "one", "when none was left", free, false);
   }
 
   Optional<Explanation> explain(Violation violation) {
@@ -61,12 +61,13 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
         isHeld ? byHolder(blocked, others.getFirst(), violation.wording()) : null;
     if (circumstances == null) {
       String state = acquires(blocked) ? taken : free;
-      circumstances = others.isEmpty() ? state : state + ": " + told(others, violation.wording());
+      circumstances =
+          others.isEmpty() ? state : state + ": " + describe(others, violation.wording());
     }
     return Optional.of(
         new Explanation(
             acquires(blocked) ? ObjectAnomaly.LOCK_NOT_FREE : ObjectAnomaly.LOCK_NOT_HELD,
-            told(blocked, lock, violation.wording()) + " " + circumstances,
+            describe(blocked, lock, violation.wording()) + " " + circumstances,
             List.of(),
             blocked));
   }
@@ -91,7 +92,7 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
     Long before = token(holder);
     Long after = token(blocked);
     if (before != null && after != null && (!acquires(blocked) || after <= before)) {
-      return (acquires(blocked) ? "after " : "although ") + told(holder, it, wording);
+      return (acquires(blocked) ? "after " : "although ") + describe(holder, it, wording);
     }
     String owner = wording.client(holder.invocation());
     boolean isSame = owner.equals(wording.client(blocked.invocation()));
@@ -101,23 +102,23 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
             .formatted(isSame ? "it" : owner, it, wording.moment(holder.completion()));
   }
 
-  private String told(List<Operation> others, Wording wording) {
-    return others.size() >= MAX_TOLD
+  private String describe(List<Operation> others, Wording wording) {
+    return others.size() >= MAX_LISTED
         ? "no order of these %d operations allows that".formatted(others.size() + 1)
         : others.stream()
-            .map(other -> told(other, it, wording))
+            .map(other -> describe(other, it, wording))
             .collect(Collectors.joining(" and "));
   }
 
-  private String told(Operation operation, String what, Wording wording) {
+  private String describe(Operation operation, String what, Wording wording) {
     Long token = token(operation);
     String named = what + (token == null ? "" : " with token " + token);
     if (acquires(operation)) {
       return operation.isIndeterminate()
-          ? wording.told(operation.invocation(), "requested " + named)
-          : wording.told(operation.completion(), "acquired " + named);
+          ? wording.describeAt(operation.invocation(), "requested " + named)
+          : wording.describeAt(operation.completion(), "acquired " + named);
     }
-    return wording.told(operation.invocation(), "released " + named);
+    return wording.describeAt(operation.invocation(), "released " + named);
   }
 
   private static boolean acquires(Operation operation) {
@@ -126,7 +127,7 @@ record LockWords(String lock, String it, String taken, String free, boolean hasT
 
   /** Returns the fencing token of an operation, or null if it has none. */
   private @Nullable Long token(Operation operation) {
-    Json told = acquires(operation) ? operation.call().result() : operation.call().argument();
-    return hasTokens && told instanceof Json.Int(long token) ? token : null;
+    Json tokenValue = acquires(operation) ? operation.call().result() : operation.call().argument();
+    return hasTokens && tokenValue instanceof Json.Int(long token) ? token : null;
   }
 }

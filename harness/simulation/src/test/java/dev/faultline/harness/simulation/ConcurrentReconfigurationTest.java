@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that several people change at once, beside the fault that replaces them. */
-class OperatorsTest {
+class ConcurrentReconfigurationTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 
