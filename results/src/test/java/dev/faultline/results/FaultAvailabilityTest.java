@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class FaultAvailabilityTest {
 
   @Test
-  void sumsUpEachKindInTheOrderInWhichItStruck() {
+  void summarizesKindsInOrderOfFirstOccurrence() {
     List<FaultAvailability> kinds =
         FaultAvailability.of(
             List.of(

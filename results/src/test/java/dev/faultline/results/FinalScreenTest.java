@@ -47,7 +47,7 @@ class FinalScreenTest {
   }
 
   @Test
-  void aValidRunSaysWhatWasPromisedAndUnderWhat() {
+  void aValidRunShowsItsGuaranteeAndFaults() {
     String screen =
         render(
             Runs.summary("VALID", null, 0),
@@ -104,7 +104,7 @@ class FinalScreenTest {
 
   /** Simulated nodes leave no logs, and a seed does the same again. */
   @Test
-  void ofASimulatedRunNothingIsSaidThatOnlyRealNodesDo() {
+  void aSimulatedRunOmitsWhatAppliesOnlyToRealNodes() {
     RunSummary invalid =
         Runs.with(Runs.summary("INVALID", null, 1), new WallReading(Instant.EPOCH, 0), null);
     assertThat(
@@ -117,7 +117,7 @@ class FinalScreenTest {
   }
 
   @Test
-  void aMachineThatWasTooBusyIsPartOfTheSentenceWhereNothingCouldBeJudged() {
+  void anUnknownVerdictMentionsAnOverloadedMachine() {
     RunSummary unknown = Runs.starved(Runs.summary("UNKNOWN", "no pause was ever effective", 2));
     RunSummary valid = Runs.starved(Runs.summary("VALID", null, 0));
 
@@ -130,7 +130,7 @@ class FinalScreenTest {
   }
 
   @Test
-  void whatWasLeftOutOfTheNodesDataIsToldWithHowToKeepIt() {
+  void reportsOmittedNodeDataAndHowToKeepIt() {
     RunSummary run = Runs.summary("UNKNOWN", "no time", 2);
 
     assertThat(render(Runs.with(run, null, new KeptData(12_400_000, 233_000_000))).lines())
@@ -148,7 +148,7 @@ class FinalScreenTest {
   }
 
   @Test
-  void aViolationOutsideTheHistoryIsToldInAsManyWords() {
+  void describesAViolationOutsideTheHistory() {
     Finding exit =
         new Finding(
             Finding.Severity.VIOLATION,
@@ -179,7 +179,7 @@ class FinalScreenTest {
   }
 
   @Test
-  void aRunThatFailedBeforeItCouldBeCheckedSaysWhy() {
+  void explainsWhyARunFailedBeforeItWasChecked() {
     String screen = render(Runs.summary("INVALID", "the cluster did not recover", 1));
 
     assertThat(screen).startsWith("INVALID  the cluster did not recover\n");

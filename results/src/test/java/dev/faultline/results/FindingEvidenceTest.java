@@ -15,7 +15,7 @@ class FindingEvidenceTest {
   @TempDir Path scratch;
 
   @Test
-  void aFaultIsToldByWhatItDidAndTheLeadersByTheirTimes() {
+  void describesFaultsByEffectAndLeadersByTime() {
     History told =
         Runs.history(
             scratch,
@@ -57,7 +57,7 @@ class FindingEvidenceTest {
   }
 
   @Test
-  void faultsThatCameAndWentBetweenTheOperationsAreTold() {
+  void showsFaultsThatOccurredBetweenTheOperations() {
     String kill =
         """
         {"time":%1$d000000000,"process":"nemesis","type":"info","f":"start","value":{"id":"f%1$d","fault":"kill","targets":["n%1$d"],"effect":"pending"}}
@@ -82,7 +82,7 @@ class FindingEvidenceTest {
   }
 
   @Test
-  void powerThatFailedBeforeIsToldOfWhereItStruckMostNodes() {
+  void showsTheEarlierPowerFailuresThatHitTheMostNodes() {
     String failed =
         """
         {"time":%d000000000,"process":"nemesis","type":"info","f":"phase","value":{"phase":"power-failed","nodes":[%s]}}
@@ -149,7 +149,7 @@ class FindingEvidenceTest {
   }
 
   @Test
-  void anAnswerSaysMoreThanItsQuestion() {
+  void prefersAResponseToItsRequest() {
     History told =
         Runs.history(
             scratch,
@@ -174,7 +174,7 @@ class FindingEvidenceTest {
 
   /** What a server replies to a change says nothing of it. */
   @Test
-  void aChangeIsToldByWhatWasChanged() {
+  void describesAnUpdateByWhatItChanged() {
     History told =
         Runs.history(
             scratch,

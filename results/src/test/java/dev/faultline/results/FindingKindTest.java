@@ -34,7 +34,7 @@ class FindingKindTest {
   }
 
   @Test
-  void nodesThatEndAreToldApartByWhatTheySaid() {
+  void crashesAreDistinguishedByTheirMessages() {
     FindingKind disk = exit("java.io.IOException: no space for entry 17 at n1");
     assertThat(disk.violation())
         .isEqualTo("exited unasked: java.io.IOException: no space for entry # at #");
@@ -80,7 +80,7 @@ class FindingKindTest {
             + " wrong-answer: != open",
         "kafka | # is lost: process # at # was told (lost-write) | lost-write"
       })
-  void soIsWhatTheyToldInManyWays(String checker, String kept, String today) {
+  void legacyWordingsMapToTheCurrentKind(String checker, String kept, String today) {
     assertThat(new FindingKind(checker, kept).violation()).isEqualTo(today);
   }
 

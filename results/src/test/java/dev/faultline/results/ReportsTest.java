@@ -42,8 +42,7 @@ class ReportsTest {
   }
 
   @Test
-  void theSummaryTellsTheStoryOfAFindingThatWasMadeSmall(@TempDir Path directory)
-      throws IOException {
+  void theSummaryIncludesTheStoryOfAMinimizedFinding(@TempDir Path directory) throws IOException {
     FinishedRun run =
         new FinishedRun(
             Runs.summary("INVALID", "a stale read", 1),
@@ -82,7 +81,7 @@ class ReportsTest {
   }
 
   @Test
-  void junitTellsHowToRunAgainTwice() throws Exception {
+  void junitXmlContainsTheReproductionCommandTwice() throws Exception {
     Document xml = junit(INVALID);
 
     assertThat(text(xml, "//testcase/properties/property[@name='seed']/@value"))

@@ -130,7 +130,7 @@ class RunDirectoryTest {
   }
 
   @Test
-  void saysWhatIsMissingWhereThereIsNoRun() throws IOException {
+  void reportsWhatIsMissingIfADirectoryHasNoRun() throws IOException {
     RunDirectory empty = begin("register", STARTED);
     Path file = Files.writeString(base.resolve("history.ndjson.gz"), "x");
 

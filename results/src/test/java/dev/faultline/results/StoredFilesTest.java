@@ -167,7 +167,7 @@ class StoredFilesTest {
   }
 
   @Test
-  void aNewerVersionIsToldApartFromGarbage() throws IOException {
+  void aNewerVersionIsDistinguishedFromGarbage() throws IOException {
     corrupt("\"version\" : 1,", "\"version\" : 2, \"wonder\" : {},");
 
     assertThatThrownBy(() -> RunSummary.read(file))

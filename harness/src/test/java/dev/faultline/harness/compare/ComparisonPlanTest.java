@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ComparisonPlanTest {
 
   @Test
-  void systemsMayDifferInFaultsThatNobodyAskedFor() throws Exception {
+  void systemsMayDifferInFaultsThatWereNotRequested() throws Exception {
     assertThat(plan(GivenOptions.NONE, "raft", "paxos", "etcd").names())
         .containsExactly("raft", "paxos", "etcd");
   }

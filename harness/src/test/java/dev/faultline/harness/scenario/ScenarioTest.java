@@ -57,7 +57,7 @@ class ScenarioTest {
   }
 
   @Test
-  void aFileThatSaysNothingIsRefused() throws Exception {
+  void anEmptyFileIsRejected() throws Exception {
     Path file = write("# nodes: 3\n\n");
     assertThatThrownBy(() -> GivenOptions.read(file))
         .isInstanceOf(UserError.class)
@@ -154,7 +154,7 @@ class ScenarioTest {
   }
 
   @Test
-  void whatAPluginIsToldIsStoredInTheOrderOfItsNames() throws Exception {
+  void pluginOptionsAreStoredSortedByName() throws Exception {
     Path file = write("plugin: a.jar\nbatch-size: 5\nbatch: 2\n");
     assertThat(Scenario.resolve(GivenOptions.read(file)).toYaml())
         .endsWith("batch: '2'\nbatch-size: '5'\n");
@@ -247,7 +247,7 @@ class ScenarioTest {
         "nodes: 3\\nkill\\n|:2:1: invalid YAML: a ':' is missing after this key",
         "faults:\\n  - kill\\n   - pause\\n  nodes: 3|:4:3: invalid YAML: unexpected text",
       })
-  void saysWhereAndWhatIsWrong(String text, String message) throws IOException {
+  void errorsNameThePositionAndTheProblem(String text, String message) throws IOException {
     Path file = write(text.replace("\\n", "\n"));
     assertThatThrownBy(() -> Scenario.resolve(GivenOptions.read(file)))
         .isInstanceOf(UserError.class)

@@ -28,7 +28,7 @@ class PaxosStepsTest {
   }
 
   @Test
-  void tellsHowTwoValuesWereProposedForASlot() {
+  void showsHowTwoValuesWereProposedForASlot() {
     assertThat(
             told(
                 SLOT_7,
@@ -71,7 +71,7 @@ class PaxosStepsTest {
   }
 
   @Test
-  void tellsWhatAPromiseKeepsToItself() {
+  void showsTheAcceptedValuesThatAPromiseOmits() {
     assertThat(
             told(
                 SLOT_7,
@@ -86,7 +86,7 @@ class PaxosStepsTest {
   }
 
   @Test
-  void tellsWhichReadMissesWhatIsChosen() {
+  void showsTheReadThatMissesAChosenValue() {
     assertThat(
             told(
                 SLOT_7,

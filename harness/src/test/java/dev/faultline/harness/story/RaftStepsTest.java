@@ -76,7 +76,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void aTornFileIsToldOfAmongManyAndOnlyTheFirstNodeThatFails() {
+  void showsATornFileAmongManyAndOnlyTheFirstFailingNode() {
     List<LeftFile> files = new ArrayList<>(List.of(new LeftFile("a.snap", 9, 20)));
     List.of("b", "c", "d", "e").forEach(name -> files.add(new LeftFile(name, 1, 1)));
     assertThat(
@@ -194,7 +194,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whoSupportsACandidateWithoutAMajority() {
+  void showsTheVotersOfACandidateWithoutAMajority() {
     NodeEvent would = new RaftEvent.PreVoted(1, "n2", 2, "n1");
     NodeEvent vote = new RaftEvent.Voted(3, "n2", 2, "n1", new LogEnd(1, 7), new LogEnd(1, 7));
     assertThat(
@@ -232,7 +232,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whoWaitedLongerForALock() {
+  void showsTheEarlierWaiterForALock() {
     NodeStory nodes = new NodeStory();
     List.of(
             new LogEntry(1, 1, "n1/1/1", "lock/9", ""),
@@ -275,13 +275,13 @@ class RaftStepsTest {
   }
 
   @Test
-  void aNodeThatThrowsTellsWhere() {
+  void showsWhereANodeThrew() {
     assertThat(
             told(About.NOTHING, new NodeEvent.Failed(1, "n1", new IllegalStateException("a hole"))))
         .singleElement()
         .asString()
         .startsWith(
-            "PROOF n1 throws IllegalStateException in aNodeThatThrowsTellsWhere (RaftStepsTest.java:");
+            "PROOF n1 throws IllegalStateException in showsWhereANodeThrew (RaftStepsTest.java:");
   }
 
   @Test
@@ -357,7 +357,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void membersAreToldOnceHoweverManyHaveThem() {
+  void showsEachMembershipOnlyOnce() {
     LogEntry change = new LogEntry(8, 1, "n2/1/1", LogEntry.MEMBERS, "n1, n2");
     assertThat(
             told(

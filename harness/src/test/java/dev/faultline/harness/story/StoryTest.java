@@ -24,7 +24,7 @@ class StoryTest {
 
   /** Released servers tell no more than whose turn their threads had. */
   @Test
-  void whoLedIsToldWhereNodesDoNotTellIt() throws Exception {
+  void showsObservedLeadersIfNodesReportNoEvents() throws Exception {
     Path file = directory.resolve("history.ndjson");
     Files.writeString(
         file,
@@ -92,7 +92,7 @@ class StoryTest {
   }
 
   @Test
-  void endsOfFaultsHaveTheirBeginsAndNothingIsToldFourTimes() {
+  void omitsOrphanedFaultEndsAndLimitsRepeats() {
     List<StoryStep> known = new ArrayList<>();
     for (int time = 0; time < 20; time += 4) {
       known.add(new StoryStep(time, Weight.TURN, "fault: n2 killed"));

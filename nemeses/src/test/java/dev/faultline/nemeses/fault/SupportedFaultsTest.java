@@ -107,7 +107,7 @@ class SupportedFaultsTest {
   }
 
   @Test
-  void allButOneSparesOneNodeWhereThatLeavesSomebodyToStrike() {
+  void allButOneSparesANodeOnlyIfATargetRemains() {
     FaultSpec spec = FaultSpec.parse("kill:all-but-one");
     List<String> nodes = List.of("n1", "n2", "n3", "n4", "n5");
     Fault fault =

@@ -78,7 +78,7 @@ class PlanGeneratorTest {
   }
 
   @Test
-  void saysWhichKindsDoNotFit() {
+  void reportsTheKindsThatDoNotFit() {
     PlanGenerator.Drawn drawn = draw(1, settings(5, EVERY_KIND, 2));
     assertThat(drawn.leftOut()).isNotEmpty();
     assertThat(drawn.plan().steps()).isNotEmpty();
@@ -106,7 +106,7 @@ class PlanGeneratorTest {
   }
 
   @Test
-  void drawsNoLeaderFaultWhereNobodyCanTellTheLeader() {
+  void generatesNoLeaderFaultIfTheLeaderIsUnknown() {
     Set<Capability> leaderless = EnumSet.allOf(Capability.class);
     leaderless.remove(Capability.LEADER);
     PlanGenerator.Settings all = settings(5, EVERY_KIND, 300);
@@ -154,7 +154,7 @@ class PlanGeneratorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5, 7})
-  void aStandardPlanStrikesTheLeaderAndHalvesTheClusterWhateverTheSeed(int nodes) {
+  void everyDefaultPlanTargetsTheLeaderAndHalvesTheCluster(int nodes) {
     for (long seed = 0; seed < 100; seed++) {
       FaultPlan plan = draw(seed, standard(nodes, 30)).plan();
       plan.check(standard(nodes, 30).nodes(), new SupportedFaults(nodes, ALL));
@@ -239,7 +239,7 @@ class PlanGeneratorTest {
   }
 
   @Test
-  void everyKindStrikesAsOftenAsAskedIfFaultsHaveRoomBesideOneAnother() {
+  void everyKindOccursAtTheRequestedRateIfFaultsCanOverlap() {
     PlanGenerator.Settings all = settings(5, "slow:one,kill:one", 600);
     PlanGenerator.Settings rare =
         new PlanGenerator.Settings(

@@ -203,7 +203,7 @@ class PlanJsonTest {
   }
 
   @Test
-  void aStepThatWaitsForNobodyIsRefused() {
+  void aStepThatWaitsForAMissingStepIsRejected() {
     Fault fault = new Fault(KILL, Target.ALL, List.of());
     Trigger trigger = new Trigger.After(new Trigger.FaultStopped("f2"), Duration.ZERO);
     FaultPlan plan =

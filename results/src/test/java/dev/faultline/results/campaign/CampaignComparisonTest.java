@@ -150,7 +150,7 @@ class CampaignComparisonTest {
   }
 
   @Test
-  void anAcceptedFindingThatNoLongerShowsIsToldAsLongAsItIsAccepted() {
+  void anAcceptedFindingThatNoLongerOccursIsListedWhileAccepted() {
     Kept always =
         night(0, broken(LOST, STALE), broken(LOST, STALE), broken(LOST), broken(LOST, STALE));
     Kept good = night(1, passed(), passed(), passed(), passed());
@@ -235,7 +235,7 @@ class CampaignComparisonTest {
   }
 
   @Test
-  void nothingIsFixedByRunsThatCouldNotBeJudged() {
+  void runsWithoutAVerdictDoNotMarkAFindingFixed() {
     Kept always = night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE));
     Kept busy = night(1, undecided("the machine was too busy"), undecided("so it was"));
     assertThat(new CampaignComparison(busy, List.of(always)).findings()).isEmpty();

@@ -43,7 +43,7 @@ class CampaignReportsTest {
   }
 
   @Test
-  void thePageLeadsToTheRunAndWhatASystemSaidStaysText() throws IOException {
+  void thePageLinksToTheRunAndEscapesSystemOutput() throws IOException {
     assertThat(Files.readString(kept.html()))
         .contains("1 new finding", "last passed 2026-11-20 02:00 (commit-0)")
         .contains("href=\"runs/one/report.html\"")

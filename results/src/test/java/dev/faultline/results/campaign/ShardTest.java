@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ShardTest {
 
   @Test
-  void countsFromOneUnlessItSaysOtherwise() {
+  void countsFromOneByDefault() {
     assertThat(Shard.parse("3/8")).isEqualTo(new Shard(3, 8)).hasToString("3/8");
     assertThat(Shard.parseIndex("2/8")).isEqualTo(new Shard(3, 8));
     assertThat(Shard.parseIndex("0/1").whole()).isTrue();

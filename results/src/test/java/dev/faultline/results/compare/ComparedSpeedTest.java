@@ -100,7 +100,7 @@ class ComparedSpeedTest {
   }
 
   @Test
-  void slowerWritesAreTheFirstThingThatIsSaid() {
+  void slowerWritesAreReportedFirst() {
     SystemComparison comparison =
         SystemComparison.of(
             slowWrites(4, 4.2, 3.9), SlowdownLimits.parse("1.5", List.of("read", "write")));
@@ -115,7 +115,7 @@ class ComparedSpeedTest {
   }
 
   @Test
-  void whatRoundsThatDifferCannotShowIsSaid() {
+  void reportsWhatNoisyRoundsCannotDetect() {
     SystemComparison comparison =
         SystemComparison.of(slowWrites(0.7, 1, 1.6), SlowdownLimits.parse("1.5", List.of("read")));
 

@@ -46,7 +46,7 @@ class ComparisonReportTest {
   }
 
   @Test
-  void aPageTellsWhatTheSystemsWereGiven() {
+  void thePageShowsTheSystemsSettings() {
     Map<String, String> settings = Map.of("workload", "lock", "faults", "no faults");
     List<ComparedRun> runs = new ArrayList<>();
     for (String system : List.of("raft", "etcd")) {
@@ -66,7 +66,7 @@ class ComparisonReportTest {
   }
 
   @Test
-  void aSystemThatNeverStartedSaysWhy() {
+  void explainsWhyASystemNeverStarted() {
     String why = "no image named faultline/etcd:3.5, and the registry did not answer within 30 s";
     List<ComparedRun> runs = new ArrayList<>();
     for (int round = 1; round <= 2; round++) {
@@ -197,7 +197,7 @@ class ComparisonReportTest {
   }
 
   @Test
-  void whatASystemSaysStaysTextAndInItsCell() {
+  void systemOutputIsEscapedAndStaysInItsCell() {
     Finding nasty =
         new Finding(
             Finding.Severity.VIOLATION,

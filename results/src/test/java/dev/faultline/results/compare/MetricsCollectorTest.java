@@ -20,7 +20,7 @@ class MetricsCollectorTest {
   }
 
   @Test
-  void whatNoNodeToldIsNotKnown() {
+  void aMetricThatNoNodeReportedIsUnknown() {
     assertThat(collector.summarize()).isEqualTo(ServerMetrics.none());
     told(1, "n1", "other_metric 1");
     told(2, "n1", "<html>\nprocess_cpu_seconds_total\nprocess_cpu_seconds_total one\n");

@@ -119,7 +119,7 @@ class RunStatisticsTest {
   }
 
   @Test
-  void whatSucceedsBeforeAFaultIsInPlaceTellsNothingOfIt() {
+  void successesBeforeAFaultIsActiveDoNotCountForIt() {
     History history =
         new HistoryScript()
             .slowFault("f1", "kill", 1_000, 2_000, 4_000)

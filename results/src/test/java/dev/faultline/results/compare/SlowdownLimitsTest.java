@@ -85,7 +85,7 @@ class SlowdownLimitsTest {
   }
 
   @Test
-  void whatIsUndecidedSaysHowManyRoundsWouldTell() {
+  void anUndecidedLimitReportsTheRoundsNeeded() {
     Slowdown open = new Question("b", "a", "write", List.of(1.2, 2.0, 3.3)).answer(0.05, 0);
     SlowdownLimits limit = SlowdownLimits.parse("write=1.5", FUNCTIONS);
     assertThat(
@@ -95,7 +95,7 @@ class SlowdownLimitsTest {
   }
 
   @Test
-  void aLimitOfWhatNoRoundTellsIsUndecidedToo() {
+  void aLimitOnAnUnmeasuredValueIsUndecided() {
     assertThat(
             SlowdownLimits.parse("write=2", FUNCTIONS).judge(List.of("b", "c"), List.of(), false))
         .extracting(SlowdownLimits.Row::system, SlowdownLimits.Row::outcome)

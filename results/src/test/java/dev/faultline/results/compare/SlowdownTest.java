@@ -40,7 +40,7 @@ class SlowdownTest {
   }
 
   @Test
-  void anIntervalThatLeavesEverythingPossibleIsNotTold() {
+  void anUninformativeIntervalIsOmitted() {
     assertThat(of(0.05, 20.0)).hasToString("1.0 (too few rounds)");
     assertThat(of(3.9, 4.0, 4.2)).hasToString("4.0 (3.7–4.4)");
   }
@@ -93,7 +93,7 @@ class SlowdownTest {
 
   /** The same server twice, on a machine whose speed varies by tens of percent. */
   @Test
-  void equalSystemsAreHardlyEverToldApartHoweverMuchIsAsked() {
+  void equalSystemsRarelyDifferSignificantlyDespiteManyComparisons() {
     for (int rounds : new int[] {2, 3, 5}) {
       Random random = new Random(rounds);
       int told = 0;

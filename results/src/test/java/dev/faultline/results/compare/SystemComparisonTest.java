@@ -134,7 +134,7 @@ class SystemComparisonTest {
   }
 
   @Test
-  void whyNothingWasMeasuredIsSaidBeforeLimits() {
+  void missingMeasurementsAreExplainedBeforeLimits() {
     SystemComparison comparison =
         SystemComparison.of(
             List.of(
@@ -231,7 +231,7 @@ class SystemComparisonTest {
   }
 
   @Test
-  void settingsThatDifferOrAreNotToldAreNotLikeForLike() {
+  void differentOrUnreportedSettingsAreNotLikeForLike() {
     ComparedRun first =
         new ComparedRun.NotStarted("a", 1, "", Map.of("nodes", "3", "fsync", "yes"));
     ComparedRun second =

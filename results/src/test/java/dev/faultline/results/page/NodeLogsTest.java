@@ -32,7 +32,7 @@ class NodeLogsTest {
         "level=info ts=2026-12-20T12:00:01.500Z msg=hello           | level=info"
             + " ts=2026-12-20T12:00:01.500Z msg=hello",
       })
-  void showsWhatASystemSaid(String line, String shown) throws IOException {
+  void showsASystemsLogLines(String line, String shown) throws IOException {
     String tail = " " + "word ".repeat(200).strip();
     Path logs = Files.createDirectories(directory.resolve("n1"));
     Files.writeString(logs.resolve("n1.log"), line.strip() + tail + "\n");

@@ -77,7 +77,7 @@ class RunPageIT {
   }
 
   @Test
-  void tellsWhatHappenedInOrder() {
+  void showsEventsInOrder() {
     browser.look(1200, 900, false);
     open(Pages.STALE_READ, 4, 5, 7, 8);
 
@@ -302,7 +302,7 @@ class RunPageIT {
   }
 
   @Test
-  void tellsTheStoryThatWasWrittenBesideTheRun() throws Exception {
+  void showsTheStoryFromTheRunDirectory() throws Exception {
     Files.writeString(
         scratch.resolve("story.txt"),
         """

@@ -23,7 +23,7 @@ class NumberTextTest {
   }
 
   @Test
-  void tellsMomentsInSeconds() {
+  void formatsTimesInSeconds() {
     assertThat(NumberText.seconds(12_402_300_000L)).isEqualTo("12.402");
     assertThat(NumberText.roundedSeconds(54_249_000_000L)).isEqualTo("54.2 s");
   }
@@ -40,7 +40,7 @@ class NumberTextTest {
     "59_400_000_000, 59 s",
     "61_000_000_000, 1 min 1 s"
   })
-  void tellsDurationsToTwoOrThreeDigits(String nanos, String text) {
+  void formatsDurationsWithTwoOrThreeDigits(String nanos, String text) {
     assertThat(NumberText.duration(Long.parseLong(nanos.replace("_", "")))).isEqualTo(text);
   }
 
@@ -52,7 +52,7 @@ class NumberTextTest {
     "245000000, 245 MB",
     "1400000000000, 1.4 TB"
   })
-  void tellsSizesInTheUnitThatSuitsThem(long bytes, String text) {
+  void formatsSizesInASuitableUnit(long bytes, String text) {
     assertThat(NumberText.bytes(bytes)).isEqualTo(text);
   }
 }

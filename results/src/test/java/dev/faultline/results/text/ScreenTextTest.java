@@ -44,7 +44,7 @@ class ScreenTextTest {
   }
 
   @Test
-  void leavesLongWordsWholeUnlessToldToCut() {
+  void breaksLongWordsOnlyOnRequest() {
     assertThat(ScreenText.wrap("", "see results/runs/latest now", 10))
         .containsExactly("see", "results/runs/latest", "now");
     assertThat(ScreenText.cut("see results/runs/latest now", 10))

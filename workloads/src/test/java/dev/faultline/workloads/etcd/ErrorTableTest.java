@@ -77,7 +77,7 @@ class ErrorTableTest {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void everyRowDecidesSomethingAndSaysWhy(ErrorTable.Rule row) {
+  void everyRowClassifiesAnErrorAndGivesAReason(ErrorTable.Rule row) {
     String status = row.status().equals(ErrorTable.ANY) ? "A_CODE_OF_TOMORROW" : row.status();
     OperationError error = table.classify(new CallFailure(status, row.text(), !row.unsentOnly()));
 

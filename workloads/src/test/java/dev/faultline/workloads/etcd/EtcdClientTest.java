@@ -54,7 +54,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void aRefusedCompareIsADefiniteFailureThatSaysWhatWasThere() {
+  void aFailedCompareIsDefiniteAndReportsTheActualValue() {
     assertThat(failed(CAS).message()).isEqualTo("k7 was absent at revision 1");
     store.set("k7", "4");
     assertThat(failed(CAS))
@@ -120,7 +120,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void whatFailsBeforeTheWriteDidNotHappenAndAfterItNobodyKnows() {
+  void aFailureIsDefiniteBeforeTheWriteAndIndefiniteAfterIt() {
     store.failure = new CallFailure("DEADLINE_EXCEEDED", "", true);
     assertThat(failed(APPEND).definite()).isTrue();
     assertThat(store.asked).as("the write was never sent").hasSize(1);
@@ -131,7 +131,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void readsAloneAreOneRequestAndTellModRevisions() {
+  void aReadOnlyTransactionIsOneRequestAndReturnsModRevisions() {
     store.set("x", "torn");
     Transaction reads =
         new Transaction(List.of(new MicroOperation.Read("x"), new MicroOperation.Read("y")), true);

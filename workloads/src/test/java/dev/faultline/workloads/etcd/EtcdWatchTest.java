@@ -84,7 +84,7 @@ class EtcdWatchTest {
   }
 
   @Test
-  void keepsWhatItWasToldBeforeTheConnectionBroke() {
+  void keepsTheEventsReceivedBeforeADisconnect() {
     Session session = session(true);
     CompletableFuture<End> end = follow(session);
     session.onNext(CREATED);

@@ -114,7 +114,7 @@ abstract class ClientContract {
   }
 
   @Test
-  void tellsWhatARefusedCompareFound() {
+  void aFailedCompareReportsTheActualValue() {
     ScriptedServer server =
         server()
             .answers(

@@ -37,7 +37,7 @@ class StoredObjectTest {
 
   @ParameterizedTest
   @MethodSource("objects")
-  void doesWhatItsModelSays(StoredObject object) {
+  void agreesWithItsModel(StoredObject object) {
     assertThat(judge(object, true).verdict()).isEqualTo(Verdict.valid());
   }
 
@@ -60,7 +60,7 @@ class StoredObjectTest {
   /** A read that failed would tell no checker that a store has spoilt what it holds. */
   @ParameterizedTest
   @ValueSource(strings = {"set", "counter"})
-  void aReadTellsWhatIsNoNumber(String word) {
+  void aReadReturnsNonNumericContents(String word) {
     StoredObject object =
         StoredObjects.ALL.stream().filter(one -> one.word().equals(word)).findFirst().orElseThrow();
     Effect read = object.lastLook().apply(NAME).getFirst().on(Map.of(NAME, "\0\0"));

@@ -118,7 +118,7 @@ class RegisterWorkloadTest {
   }
 
   @Test
-  void onEverySecondKeyWhoeverIsAnsweredFirstAfterAnOutageReadsWhatItLeft() {
+  void onEverySecondKeyTheFirstClientServedAfterAnOutageReads() {
     Registers registers = new Registers();
     List<Performed> performed =
         new GeneratorSimulation(
@@ -273,7 +273,7 @@ class RegisterWorkloadTest {
   }
 
   @Test
-  void tellsItsNeeds() {
+  void declaresTheOperationsThatItNeeds() {
     assertThat(WORKLOAD.needs()).isEqualTo(Set.of(Read.class, Write.class, CompareAndSet.class));
     assertThat(WORKLOAD.model()).isEqualTo("cas-register");
   }

@@ -110,7 +110,7 @@ class WatchWorkloadTest {
   }
 
   @Test
-  void theLastLookReadsAndIsToldOfTheLastRevisionsThroughEveryNode() {
+  void theFinalPhaseReadsAndWatchesTheLastRevisionsOnEveryNode() {
     revision = 4_000;
     List<Performed> performed =
         new GeneratorSimulation(THREADS, new SplittableRandom(1), this::answer)

@@ -64,7 +64,7 @@ class LongForkWorkloadTest {
   }
 
   @Test
-  void theVariantIsToldByItsName() {
+  void theNameIdentifiesTheVariant() {
     assertThat(LongForkWorkload.FACTORIES)
         .extracting(factory -> factory.constructor().apply(LongForkWorkloadTest::standard).name())
         .containsExactly("long-fork", "long-fork-serializable-reads");

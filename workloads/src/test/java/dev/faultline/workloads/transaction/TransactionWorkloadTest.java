@@ -71,7 +71,7 @@ class TransactionWorkloadTest {
   }
 
   @Test
-  void namesTellWhetherReadsMayBeStale() {
+  void theNameShowsWhetherReadsMayBeStale() {
     for (WorkloadFactory factory : TransactionWorkload.FACTORIES) {
       assertThat(factory.constructor().apply(TransactionWorkloadTest::standard).name())
           .isEqualTo(factory.name())

@@ -148,7 +148,7 @@ class ElectionPaperTest {
   }
 
   @Test
-  void preVotesAndRefusalsAndStrangersDoNotElect() {
+  void preVotesRejectionsAndVotesOfNonMembersDoNotElect() {
     Solo solo = Solo.fresh(3).campaign().persisted();
     solo.receive(N2, new VoteResponse(1, true, true));
     solo.receive(N2, new VoteResponse(1, false, false));
@@ -211,7 +211,7 @@ class ElectionPaperTest {
   // ---- paper, section 5.1
 
   @Test
-  void whoeverLearnsOfALaterTermFollows() {
+  void aNodeThatSeesALaterTermBecomesAFollower() {
     Solo solo = Solo.fresh(3).lead();
     solo.receive(N2, new AppendResponse(9, false, 0, 0, 0, 0));
     assertThat(solo.status().role()).isEqualTo(Role.FOLLOWER);
@@ -219,7 +219,7 @@ class ElectionPaperTest {
   }
 
   @Test
-  void aLeaderOfAnEarlierTermIsToldOfTheLaterOne() {
+  void aStaleLeaderIsInformedOfTheLaterTerm() {
     Solo solo = Solo.booted(3, new HardState(6, null));
     assertThat(
             solo.receive(N2, new AppendRequest(5, 0, 0, Solo.entries(1, 5), 1, 3))
@@ -343,7 +343,7 @@ class ElectionPaperTest {
   }
 
   @Test
-  void aLeaderThatHearsNobodyButIsHeardMakesWay() {
+  void aLeaderThatCanSendButNotReceiveStepsDown() {
     LocalGroup group = LocalGroup.of(3).start();
     LocalNode leader = group.elect(1);
     group.network().cut(N2, N1);

@@ -55,7 +55,7 @@ class MembershipTest {
 
   /** It would wait for its own disk, and then for the news all the same. */
   @Test
-  void aLearnerIsNotToldWhatTheLeaderHasOnDisk() {
+  void aLearnerIsNotSentTheLeadersDurableIndex() {
     carryOut(leader, add(4, Standing.LEARNER));
     group.node(4).startAnew();
     group.runUntil("n4 follows", () -> group.node(4).status().leader() != null, SOON);

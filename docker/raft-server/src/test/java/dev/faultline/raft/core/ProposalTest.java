@@ -91,14 +91,14 @@ class ProposalTest {
   }
 
   @Test
-  void ofAProposalThatWasSentNobodyKnows() {
+  void theOutcomeOfASentProposalIsUnknown() {
     Solo solo = Solo.fresh(3).receive(N2, heartbeat(1)).propose("x");
     assertThat(solo.pass(Solo.CONFIG.requestTimeout()).all(Effect.ProposalDropped.class))
         .containsExactly(new Effect.ProposalDropped(1, false));
   }
 
   @Test
-  void ofAProposalThatWasAppendedNobodyKnows() {
+  void theOutcomeOfAnAppendedProposalIsUnknown() {
     Solo solo = Solo.fresh(3).leadAndCommit(N2).propose("x");
     assertThat(solo.pass(Solo.CONFIG.requestTimeout()).all(Effect.ProposalDropped.class))
         .containsExactly(new Effect.ProposalDropped(1, false));

@@ -356,7 +356,7 @@ class ReplicationPaperTest {
   }
 
   @Test
-  void aFollowerRefusesWhatDoesNotFollowItsLogAndSaysWhereItEnds() {
+  void aFollowerRejectsAGapAndReportsItsLastIndex() {
     Solo solo = Solo.booted(3, new HardState(1, null), 1, 1);
     assertThat(solo.receive(N2, append(1, 5, 1, entries(6, 1), 6)).sentTo(N2, AppendResponse.class))
         .containsExactly(new AppendResponse(1, false, 0, 0, 3, 1));
@@ -364,7 +364,7 @@ class ReplicationPaperTest {
   }
 
   @Test
-  void aFollowerRefusesAnotherTermAndSaysWhereThatTermBegins() {
+  void aFollowerRejectsAConflictingTermAndReportsItsFirstIndex() {
     Solo solo = Solo.booted(3, new HardState(4, null), 1, 2, 2, 2);
     assertThat(solo.receive(N2, append(4, 4, 3, List.of(), 0)).sentTo(N2, AppendResponse.class))
         .containsExactly(new AppendResponse(4, false, 0, 2, 2, 1));

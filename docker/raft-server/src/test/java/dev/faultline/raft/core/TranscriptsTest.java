@@ -27,7 +27,7 @@ class TranscriptsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"elections", "replication", "snapshots", "members"})
-  void nodesSayWhatIsWritten(String name) throws IOException {
+  void nodesMatchTheTranscript(String name) throws IOException {
     Path file = TRANSCRIPTS.resolve(name + ".txt");
     String written = Files.readString(file);
     String said = again(written.lines().toList());

@@ -33,14 +33,14 @@ class AutoCompactionTest {
   }
 
   @Test
-  void forgetsNothingUnlessToldTo() {
+  void isDisabledByDefault() {
     Compactor compactor = new Compactor(AutoCompaction.NEVER);
     assertThat(forgottenAfterSeconds(compactor, 600)).isEmpty();
     assertThat(compactor.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void whoeverLeadsHasTheLogForgetThem() {
+  void theLeaderProposesTheCompaction() {
     var machine =
         new KvStateMachine(
             NodePolicy.SOUND, AutoCompaction.olderThan(Duration.ofNanos(10)), Integer.MAX_VALUE);

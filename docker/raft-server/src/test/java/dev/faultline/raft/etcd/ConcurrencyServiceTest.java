@@ -48,7 +48,7 @@ class ConcurrencyServiceTest {
   }
 
   @Test
-  void whoGivesUpLeavesTheLine() {
+  void aWaiterThatCancelsLeavesTheQueue() {
     CompletableFuture<LockResponse> first = lock(1);
     CompletableFuture<LockResponse> impatient = lock(2);
     CompletableFuture<LockResponse> patient = lock(3);
@@ -60,14 +60,14 @@ class ConcurrencyServiceTest {
   }
 
   @Test
-  void whoHasNoLeaseGetsOne() {
+  void aClientWithoutALeaseIsGrantedOne() {
     CompletableFuture<LockResponse> held = lock(0);
     assertThat(held).isCompleted();
     assertThat(machine.leases.all()).hasSize(5);
   }
 
   @Test
-  void observersHearOfEachLeaderAndWhatItSays() {
+  void observersReceiveEachLeaderAndItsValues() {
     List<String> heard = new ArrayList<>();
     LeaderRequest office = LeaderRequest.newBuilder().setName(utf8("name")).build();
     Runnable end =

@@ -213,7 +213,7 @@ class EtcdServiceTest {
   }
 
   @Test
-  void saysOfADroppedProposalOnlyWhatIsKnown() {
+  void reportsADroppedProposalAsFailedOnlyIfCertain() {
     node.fail(new DroppedException(Reason.GIVEN_UP, false));
     assertRefused(service.put(put("a", "1")), EtcdError.TIMEOUT);
     node.fail(new DroppedException(Reason.GIVEN_UP, true));
@@ -229,7 +229,7 @@ class EtcdServiceTest {
   }
 
   @Test
-  void saysWhyALinearizableReadFailed() throws Exception {
+  void reportsWhyALinearizableReadFailed() throws Exception {
     await(service.put(put("a", "1")));
     node.fail(new DroppedException(Reason.GIVEN_UP, false));
     assertRefused(service.range(get("a")), EtcdError.TIMEOUT);
@@ -247,7 +247,7 @@ class EtcdServiceTest {
   }
 
   @Test
-  void tellsHowTheNodeStands() throws Exception {
+  void reportsTheNodesStatus() throws Exception {
     putAll("a", "b");
     StatusResponse status = await(service.status(StatusRequest.getDefaultInstance()));
     assertThat(status.getVersion()).startsWith("3.5.0+faultline.");

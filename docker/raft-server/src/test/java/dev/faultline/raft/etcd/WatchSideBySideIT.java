@@ -36,7 +36,7 @@ class WatchSideBySideIT {
   @TempDir Path directory;
 
   @Test
-  void watchesAreToldWhatEtcdTells() throws Exception {
+  void watchesReceiveTheSameEventsAsOnEtcd() throws Exception {
     assumeTrue(EtcdProcess.isOnPath(), "no etcd on the path (Debian: apt-get install etcd-server)");
     KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
     EtcdService ours = new ImmediateNode(machine).service();

@@ -66,7 +66,7 @@ class WatchStreamTest {
   }
 
   @Test
-  void aSlowClientWhosePlaceIsCompactedIsToldSo() {
+  void aSlowClientIsNotifiedIfItsRevisionIsCompacted() {
     stream.request(watch(everything()));
     ready = false;
     service.put(put("a", "1"));
@@ -78,7 +78,7 @@ class WatchStreamTest {
   }
 
   @Test
-  void aRevisionIsToldAsOne() {
+  void theEventsOfARevisionAreSentTogether() {
     stream.request(watch(everything()));
     service.txn(
         TxnRequest.newBuilder()
@@ -91,7 +91,7 @@ class WatchStreamTest {
   }
 
   @Test
-  void progressIsToldOnceEveryEventWas() {
+  void progressIsSentOnlyAfterAllEvents() {
     stream.request(watch(everything()));
     ready = false;
     service.put(put("a", "1"));
@@ -110,7 +110,7 @@ class WatchStreamTest {
   }
 
   @Test
-  void whoWantsItHearsNowAndThenThatNothingIsNew() {
+  void progressNotificationsAreSentPeriodicallyOnRequest() {
     stream.request(watch(everything().setProgressNotify(true)));
     stream.request(watch(everything()));
     service.put(put("a", "1"));
@@ -125,7 +125,7 @@ class WatchStreamTest {
   }
 
   @Test
-  void aNodeThatKnowsNoLeaderSaysSoAfterAWhile() {
+  void aNodeWithoutALeaderReportsItAfterATimeout() {
     var told = new AtomicInteger();
     Runnable end = service.onceLeaderless(told::incrementAndGet);
     machine.due(TimeUnit.SECONDS.toNanos(10), node::status);

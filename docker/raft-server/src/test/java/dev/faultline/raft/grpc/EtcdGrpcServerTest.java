@@ -164,7 +164,7 @@ class EtcdGrpcServerTest {
   }
 
   @Test
-  void saysWhatItDoesNotSupport() throws Exception {
+  void reportsUnsupportedRequests() throws Exception {
     StatusRuntimeException refused =
         catchThrowableOfType(
             StatusRuntimeException.class,

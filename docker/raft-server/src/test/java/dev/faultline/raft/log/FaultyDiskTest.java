@@ -63,7 +63,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void saysThatTheDiskIsFull() throws IOException {
+  void reportsAFullDisk() throws IOException {
     try (LogStorage storage = open()) {
       disk.failWrites("No space left on device");
 
@@ -75,7 +75,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void saysThatTheDiskIsFullAtTheStart() {
+  void reportsAFullDiskAtStartup() {
     disk.failWrites("No space left on device");
 
     assertThatThrownBy(this::open)

@@ -75,7 +75,7 @@ class MultiPaxosTest {
 
   /** A node that was cut off has a higher number; who leads takes it along and goes on. */
   @Test
-  void whoComesBackDoesNotTakeTheLead() {
+  void aReturningNodeDoesNotDeposeTheLeader() {
     group.pass(1_500);
     group.isolate(group.node(3));
     group.pass(5_000);
@@ -88,7 +88,7 @@ class MultiPaxosTest {
 
   /** While it takes a higher number, the others listen to nobody else. */
   @Test
-  void whoLeadsKeepsItsLeaseWhileItTakesANumber() {
+  void theLeaderKeepsItsLeaseWhileItPreparesANewNumber() {
     group.pass(1_500);
     group.isolate(group.node(3));
     group.pass(5_000);
@@ -100,7 +100,7 @@ class MultiPaxosTest {
   }
 
   @Test
-  void whoHearsNoMajorityLeadsNoMore() {
+  void aLeaderWithoutAQuorumStepsDown() {
     group.pass(1_500);
     group.isolate(group.node(1));
     group.pass(1_500);

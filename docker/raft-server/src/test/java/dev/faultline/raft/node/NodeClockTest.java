@@ -10,7 +10,7 @@ class NodeClockTest {
   private final NodeClock clock = new NodeClock(() -> systemNanos);
 
   @Test
-  void showsWhatTheSystemShowsUntilItIsToldToGoWrong() {
+  void followsTheSystemClockUntilAFaultIsSet() {
     assertThat(clock.nanoTime()).isEqualTo(1_000);
     systemNanos += 500;
     assertThat(clock.nanoTime()).isEqualTo(1_500);

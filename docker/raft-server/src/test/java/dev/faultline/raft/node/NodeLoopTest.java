@@ -93,7 +93,7 @@ class NodeLoopTest {
   }
 
   @Test
-  void nobodyWaitsForAProposalThatIsSkipped() {
+  void aSkippedProposalLeavesNoWaiter() {
     start(
         true,
         input ->
@@ -120,7 +120,7 @@ class NodeLoopTest {
   }
 
   @Test
-  void answersWhatIsOnlyAppendedIfThePolicySaysSo() {
+  void acknowledgesBeforeCommitIfThePolicyAllowsIt() {
     Function<Input, List<Effect>> appendOnly =
         input ->
             input instanceof Input.Propose propose
@@ -148,7 +148,7 @@ class NodeLoopTest {
   }
 
   @Test
-  void tellsWhetherADroppedProposalMayTakeEffect() {
+  void reportsWhetherADroppedProposalMayTakeEffect() {
     start(
         true,
         input ->

@@ -179,7 +179,7 @@ class ArgumentsTest {
         "--data-dir=/d --log-level=loud | 'loud' is not one of error, warn, info, debug, trace",
         "--data-dir=/d --config-file=/no/such/file | /no/such/file: no such file"
       })
-  void saysWhatIsWrong(String line, String message) {
+  void explainsInvalidArguments(String line, String message) {
     assertThatThrownBy(() -> parse(line.split(" ")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
@@ -196,7 +196,7 @@ class ArgumentsTest {
         "just words | :2: expected 'key: value', found 'just words'",
         "data-dir: /other | :2: 'data-dir' is given twice"
       })
-  void saysWhichLineOfTheFileIsWrong(String line, String message) throws Exception {
+  void reportsTheInvalidLineOfTheFile(String line, String message) throws Exception {
     Path file = file("data-dir: /d", line);
     assertThatThrownBy(() -> parse("--config-file=" + file))
         .isInstanceOf(ConfigException.class)

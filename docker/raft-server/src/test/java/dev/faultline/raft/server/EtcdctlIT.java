@@ -63,7 +63,7 @@ class EtcdctlIT {
   }
 
   @Test
-  void tellsHowTheServerStands() throws Exception {
+  void reportsTheServersStatus() throws Exception {
     etcdctl("", "put", "a", "1");
     assertThat(etcdctl("", "endpoint", "status", "-w", "fields"))
         .contains("\"Version\" : \"3.5.0+faultline.")

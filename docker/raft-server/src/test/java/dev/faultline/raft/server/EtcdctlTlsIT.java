@@ -40,7 +40,7 @@ class EtcdctlTlsIT {
   }
 
   @Test
-  void servesWhoShowsACertificateAndNobodyElse() throws Exception {
+  void servesOnlyClientsWithACertificate() throws Exception {
     Etcdctl.assumeIsThere();
     String authorityFile = write("ca.crt", Identity.pem(authority.certificate()));
     Identity node = authority.issue("n1", List.of(InetAddress.getLoopbackAddress()));

@@ -59,7 +59,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void isPlainUnlessToldOtherwise() throws Exception {
+  void usesPlaintextByDefault() throws Exception {
     assertThat(parse("--listen-client=http://127.0.0.1:1")).isEqualTo(TlsOptions.NONE);
   }
 
@@ -71,7 +71,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void refusesAddressesThatSayOtherwise() {
+  void rejectsUrlsWhoseSchemeContradictsTheOptions() {
     refuses(
         "--listen-client says https://, which needs --cert-file",
         "--listen-client=https://127.0.0.1:1");

@@ -77,7 +77,7 @@ class MembershipServiceTest {
   }
 
   @Test
-  void peerUrlsAreWhatClientsAreTold() {
+  void clientsReceiveThePeerUrls() {
     var urls = MemberUpdateRequest.newBuilder().setID(id(follower)).addPeerURLs("http://new:1");
     cluster.await(follower.etcd().membership().update(urls.build()));
     assertThat(members(follower))

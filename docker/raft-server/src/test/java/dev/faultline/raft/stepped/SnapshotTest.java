@@ -79,7 +79,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aWatchWhosePlaceIsCompactedIsToldSo() {
+  void aWatchIsNotifiedIfItsRevisionIsCompacted() {
     long revision = cluster.await(leader.etcd().put(put("other", ""))).getHeader().getRevision();
     cluster.await(
         leader.etcd().compact(CompactionRequest.newBuilder().setRevision(revision).build()));

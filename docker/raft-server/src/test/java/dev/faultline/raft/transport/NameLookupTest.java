@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NameLookupTest {
 
   @Test
-  void nobodyIsAskedWhereThisMachineIs() {
+  void theLocalHostIsNotLookedUp() {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2380);
 
     assertThat(address.getHostString()).isEqualTo("localhost");

@@ -79,7 +79,7 @@ class PeerProbeTest {
   }
 
   @Test
-  void aProbeFailsWhereNobodyListens() throws IOException {
+  void aProbeOfAClosedPortFails() throws IOException {
     try (var nobody = new SilentPort()) {
       assertThatThrownBy(() -> PeerProbe.ping(nobody.address(), 0, PATIENCE, null))
           .isInstanceOf(ConnectException.class);

@@ -98,7 +98,7 @@ class PeerTlsTest {
   }
 
   @Test
-  void turnsStrangersAwayAndSaysSoOnce() throws IOException {
+  void rejectsUntrustedPeersAndWarnsOnce() throws IOException {
     // Trusts whom n2 trusts, but shows a certificate that somebody else has signed.
     Tls stranger = tls("stranger", authority, authority().issue("n1", List.of(HERE)));
     PeerTransport refused = transport(N1, Map.of(N2, n2.localAddress()), stranger);

@@ -205,7 +205,7 @@ class PeerTransportTest {
 
   /** It may have been added through a node that knows it. */
   @Test
-  void sendsNothingToAMemberOfWhichItWasNotTold() {
+  void sendsNothingToAnUnconfiguredMember() {
     n1.send(new NodeId("n9"), heartbeat(1));
     awaitTraffic();
   }
@@ -227,7 +227,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void meetsANodeThatWasToldOtherMembers() throws IOException {
+  void connectsToANodeConfiguredWithOtherMembers() throws IOException {
     var grown = new ClusterNumbers(CLUSTER, MEMBERSHIP + 1);
     var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Queue<Message> arrived = new ConcurrentLinkedQueue<>();

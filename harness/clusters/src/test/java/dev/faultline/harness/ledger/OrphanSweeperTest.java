@@ -121,7 +121,7 @@ class OrphanSweeperTest {
 
   @ParameterizedTest
   @ValueSource(classes = {IOException.class, IllegalStateException.class})
-  void aFailureIsToldAfterEverythingWasTried(Class<? extends Exception> kind) throws Exception {
+  void aFailureIsReportedAfterEverythingWasTried(Class<? extends Exception> kind) throws Exception {
     Process orphan = start("cat");
     Path ledger = ledger(deadOwner(), "stubborn a", line(orphan, "n1"));
     Exception failure = kind.getConstructor(String.class).newInstance("will not go");
@@ -152,7 +152,7 @@ class OrphanSweeperTest {
   }
 
   @Test
-  void findsNothingWhereNobodyEverRan() throws IOException {
+  void findsNothingIfNoRunEverStarted() throws IOException {
     assertThat(sweeper(directory.resolve("nowhere")).sweep()).isEmpty();
   }
 

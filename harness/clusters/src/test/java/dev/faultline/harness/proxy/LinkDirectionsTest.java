@@ -215,7 +215,7 @@ class LinkDirectionsTest {
   }
 
   @Test
-  void whoStartsOverLeavesTheOtherDirectionAlone() throws IOException {
+  void resettingOneDirectionDoesNotAffectTheOther() throws IOException {
     try (WiredNodes nodes = new WiredNodes(true);
         Wire wire = nodes.dial(THERE)) {
       ToxiproxyClient client = new ToxiproxyClient(nodes.server.host(), nodes.server.port());

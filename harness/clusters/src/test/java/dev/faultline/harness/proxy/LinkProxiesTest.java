@@ -80,7 +80,7 @@ class LinkProxiesTest {
   }
 
   @Test
-  void slowsALinkAndMendsIt() throws IOException {
+  void slowsALinkAndHealsIt() throws IOException {
     LinkState slow = slow(150);
     shape(Map.of(THERE, slow));
     assertThat(probe(THERE, 5000)).isGreaterThanOrEqualTo(150_000_000L);

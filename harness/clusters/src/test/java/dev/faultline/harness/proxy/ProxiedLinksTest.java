@@ -83,7 +83,7 @@ class ProxiedLinksTest {
 
   /** A name would be looked up by some releases of etcd, which end when nobody knows it. */
   @Test
-  void nodesBehindAFrontAreToldAddressesAndNoNames() throws IOException {
+  void nodesBehindASocksProxyGetAddressesInsteadOfNames() throws IOException {
     Map<String, InetSocketAddress> peers = new LinkedHashMap<>();
     peers.put("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 4001));
     peers.put("n2", new InetSocketAddress(InetAddress.getLoopbackAddress(), 4002));

@@ -210,7 +210,7 @@ class SocksFrontTest {
   }
 
   @Test
-  void aPeerThatRefusesIsToldAsSuch() throws IOException {
+  void aRefusedConnectionIsReportedAsRefused() throws IOException {
     try (Socket refusing = new Socket()) {
       // A port that is held and not listened on refuses, and belongs to nobody else meanwhile.
       refusing.bind(new InetSocketAddress(LOOPBACK, 0));

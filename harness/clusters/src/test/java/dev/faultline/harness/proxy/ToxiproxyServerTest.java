@@ -88,7 +88,7 @@ class ToxiproxyServerTest {
   }
 
   @Test
-  void saysWhatIsWrongWithAProxy() throws Exception {
+  void explainsAnInvalidProxy() throws Exception {
     call("POST", "/proxies", proxy("a"));
     assertAnswer("POST", "/proxies", proxy("a"), 409, "proxy already exists");
     assertAnswer("POST", "/proxies", "{}", 400, "missing required field: name");
@@ -102,7 +102,7 @@ class ToxiproxyServerTest {
   }
 
   @Test
-  void saysWhatIsWrongWithAToxic() throws Exception {
+  void explainsAnInvalidToxic() throws Exception {
     call("POST", "/proxies", proxy("a"));
     String path = "/proxies/a/toxics";
     String cut = "{\"name\":\"t\",\"type\":\"timeout\",\"stream\":\"upstream\"}";
