@@ -241,7 +241,7 @@ record ClusterPhase(
         return; // The signal that interrupted the harness may have reached its children too.
       }
       LogTail log = environment.log(exit.node());
-      if (request.system().blamesTheMachine(exit.exitCode())
+      if (request.system().isEnvironmentFailure(exit.exitCode())
           || (log.tellsOfAFullDisk() && !request.plan().kinds().contains(StandardFault.DISK))
           || log.tellsOfATakenPort()) {
         interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());

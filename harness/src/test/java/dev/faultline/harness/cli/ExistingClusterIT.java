@@ -169,7 +169,7 @@ class ExistingClusterIT {
   @Test
   void clientsDoNotSendRequestsThatReachBeyondTheRun() throws Exception {
     addHistoryAndLease();
-    Keyspace keyspace = new EtcdDriver().below("faultline/test/").orElseThrow();
+    Keyspace keyspace = new EtcdDriver().withKeyPrefix("faultline/test/").orElseThrow();
     var nodes = Map.of("n1", Loopback.at(URI.create("http://" + endpoint).getPort()));
     List<Function<io.etcd.jetcd.Client, CompletableFuture<?>>> calls =
         List.of(

@@ -93,7 +93,7 @@ public final class ExistingCluster implements ManagedCluster {
                         .formatted(layout.system().name()),
                     "An SQL system needs 'tables'. An HTTP system needs 'remove' and must have no"
                         + " custom operations. A Java driver needs remove(prefix, node) or"
-                        + " below(prefix). See docs/how-to/existing-cluster.md."));
+                        + " withKeyPrefix(prefix). See docs/how-to/existing-cluster.md."));
     Map<String, InetSocketAddress> named = new LinkedHashMap<>();
     layout.nodes().forEach(node -> named.put(node, endpoints.get(named.size())));
     KeySweeper.note(ledger, prefix, endpoints, source);
@@ -102,7 +102,7 @@ public final class ExistingCluster implements ManagedCluster {
 
   /** Returns the keys under {@code prefix}; empty if the clients cannot be confined to them. */
   static Optional<Keyspace> keysOf(SystemUnderTest system, String prefix) {
-    return (system instanceof DrivenSystem driven ? driven.driver() : system).below(prefix);
+    return (system instanceof DrivenSystem driven ? driven.driver() : system).withKeyPrefix(prefix);
   }
 
   @Override

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * The data of one run in a system that also holds other people's data. See {@link
- * SystemDriver#below}.
+ * SystemDriver#withKeyPrefix}.
  */
 public interface Keyspace {
 

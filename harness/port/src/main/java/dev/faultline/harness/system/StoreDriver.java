@@ -113,6 +113,7 @@ public interface StoreDriver extends SystemDriver {
     throw new UnsupportedOperationException("this driver does not remove keys");
   }
 
+  @Deprecated
   @Override
   default Optional<Keyspace> below(String prefix) {
     return Leaders.hasOwn(this, StoreDriver.class, "remove", String.class, InetSocketAddress.class)

@@ -59,6 +59,16 @@ public interface SystemDriver {
    * letters, digits, dots, dashes, underscores and slashes. This method must not contact the
    * system.
    */
+  default Optional<Keyspace> withKeyPrefix(String prefix) {
+    return below(prefix);
+  }
+
+  /**
+   * The former name of {@link #withKeyPrefix}, which calls this method unless it is overridden.
+   *
+   * @deprecated Override and call {@link #withKeyPrefix} instead.
+   */
+  @Deprecated
   default Optional<Keyspace> below(String prefix) {
     return Optional.empty();
   }

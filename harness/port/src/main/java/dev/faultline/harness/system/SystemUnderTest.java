@@ -58,6 +58,17 @@ public interface SystemUnderTest extends SystemDriver {
    * Returns whether {@code exitCode} indicates a failure of the environment, such as an unavailable
    * port, rather than a bug in the system.
    */
+  default boolean isEnvironmentFailure(int exitCode) {
+    return blamesTheMachine(exitCode);
+  }
+
+  /**
+   * The former name of {@link #isEnvironmentFailure}, which calls this method unless it is
+   * overridden.
+   *
+   * @deprecated Override and call {@link #isEnvironmentFailure} instead.
+   */
+  @Deprecated
   default boolean blamesTheMachine(int exitCode) {
     return false;
   }

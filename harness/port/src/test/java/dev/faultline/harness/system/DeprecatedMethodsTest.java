@@ -28,8 +28,14 @@ class DeprecatedMethodsTest {
           public boolean tellsStatus() {
             return true;
           }
+
+          @Override
+          public Optional<Keyspace> below(String prefix) {
+            throw new IllegalStateException("below " + prefix);
+          }
         };
     assertThat(driver.reportsStatus()).isTrue();
+    assertThatThrownBy(() -> driver.withKeyPrefix("run/")).hasMessage("below run/");
   }
 
   @Test
@@ -45,8 +51,14 @@ class DeprecatedMethodsTest {
           public boolean tellsStatus() {
             return true;
           }
+
+          @Override
+          public boolean blamesTheMachine(int exitCode) {
+            return exitCode == 75;
+          }
         };
     assertThat(system.reportsStatus()).isTrue();
+    assertThat(system.isEnvironmentFailure(75)).isTrue();
   }
 
   @Test

@@ -212,8 +212,8 @@ class StoreDriverTest {
   @Test
   void clientsKeepToAPrefixIfTheDriverCanRemoveIt() throws Exception {
     Map<String, String> texts = new ConcurrentHashMap<>(Map.of("k", "1"));
-    assertThat(new Memory(texts, Moment.NEVER, false).below("run/")).isEmpty();
-    Keyspace keys = new Shared(texts).below("run/").orElseThrow();
+    assertThat(new Memory(texts, Moment.NEVER, false).withKeyPrefix("run/")).isEmpty();
+    Keyspace keys = new Shared(texts).withKeyPrefix("run/").orElseThrow();
     try (ClientFactory clients = keys.clients(NODES, Duration.ofSeconds(30))) {
       Client client = clients.open("n1").toCompletableFuture().join();
       client.invoke(new Operation.Write("k", 7)).toCompletableFuture().join();

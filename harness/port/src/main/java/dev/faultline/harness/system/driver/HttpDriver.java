@@ -162,7 +162,7 @@ public record HttpDriver(
    * @throws UserError if a request of the system file could reach keys without the prefix
    */
   @Override
-  public Optional<Keyspace> below(String own) {
+  public Optional<Keyspace> withKeyPrefix(String own) {
     // Custom operations may use keys that are not known here.
     return remove == null || !FUNCTIONS.containsAll(requests.keySet())
         ? Optional.empty()

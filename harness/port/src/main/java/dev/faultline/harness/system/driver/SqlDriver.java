@@ -237,7 +237,7 @@ public record SqlDriver(
   }
 
   @Override
-  public Optional<Keyspace> below(String prefix) {
+  public Optional<Keyspace> withKeyPrefix(String prefix) {
     return tables.isEmpty() ? Optional.empty() : Optional.of(SqlKeyspace.of(this, prefix));
   }
 

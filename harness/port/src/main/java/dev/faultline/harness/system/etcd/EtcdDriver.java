@@ -46,7 +46,7 @@ public class EtcdDriver implements SystemDriver {
   }
 
   @Override
-  public Optional<Keyspace> below(String prefix) {
+  public Optional<Keyspace> withKeyPrefix(String prefix) {
     return Optional.of(new EtcdKeyspace(new EtcdScope(prefix), tls));
   }
 

@@ -393,9 +393,9 @@ class HttpDriverTest {
   @Test
   void clientsKeepToAPrefixIfTheFileSaysHowItIsRemoved() throws Exception {
     SystemDriver without = ((DrivenSystem) system(FILE)).driver();
-    assertThat(without.below("run/")).isEmpty();
+    assertThat(without.withKeyPrefix("run/")).isEmpty();
     String removing = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
-    Keyspace keys = ((DrivenSystem) system(removing)).driver().below("run/").orElseThrow();
+    Keyspace keys = ((DrivenSystem) system(removing)).driver().withKeyPrefix("run/").orElseThrow();
     Map<String, InetSocketAddress> nodes = Map.of("n1", server.getAddress());
     try (ClientFactory clients = keys.clients(nodes, Duration.ofSeconds(20))) {
       invoke(clients.open("n1").toCompletableFuture().get(), new Operation.Write("x", 7));
@@ -415,7 +415,7 @@ class HttpDriverTest {
             safe.replace("/kv/{prefix}", "/kv/{prefix}/../.."),
             safe.replace("PUT /kv/{key}", "PUT /kv/config"))) {
       assertThatExceptionOfType(UserError.class)
-          .isThrownBy(() -> ((DrivenSystem) system(file)).driver().below("run/"))
+          .isThrownBy(() -> ((DrivenSystem) system(file)).driver().withKeyPrefix("run/"))
           .withMessageContaining("existing cluster");
     }
   }
@@ -423,7 +423,7 @@ class HttpDriverTest {
   @Test
   void aKeyThatLeavesThePrefixIsNotSent() throws Exception {
     String file = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
-    Keyspace keys = ((DrivenSystem) system(file)).driver().below("run/").orElseThrow();
+    Keyspace keys = ((DrivenSystem) system(file)).driver().withKeyPrefix("run/").orElseThrow();
     try (ClientFactory clients =
         keys.clients(Map.of("n1", server.getAddress()), Duration.ofSeconds(20))) {
       Client client = clients.open("n1").toCompletableFuture().get();

@@ -292,12 +292,15 @@ class SqlDriverTest {
 
   @Test
   void clientsGetTablesOfTheirOwnIfTheFileNamesThem() throws Exception {
-    assertThat(((DrivenSystem) system(FILE)).driver().below("run/")).isEmpty();
+    assertThat(((DrivenSystem) system(FILE)).driver().withKeyPrefix("run/")).isEmpty();
     try (ClientFactory clients = system(FILE).clients(NODES, Duration.ofSeconds(30))) {
       invoke(open(clients), new Operation.Write("k", 1));
     }
     Keyspace own =
-        ((DrivenSystem) system(FILE + "  tables: kv\n")).driver().below("run/").orElseThrow();
+        ((DrivenSystem) system(FILE + "  tables: kv\n"))
+            .driver()
+            .withKeyPrefix("run/")
+            .orElseThrow();
     try (ClientFactory clients = own.clients(NODES, Duration.ofSeconds(30))) {
       assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.NULL));
       invoke(open(clients), new Operation.Write("k", 2));

@@ -82,7 +82,7 @@ class SqlKeyspaceTest {
   private Keyspace keyspace(String text) throws Exception {
     Path file = Files.writeString(directory.resolve("db.yaml"), text);
     var system = (DrivenSystem) SystemFile.read(file, getClass().getClassLoader());
-    return system.driver().below("run/").orElseThrow();
+    return system.driver().withKeyPrefix("run/").orElseThrow();
   }
 
   private List<String> contents() throws SQLException {

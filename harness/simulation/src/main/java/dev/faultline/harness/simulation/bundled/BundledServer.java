@@ -125,7 +125,7 @@ abstract class BundledServer extends EtcdServer {
   }
 
   @Override
-  public boolean blamesTheMachine(int exitCode) {
+  public boolean isEnvironmentFailure(int exitCode) {
     return exitCode == EXIT_NOT_READY;
   }
 
