@@ -67,7 +67,11 @@ class SimulatedConfinementIT {
       assertThat(precious).hasContent("kept");
       assertThat(leftover).doesNotExist();
       assertThat(Files.readString(screen).replaceAll("\\s+", " "))
-          .contains("exited with code 7", "write access to " + precious);
+          .contains(
+              "exited with code 7",
+              "write access to " + precious,
+              "Its log ends with:",
+              "lines: 2, kept |");
       try (Stream<Path> files = Files.walk(runs)) {
         assertThat(
                 files.filter(file -> file.endsWith("n1/node.log") || file.endsWith("n2/node.log")))

@@ -186,6 +186,14 @@ class ConformanceIT {
   }
 
   @Test
+  void aRefusalExplainsACrashOnlyUntilTheProgramHasServedRequests() throws Exception {
+    String program = compile("probe").toString();
+    assertThat(OneProgram.run(folder, 1, program, "0").possibleCause())
+        .isEqualTo("the system call io_uring_setup");
+    assertThat(OneProgram.run(folder, 1, program, "50").possibleCause()).isNull();
+  }
+
+  @Test
   void rdtscReturnsVirtualTime() throws IOException, InterruptedException {
     String program = compile("tsc").toString();
     OneProgram first = OneProgram.run(folder, 1, program);

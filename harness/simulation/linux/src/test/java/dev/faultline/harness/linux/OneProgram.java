@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of running one program in the simulator.
@@ -33,8 +34,9 @@ import java.util.Map;
  * @param output its standard output and standard error
  * @param status its wait(2) status
  * @param time the virtual time that it took
+ * @param possibleCause the refusal that could explain its exit, if any
  */
-record OneProgram(String output, int status, Duration time) {
+record OneProgram(String output, int status, Duration time, @Nullable String possibleCause) {
 
   /** Runs a program to its end on a node of its own. */
   static OneProgram run(Path folder, long seed, String... command) throws IOException {
@@ -137,7 +139,11 @@ record OneProgram(String output, int status, Duration time) {
       disk.close();
       String output = Files.readString(log);
       FileTree.delete(ours);
-      return new OneProgram(output, status[0], Duration.ofNanos(scheduler.nowNanos()));
+      return new OneProgram(
+          output,
+          status[0],
+          Duration.ofNanos(scheduler.nowNanos()),
+          node.refusals().possibleCause());
     }
   }
 }

@@ -443,9 +443,7 @@ public final class ProgramCluster extends VirtualCluster {
       events.exited(
           new NodeExit(name, code, node.hadNoPower ? "it had lost its power before" : ""));
     } else {
-      events.lost(
-          "%s exited with code %d, possibly because the simulator does not provide %s"
-              .formatted(name, code, missed));
+      events.lost(RefusalMessage.of(name, code, missed, log(name)));
     }
   }
 

@@ -128,9 +128,7 @@ final class SimulatedCommands implements CommandRunner {
         end.complete(how);
       } else {
         end.completeExceptionally(
-            new IOException(
-                "it exited with code %d, possibly because the simulator does not provide %s"
-                    .formatted(code, missed)));
+            new IOException(RefusalMessage.of("it", code, missed, execution.log())));
       }
     }
 
