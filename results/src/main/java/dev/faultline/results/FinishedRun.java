@@ -5,10 +5,13 @@ import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.FullDisk;
@@ -140,7 +143,11 @@ public record FinishedRun(
     summary.availability().stream()
         .filter(fault -> fault.effective() > 0)
         .forEach(fault -> missing.remove(fault.fault()));
-    if (!missing.isEmpty()) {
+    if (FaultWindows.of(history).windows().stream().anyMatch(this::targetKeptAnswering)) {
+      advice.add(
+          "Faultline can kill and pause only processes that the node's program starts. Start the"
+              + " server directly, not through systemd, Docker, su or sudo.");
+    } else if (!missing.isEmpty()) {
       advice.add(
           "These faults had no observable effect: %s.".formatted(String.join(", ", missing))
               + " Try longer faults (--fault-duration 10s) or a longer run (--duration 2m).");
@@ -179,5 +186,11 @@ public record FinishedRun(
             .anyMatch(result ->
                 result.verdict() instanceof Verdict.Unknown(String reason)
                     && (given == null || given.contains(reason)));
+  }
+
+  private boolean targetKeptAnswering(FaultWindow fault) {
+    return fault.isStopped()
+        && Members.member(history.value(fault.stopEvent()), FaultWindows.KEPT_ANSWERING)
+            .equals(Json.of(true));
   }
 }

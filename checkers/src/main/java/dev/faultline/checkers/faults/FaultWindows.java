@@ -34,6 +34,12 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
   /** The member of the phase {@code main} that lists the kinds of externally injected faults. */
   public static final String TOLD = "told";
 
+  /**
+   * The member of a stop event that is true if a killed or paused node kept answering clients.
+   * Absent otherwise.
+   */
+  public static final String KEPT_ANSWERING = "keptAnswering";
+
   private static final String START = "start";
   private static final String STOP = "stop";
   private static final String PHASE = "phase";

@@ -106,7 +106,7 @@ final class FaultReporter implements FaultLog {
     }
     halted.started(fault);
     active.put(fault.id(), words(fault));
-    record("start", fault);
+    record("start", describe(fault));
     people.accept("fault injected: " + words(fault));
   }
 
@@ -120,7 +120,10 @@ final class FaultReporter implements FaultLog {
   public void stopped(FaultRecord probed) {
     FaultRecord fault = halted.stopped(probed, scheduler.nowNanos());
     active.remove(fault.id());
-    record("stop", fault);
+    Json.Obj value = describe(fault);
+    record(
+        "stop",
+        fault.equals(probed) ? value : value.with(FaultWindows.KEPT_ANSWERING, Json.of(true)));
     people.accept(outcome(fault));
   }
 
@@ -139,7 +142,11 @@ final class FaultReporter implements FaultLog {
     people.accept("fault " + what);
   }
 
-  private void record(String f, FaultRecord fault) {
+  private void record(String f, Json.Obj value) {
+    recorder.record(NemesisEvents.event(scheduler.nowNanos(), f, value));
+  }
+
+  private Json.Obj describe(FaultRecord fault) {
     Map<String, Json> value = new LinkedHashMap<>();
     value.put("id", Json.of(fault.id()));
     value.put("fault", Json.of(fault.fault().kind().word()));
@@ -153,7 +160,7 @@ final class FaultReporter implements FaultLog {
     if (placedNanos != null) {
       value.put(FaultWindows.PLACED, Json.of(placedNanos));
     }
-    recorder.record(NemesisEvents.event(scheduler.nowNanos(), f, new Json.Obj(value)));
+    return new Json.Obj(value);
   }
 
   private static String words(FaultRecord fault) {

@@ -16,6 +16,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recovery.RecoveryChecker;
@@ -230,6 +231,9 @@ class RunLifecycleTest {
             unknown ->
                 assertThat(unknown.reason())
                     .containsPattern("had no effect: n2 answered \\d+ operations while killed"));
+    History all = history.build();
+    Json stop = all.value(FaultWindows.of(all).windows().getFirst().stopEvent());
+    assertThat(Members.member(stop, FaultWindows.KEPT_ANSWERING)).isEqualTo(Json.of(true));
   }
 
   @Test
